@@ -76,7 +76,7 @@ func (t *thefts) once(ctx context.Context) error {
 		}
 		return err
 	}
-	t.began++
+	t.began, t.doubt = t.began+1, nil
 	ctx = context.WithoutCancel(ctx) // what comes of it is waited for, also where the load ends meanwhile
 	waiting, cancel := context.WithTimeout(ctx, sealTime)
 	defer cancel()
@@ -118,19 +118,37 @@ func (t *thefts) steal(ctx context.Context) (*theft, error) {
 	return &theft{at: time.Now(), accessor: auth.Accessor}, nil
 }
 
-// open unseals, and notes what was sealed later than it was waited for.
-func (t *thefts) open(ctx context.Context) error {
-	if t.doubt != nil {
-		status, err := t.vault.SealStatus(ctx)
-		if err != nil {
+// unsealTime is how long one attempt to unseal may take, and unsealAttempts how many there are.
+const (
+	unsealTime     = 3 * time.Second
+	unsealAttempts = 20
+)
+
+// open unseals Vault, and notes a seal that came later than its theft waited. Such a seal can also arrive between
+// unsealing and Vault's word that it is active. Then Vault has to be unsealed again.
+func (t *thefts) open(ctx context.Context) (err error) {
+	for range unsealAttempts {
+		if err = t.noteLateSeal(ctx); err != nil {
 			return err
 		}
-		t.doubt.late, t.doubt = status.Sealed, nil
+		attempt, cancel := context.WithTimeout(ctx, unsealTime)
+		if err = t.vault.Unseal(attempt); err == nil {
+			err = t.vault.WaitActive(attempt)
+		}
+		cancel()
+		if err == nil {
+			return nil
+		}
 	}
-	if err := t.vault.Unseal(ctx); err != nil {
-		return err
+	return fmt.Errorf("unseal Vault for the next theft: %w", err)
+}
+
+func (t *thefts) noteLateSeal(ctx context.Context) error {
+	status, err := t.vault.SealStatus(ctx)
+	if err == nil && status.Sealed && t.doubt != nil {
+		t.doubt.late, t.doubt = true, nil
 	}
-	return t.vault.WaitActive(ctx)
+	return err
 }
 
 // explained says for each theft that was not answered in time what became of it.
