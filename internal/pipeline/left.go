@@ -14,7 +14,7 @@ import (
 const maxLeft = 16
 
 const (
-	// lookEvery is how often it is looked whether the response has ended that alerts were left to.
+	// lookEvery is how often the pipeline checks whether a response has ended for which alerts wait.
 	lookEvery = time.Second
 	// askedWithin is how soon nodes are surely asked again whether they are sealed.
 	askedWithin = 5 * time.Second

@@ -151,6 +151,27 @@ func TestTheLineLooksWhetherAResponseHasEnded(t *testing.T) {
 	}
 }
 
+// A daemon that never lived for a second did not seal.
+func TestWaitingAlertsAreDecidedAsSoonAsTheDaemonHasCaughtUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.handle(t, readsAt("1", "bob", 39))
+	plan := w.beginPlan(t)
+	w.handle(t, readsAt("2", "bob", 44))
+	w.endPlan(t, plan, response.PlanFailed, w.clock.now())
+	w.restart(t)
+	acted := make(chan int, 10)
+	w.lookEvery, w.deps.Committed = time.Hour, func(_, intents int) { acted <- intents }
+	stop, ended := running(t, w, scriptOf("alerts", nil))
+	for await(t, acted, "a response") == 0 {
+		continue
+	}
+	stop()
+	if err := await(t, ended, "the end of Run"); err != nil {
+		t.Error(err)
+	}
+}
+
 // Who it was is found out while the alert's own response is under way.
 func TestAnAlertIsNotLeftToItsOwnResponse(t *testing.T) {
 	t.Parallel()

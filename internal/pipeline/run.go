@@ -43,13 +43,17 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	}
 	ticks := time.NewTicker(tick) // also where batches come without a pause
 	defer ticks.Stop()
-	looks := time.NewTicker(lookEvery)
+	looks := time.NewTicker(p.lookEvery)
 	defer looks.Stop()
 	for ctx.Err() == nil && reading.Err() == nil {
 		p.report(Heartbeat{})
 		select {
 		case j := <-jobs:
+			behind := p.catchingUp.Load()
 			p.processWithRetry(ctx, j)
+			if behind && !p.catchingUp.Load() { // a daemon that crashes again and again may not live until the first tick
+				p.decideLeft(ctx)
+			}
 		case found := <-better:
 			p.decideAgain(ctx, found)
 		case <-looks.C:
