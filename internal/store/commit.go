@@ -223,41 +223,36 @@ func (w *transaction) marks(c Commit) error {
 	return nil
 }
 
-// knownAtOnce is how many keys one question asks about. The question is always of this length, so that it is prepared
-// once.
+// knownAtOnce is how many keys selectKnown asks about. The number is fixed, so that the query is prepared once.
 const knownAtOnce = 32
 
-func askKnown() string { return `SELECT key FROM alerts WHERE key IN (` + places(knownAtOnce) + `)` }
+var selectKnown = `SELECT key FROM alerts WHERE key IN (` + places(knownAtOnce) + `)`
+
+const (
+	selectOneKnown     = `SELECT key FROM alerts WHERE key=$1`
+	selectLastIncident = selectIncidents + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
+)
 
 // Known tells which of the keys were handled before.
 func (s *Store) Known(ctx context.Context, keys []alert.Key) (map[alert.Key]bool, error) {
 	known := make(map[alert.Key]bool)
 	for chunk := range slices.Chunk(keys, knownAtOnce) {
-		if err := s.askKnown(ctx, chunk, known); err != nil {
-			return nil, s.unread("known alerts", err)
+		query, args := selectKnown, make([]any, knownAtOnce)
+		if len(chunk) == 1 { // in ordinary hours alerts come one by one
+			query, args = selectOneKnown, args[:1]
+		}
+		for i := range args {
+			args[i] = chunk[min(i, len(chunk)-1)][:] // the last one fills up
+		}
+		found, err := list(ctx, s, "known alerts", func(k *key) []any { return []any{k} }, query, args...)
+		if err != nil {
+			return nil, err
+		}
+		for _, k := range found {
+			known[alert.Key(k)] = true
 		}
 	}
 	return known, nil
-}
-
-func (s *Store) askKnown(ctx context.Context, keys []alert.Key, known map[alert.Key]bool) error {
-	args := make([]any, knownAtOnce)
-	for i := range args {
-		args[i] = keys[min(i, len(keys)-1)][:] // the last one fills up
-	}
-	rows, err := s.known.QueryContext(ctx, args...)
-	if err != nil {
-		return err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var one key
-		if err := rows.Scan(&one); err != nil {
-			return err
-		}
-		known[alert.Key(one)] = true
-	}
-	return rows.Err()
 }
 
 // places lists n placeholders: $1,$2,...
@@ -280,7 +275,7 @@ func (s *Store) Bookmark(ctx context.Context, source string) (mark string, ok bo
 // LastIncident returns the subject's latest incident on a cluster, or nil.
 func (s *Store) LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error) {
 	var n incident.Incident
-	ok, err := s.find(ctx, "the incident of "+subject, incidentFields(&n), selectIncidents+`WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`, cluster, subject)
+	ok, err := s.find(ctx, "the incident of "+subject, incidentFields(&n), selectLastIncident, cluster, subject)
 	if !ok {
 		return nil, err
 	}

@@ -169,17 +169,20 @@ type PlanState struct {
 	Began   time.Time // when one last began; zero: never
 }
 
+const selectPlanState = `SELECT
+  COALESCE(SUM(CASE WHEN state='running' THEN 1 ELSE 0 END), 0),
+  COALESCE(SUM(CASE WHEN started>=$3 AND ` + counts + ` THEN 1 ELSE 0 END), 0),
+  COALESCE(MAX(CASE WHEN state IN ('closed','found') THEN ended ELSE 0 END), 0),
+  COALESCE(MAX(started), 0),
+  (SELECT COUNT(*) FROM intents WHERE cluster=$1 AND action=$2 AND state='waiting')
+  FROM plans WHERE cluster=$1 AND action=$2`
+
 // PlanState tells how a cluster stands with an action. Used counts the plans that began since a time.
 func (s *Store) PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (PlanState, error) {
 	var running, waiting int
 	var state PlanState
-	_, err := s.find(ctx, "how plans of "+cluster+" stand", []any{&running, &state.Used, (*unixMillis)(&state.Closed), (*unixMillis)(&state.Began), &waiting}, `SELECT
-  COALESCE(SUM(CASE WHEN state='running' THEN 1 ELSE 0 END), 0),
-  COALESCE(SUM(CASE WHEN started>=$3 AND `+counts+` THEN 1 ELSE 0 END), 0),
-  COALESCE(MAX(CASE WHEN state IN ('closed','found') THEN ended ELSE 0 END), 0),
-  COALESCE(MAX(started), 0),
-  (SELECT COUNT(*) FROM intents WHERE cluster=$1 AND action=$2 AND state='waiting')
-  FROM plans WHERE cluster=$1 AND action=$2`, cluster, action.String(), millis(since))
+	_, err := s.find(ctx, "how plans of "+cluster+" stand", []any{&running, &state.Used, (*unixMillis)(&state.Closed), (*unixMillis)(&state.Began), &waiting},
+		selectPlanState, cluster, action.String(), millis(since))
 	state.Running, state.Waiting = running > 0, waiting > 0
 	return state, err
 }

@@ -1,9 +1,9 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"time"
 
@@ -11,9 +11,18 @@ import (
 	"custom-vault/internal/escalation"
 )
 
+// query asks the reader. A prepared query is not broken off when ctx ends: it takes microseconds, and to watch ctx
+// would take two goroutines.
+func (s *Store) query(ctx context.Context, query string, args []any) (*sql.Rows, error) {
+	if prepared := s.reads[query]; prepared != nil && ctx.Err() == nil {
+		return prepared.QueryContext(context.WithoutCancel(ctx), args...)
+	}
+	return s.reader.QueryContext(ctx, query, args...)
+}
+
 // list reads rows. fields says where the columns of a row go, and what names the rows in an error.
 func list[T any](ctx context.Context, s *Store, what string, fields func(*T) []any, query string, args ...any) ([]T, error) {
-	rows, err := s.reader.QueryContext(ctx, query, args...)
+	rows, err := s.query(ctx, query, args)
 	all, err := scanned(rows, err, fields)
 	if err != nil {
 		return nil, s.unread(what, err)
@@ -40,14 +49,18 @@ func scanned[T any](rows *sql.Rows, err error, fields func(*T) []any) ([]T, erro
 
 // find reads the first row; ok is false where there is none.
 func (s *Store) find(ctx context.Context, what string, fields []any, query string, args ...any) (ok bool, err error) {
-	err = s.reader.QueryRowContext(ctx, query, args...).Scan(fields...)
-	switch {
-	case errors.Is(err, sql.ErrNoRows):
-		return false, nil
-	case err != nil:
+	rows, err := s.query(ctx, query, args)
+	if err != nil {
 		return false, s.unread(what, err)
 	}
-	return true, nil
+	defer rows.Close()
+	if ok = rows.Next(); ok {
+		err = rows.Scan(fields...)
+	}
+	if err := cmp.Or(err, rows.Err()); err != nil {
+		return false, s.unread(what, err)
+	}
+	return ok, nil
 }
 
 func (s *Store) unread(what string, err error) error {

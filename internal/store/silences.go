@@ -53,10 +53,12 @@ func (s *Store) EndSilence(ctx context.Context, id string, entry ledger.Entry) e
 	})
 }
 
+const selectSilences = `SELECT detail FROM silences WHERE until>$1 ORDER BY until, id`
+
 // Silences gives those that are not over, the first to end first.
 func (s *Store) Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error) {
 	details, err := list(ctx, s, "silences", func(detail *string) []any { return []any{detail} },
-		`SELECT detail FROM silences WHERE until>$1 ORDER BY until, id`, millis(now))
+		selectSilences, millis(now))
 	all := make([]escalation.Silence, len(details))
 	for i, detail := range details {
 		if err == nil {

@@ -24,7 +24,6 @@ import (
 type Store struct {
 	writer *sql.DB // one connection: SQLite has one writer, and waiting for it in Go is fairer than in SQLite
 	reader *sql.DB
-	known  *sql.Stmt // of reader
 	path   string
 	files  []os.FileInfo // those of the database, as they were opened
 	locks  []*os.File
@@ -32,6 +31,7 @@ type Store struct {
 	writes   atomic.Int64
 	routes   atomic.Pointer[[]outbox.Route]
 	prepared map[string]*sql.Stmt // of writer, by their text: what is run for every alert
+	reads    map[string]*sql.Stmt // of reader, likewise
 	seq      int64                // of the last event put into the outbox; whoever holds the writer's connection owns it
 }
 
@@ -45,7 +45,7 @@ func Open(ctx context.Context, dir string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{path: filepath.Join(dir, "state.db"), locks: held, prepared: make(map[string]*sql.Stmt)}
+	s := &Store{path: filepath.Join(dir, "state.db"), locks: held}
 	if err := s.open(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the store: %w", s.explain(err)), s.Close())
 	}
@@ -76,16 +76,28 @@ func (s *Store) open(ctx context.Context) (err error) {
 	if err = s.reader.QueryRowContext(ctx, selectSeq).Scan(&s.seq); err != nil {
 		return err
 	}
-	for _, query := range []string{
+	s.prepared, err = prepare(ctx, s.writer,
 		insertAlert, insertEvent, insertIntent, upsertIncident, upsertBookmark, upsertWait, deleteWait, upsertMemory, markSeen, markSent, markUnsent, markArrived, countWrite, selectTold, upsertTold,
-		selectEntryID, selectSize, selectHashes, insertEntry,
-	} {
-		if s.prepared[query], err = s.writer.PrepareContext(ctx, query); err != nil {
-			return err
-		}
+		selectEntryID, selectSize, selectHashes, insertEntry)
+	if err != nil {
+		return err
 	}
-	s.known, err = s.reader.PrepareContext(ctx, askKnown())
+	s.reads, err = prepare(ctx, s.reader, selectKnown, selectOneKnown, selectLastIncident, selectPlanState, selectSilences, selectDue, selectTold)
 	return err
+}
+
+// prepare has SQLite compile queries once: that takes longer than to run them. Beside an error it returns those that
+// the caller has to close.
+func prepare(ctx context.Context, db *sql.DB, queries ...string) (map[string]*sql.Stmt, error) {
+	prepared := make(map[string]*sql.Stmt, len(queries))
+	for _, query := range queries {
+		statement, err := db.PrepareContext(ctx, query)
+		if err != nil {
+			return prepared, err
+		}
+		prepared[query] = statement
+	}
+	return prepared, nil
 }
 
 // Most that SQLite's page cache of each connection holds, in KiB. Readers look up keys, which are hashes and hit no
@@ -113,10 +125,8 @@ func connect(path, mode string, connections, cache int) (*sql.DB, error) {
 // Close closes the database and gives the lock back.
 func (s *Store) Close() error {
 	var errs []error
-	for _, statement := range append(slices.Collect(maps.Values(s.prepared)), s.known) {
-		if statement != nil {
-			errs = append(errs, statement.Close())
-		}
+	for _, statement := range slices.AppendSeq(slices.Collect(maps.Values(s.prepared)), maps.Values(s.reads)) {
+		errs = append(errs, statement.Close())
 	}
 	for _, db := range []*sql.DB{s.reader, s.writer} {
 		if db != nil {
