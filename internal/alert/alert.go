@@ -51,15 +51,15 @@ const (
 
 // Alert is one line of alerts.json.
 type Alert struct {
-	Key       Key       `json:",omitzero"`
-	ID        string    `json:",omitzero"` // "<epoch>.<offset>": unique for one node and day only
-	Node      string    `json:",omitzero"` // cluster node, else the manager's name
-	Timestamp time.Time `json:",omitzero"`
-	Agent     Agent     `json:",omitzero"`
-	Rule      Rule      `json:",omitzero"`
-	Decoder   string    `json:",omitzero"`
-	Location  string    `json:",omitzero"`
-	Kind      Kind      `json:",omitzero"`
+	Key       Key    `json:",omitzero"`
+	ID        string `json:",omitzero"` // "<epoch>.<offset>": unique for one node and day only
+	Node      string `json:",omitzero"` // cluster node, else the manager's name
+	Timestamp time.Time
+	Agent     Agent  `json:",omitzero"`
+	Rule      Rule   `json:",omitzero"`
+	Decoder   string `json:",omitzero"`
+	Location  string `json:",omitzero"`
+	Kind      Kind   `json:",omitzero"`
 
 	Record      *Record      `json:",omitzero"` // with KindAudit
 	Earlier     []Counted    `json:",omitzero"` // with KindAudit of a frequency rule: what it counted before, as far as the alert shows it

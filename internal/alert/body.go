@@ -67,7 +67,7 @@ func unquoted(quoted string) string {
 // followed on the same line, the last text before that is of both. A list that was cut is left out, since it would pass
 // for the whole one. The object is whole if only something else follows it.
 func mended(text string) (object string, whole bool) {
-	s := scanner[string]{text: text}
+	s := scanner{text: text}
 	kept, depth := 0, 0
 	lists := 0 // that the scanner stands in
 	for {

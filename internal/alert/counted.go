@@ -3,8 +3,6 @@ package alert
 import (
 	"strings"
 	"time"
-
-	"github.com/tidwall/gjson"
 )
 
 // Counted is what matters of an audit record that a frequency rule has counted.
@@ -36,10 +34,10 @@ func earlierOf(previousOutput string) []Counted {
 			break
 		}
 		body, inner := bodyOf(line)
-		if body == "" || inner || !valid(body) {
+		doc, ok := parseObject(body)
+		if inner || !ok {
 			continue
 		}
-		doc := objectOf(gjson.Parse(body))
 		request := objectOf(doc.get("request"))
 		record := Record{
 			Time: stamp(doc.get("time")), RequestID: text(request.get("id"), maxName), Operation: text(request.get("operation"), maxName),

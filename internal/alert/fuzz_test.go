@@ -13,20 +13,34 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/tidwall/gjson"
 )
 
-// FuzzValid holds the check of JSON to encoding/json's, which goes 10,000 deep.
+// FuzzValid holds the check of JSON to encoding/json's, which goes 10,000 deep, and the members to gjson's.
 func FuzzValid(f *testing.F) {
 	f.Add(oneAlert)
+	for _, text := range []string{`{"a":1,}`, `{ }`, `{"a" : "\\\"\\" , "\u0061":2} `, "{}\x00", `"a quote \" and a line\n"`, "\"longer than a word\x1f\"", `"é¢Ü\"`} {
+		f.Add(text)
+	}
 	f.Add(strings.Repeat("[", 3000) + strings.Repeat("]", 3000))
 	f.Add(strings.Repeat(`{"":`, 3000) + "1" + strings.Repeat("}", 2999))
 	f.Fuzz(func(t *testing.T, text string) {
 		if strings.Count(text, "[")+strings.Count(text, "{") > 9_000 {
 			return
 		}
-		want := json.Valid([]byte(text))
-		if valid(text) != want || valid([]byte(text)) != want {
-			t.Errorf("valid %v, for encoding/json %v", !want, want)
+		for _, text := range []string{text, `{"a":` + text + `}`} {
+			o, ok := parseObject(text)
+			if want := strings.HasPrefix(text, "{") && json.Valid([]byte(text)); ok != want {
+				t.Fatalf("%q: valid %v, for encoding/json %v", text, ok, want)
+			}
+			if !ok || o.text != "" {
+				continue
+			}
+			for name, want := range gjson.Parse(text).Map() {
+				if got := o.get(name); got.Raw != want.Raw || got.Type != want.Type || got.String() != want.String() {
+					t.Errorf("%q: %q is %q, for gjson %q", text, name, got, want)
+				}
+			}
 		}
 	})
 }

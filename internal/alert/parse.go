@@ -30,13 +30,14 @@ const TimeLayout = "2006-01-02T15:04:05.000-0700"
 // Parse reads a line of alerts.json, with or without its newline. Its errors wrap one of the reasons above.
 func Parse(line []byte) (*Alert, error) {
 	line = bytes.TrimSuffix(line, []byte("\n"))
-	switch {
-	case len(line) > MaxLine:
+	if len(line) > MaxLine {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLong, len(line), MaxLine)
-	case len(line) == 0 || line[0] != '{' || !valid(line):
+	}
+	doc, ok := parseObject(string(line))
+	if !ok {
 		return nil, ErrNotJSON
 	}
-	a, err := read(objectOf(gjson.ParseBytes(line)))
+	a, err := read(doc)
 	if err != nil {
 		return nil, err
 	}
@@ -146,8 +147,8 @@ func recordOf(fullLog string, data gjson.Result) *Record {
 	if inner {
 		return &Record{Cut: true}
 	}
-	if body != "" && valid(body) {
-		return newRecord(objectOf(gjson.Parse(body)))
+	if doc, ok := parseObject(body); ok {
+		return newRecord(doc)
 	}
 	decoded := data.Get("type").Exists()
 	if body == "" || decoded {
@@ -168,9 +169,9 @@ func recordOf(fullLog string, data gjson.Result) *Record {
 // that begins with "[" and parses as JSON into an array, so the raw text of an array is what stood there.
 func text(v gjson.Result, n int) string {
 	switch {
-	case v.Type == gjson.Null:
-		return ""
-	case v.IsObject():
+	case v.Type == gjson.String:
+		return clip(v.Str, n)
+	case v.Type == gjson.Null, v.IsObject():
 		return ""
 	case v.IsArray():
 		return clip(v.Raw, n)
@@ -221,41 +222,4 @@ func pairs(v gjson.Result) map[string]string {
 func has(m map[string]string, key string) bool {
 	_, ok := m[key]
 	return ok
-}
-
-// object is the members of a JSON object, found in one pass: gjson's Get goes through the text once for each.
-type object struct {
-	members []member
-	whole   gjson.Result // instead, where there are too many
-}
-
-type member struct {
-	name  string
-	value gjson.Result
-}
-
-// objectOf finds the members; what is no object has none.
-func objectOf(v gjson.Result) object {
-	if !v.IsObject() {
-		return object{}
-	}
-	members := make([]member, 0, 16)
-	v.ForEach(func(key, value gjson.Result) bool {
-		members = append(members, member{key.Str, value})
-		return len(members) <= maxMembers
-	})
-	if len(members) > maxMembers {
-		return object{whole: v}
-	}
-	return object{members: members}
-}
-
-// get returns a member's value, of equal names the first one's; of a missing one the zero Result.
-func (o object) get(name string) gjson.Result {
-	for i := range o.members {
-		if o.members[i].name == name {
-			return o.members[i].value
-		}
-	}
-	return o.whole.Get(name)
 }

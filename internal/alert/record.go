@@ -14,7 +14,7 @@ import (
 type Record struct {
 	Cut   bool          `json:",omitzero"` // a part is missing: the record was cut, glued to another one or flooded on its way. What is empty may be that part
 	Type  string        `json:",omitzero"` // request or response; empty when a flooded record lost it
-	Time  time.Time     `json:",omitzero"` // Vault's clock, less Ahead
+	Time  time.Time     // Vault's clock, less Ahead
 	Ahead time.Duration `json:",omitzero"` // by how much Vault's clock runs ahead of the manager's, if that is known and matters; see SetClock
 	Error string        `json:",omitzero"` // Vault's own words; some failures have only Response.Failed
 
@@ -60,11 +60,11 @@ type Auth struct {
 	IdentityPolicies []string          `json:",omitzero"`
 	TokenType        string            `json:",omitzero"`
 	TokenTTL         time.Duration     `json:",omitzero"`
-	IssueTime        time.Time         `json:",omitzero"`
-	RemainingUses    int               `json:",omitzero"`
-	Judged           bool              `json:",omitzero"` // policy_results is there
-	Allowed          bool              `json:",omitzero"`
-	GrantingPolicies []string          `json:",omitzero"`
+	IssueTime        time.Time
+	RemainingUses    int      `json:",omitzero"`
+	Judged           bool     `json:",omitzero"` // policy_results is there
+	Allowed          bool     `json:",omitzero"`
+	GrantingPolicies []string `json:",omitzero"`
 }
 
 // Response is what of the answer matters: failures, and tokens that it hands out.

@@ -1,33 +1,39 @@
 package alert
 
-// valid reports whether text is one JSON value (RFC 8259) from its first byte to its last. Bytes from 0x80 are taken as
-// they come: analysisd passes on what a log line held.
+import (
+	"encoding/binary"
+	"math/bits"
+)
+
+// scanner walks over JSON text (RFC 8259) and checks it. Bytes from 0x80 are taken as they come: analysisd passes on
+// what a log line held.
 //
 // It bounds no depth and needs no bound, since it keeps its place in memory and not on the stack. An alert is as deep
 // as a key of its event has dots (string_op.c: W_JSON_AddField), and whoever makes a token chooses the keys of its
 // metadata, which are in the records of all that the token does: a bound would hide that.
-func valid[T string | []byte](text T) bool {
-	s := scanner[T]{text: text}
+type scanner struct {
+	text string
+	at   int
+	open []byte // the closing brackets of what at stands in, the outermost first
+}
+
+// whole walks over one value with all that is in it, and returns its text.
+func (s *scanner) whole() (text string, ok bool) {
+	s.peek()
+	from := s.at
 	for {
 		more, ok := s.value()
 		if ok && !more {
 			more, ok = s.behind()
 		}
 		if !ok || !more {
-			return ok
+			return s.text[from:s.at], ok
 		}
 	}
 }
 
-// scanner walks over JSON text.
-type scanner[T string | []byte] struct {
-	text T
-	at   int
-	open []byte // the closing brackets of what at stands in, the outermost first
-}
-
 // peek is the next byte that is no space, or 0 at the end: no token begins with 0.
-func (s *scanner[T]) peek() byte {
+func (s *scanner) peek() byte {
 	for ; s.at < len(s.text); s.at++ {
 		switch c := s.text[s.at]; c {
 		case ' ', '\t', '\n', '\r':
@@ -39,7 +45,7 @@ func (s *scanner[T]) peek() byte {
 }
 
 // value walks over a scalar or into an object or array. more says that a value follows: the first one inside.
-func (s *scanner[T]) value() (more, ok bool) {
+func (s *scanner) value() (more, ok bool) {
 	switch s.peek() {
 	case '{':
 		return s.into('}')
@@ -57,7 +63,7 @@ func (s *scanner[T]) value() (more, ok bool) {
 	return false, s.number()
 }
 
-func (s *scanner[T]) into(closing byte) (more, ok bool) {
+func (s *scanner) into(closing byte) (more, ok bool) {
 	s.at++
 	s.open = append(s.open, closing)
 	if s.peek() == closing {
@@ -67,8 +73,8 @@ func (s *scanner[T]) into(closing byte) (more, ok bool) {
 }
 
 // behind walks over what stands behind a value: closing brackets, then a comma, and a key in an object. more says that
-// a value follows; without it ok says that the text has ended where it should.
-func (s *scanner[T]) behind() (more, ok bool) {
+// a value follows.
+func (s *scanner) behind() (more, ok bool) {
 	for len(s.open) > 0 {
 		closing := s.open[len(s.open)-1]
 		switch s.peek() {
@@ -82,12 +88,11 @@ func (s *scanner[T]) behind() (more, ok bool) {
 			return false, false
 		}
 	}
-	s.peek()
-	return false, s.at == len(s.text)
+	return false, true
 }
 
 // key walks over a member's name and its colon.
-func (s *scanner[T]) key() bool {
+func (s *scanner) key() bool {
 	if s.peek() != '"' || !s.quoted() || s.peek() != ':' {
 		return false
 	}
@@ -95,8 +100,8 @@ func (s *scanner[T]) key() bool {
 	return true
 }
 
-func (s *scanner[T]) word(word string) bool {
-	if len(s.text)-s.at < len(word) || string(s.text[s.at:s.at+len(word)]) != word {
+func (s *scanner) word(word string) bool {
+	if len(s.text)-s.at < len(word) || s.text[s.at:s.at+len(word)] != word {
 		return false
 	}
 	s.at += len(word)
@@ -104,23 +109,35 @@ func (s *scanner[T]) word(word string) bool {
 }
 
 // quoted walks over a string, whose opening quote is at hand.
-func (s *scanner[T]) quoted() bool {
-	for s.at++; s.at < len(s.text); s.at++ {
-		switch c := s.text[s.at]; {
-		case c == '"':
-			s.at++
+func (s *scanner) quoted() bool {
+	for {
+		if s.at = plainUntil(s.text, s.at+1); s.skip('"') {
 			return true
-		case c < ' ':
-			return false
-		case c == '\\' && !s.escape():
+		}
+		if s.at == len(s.text) || s.text[s.at] != '\\' || !s.escape() {
 			return false
 		}
 	}
-	return false
+}
+
+// plainUntil finds the next quote, backslash or control character, else the end. Most of an alert is strings, so it
+// tests eight bytes at once (Hacker's Delight, 6-1: a subtraction sets the high bit of the first byte that is too low).
+func plainUntil(text string, at int) int {
+	const ones, highs = 0x0101010101010101, 0x8080808080808080
+	for ; at+8 <= len(text); at += 8 {
+		word := binary.LittleEndian.Uint64([]byte(text[at : at+8]))
+		if found := (((word ^ '"'*ones) - ones) | ((word ^ '\\'*ones) - ones) | (word - ' '*ones)) &^ word & highs; found != 0 {
+			return at + bits.TrailingZeros64(found)/8
+		}
+	}
+	for at < len(text) && text[at] >= ' ' && text[at] != '"' && text[at] != '\\' {
+		at++
+	}
+	return at
 }
 
 // escape walks over an escape, up to its last byte.
-func (s *scanner[T]) escape() bool {
+func (s *scanner) escape() bool {
 	if s.at++; s.at == len(s.text) {
 		return false
 	}
@@ -140,7 +157,7 @@ func (s *scanner[T]) escape() bool {
 
 func isHex(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c && c <= 'f' || 'A' <= c && c <= 'F' }
 
-func (s *scanner[T]) number() bool {
+func (s *scanner) number() bool {
 	s.skip('-')
 	if !s.skip('0') && !s.digits() {
 		return false
@@ -158,7 +175,7 @@ func (s *scanner[T]) number() bool {
 }
 
 // skip steps over c where it is at hand.
-func (s *scanner[T]) skip(c byte) bool {
+func (s *scanner) skip(c byte) bool {
 	if s.at == len(s.text) || s.text[s.at] != c {
 		return false
 	}
@@ -167,7 +184,7 @@ func (s *scanner[T]) skip(c byte) bool {
 }
 
 // digits walks over one digit or more.
-func (s *scanner[T]) digits() bool {
+func (s *scanner) digits() bool {
 	from := s.at
 	for s.at < len(s.text) && '0' <= s.text[s.at] && s.text[s.at] <= '9' {
 		s.at++
