@@ -60,7 +60,7 @@ func (s *RuleSet) review(in Input) *review {
 	l := &review{evaluator: evaluator{facts: &facts}}
 	for i := range s.rules {
 		if !s.rules[i].later {
-			l.ask(&s.rules[i], in)
+			l.ask(&s.rules[i], &in)
 		}
 	}
 	l.found = signalsOf(in, l.matched)
@@ -76,7 +76,7 @@ func (s *RuleSet) review(in Input) *review {
 		facts.sum()
 		for i := range s.rules {
 			if s.rules[i].later {
-				l.ask(&s.rules[i], in)
+				l.ask(&s.rules[i], &in)
 			}
 		}
 	}
@@ -97,7 +97,7 @@ func (f *Facts) sum() {
 	}
 }
 
-func (l *review) ask(rule *compiled, in Input) {
+func (l *review) ask(rule *compiled, in *Input) {
 	result, err := l.run(rule.program)
 	if err != nil {
 		l.problems = append(l.problems, fmt.Sprintf("rule %q: %v", rule.Name, err))
@@ -108,7 +108,7 @@ func (l *review) ask(rule *compiled, in Input) {
 		if severity == 0 {
 			severity = in.Alert.Rule.Level
 		}
-		l.matched = append(l.matched, askingFor(rule, severity, in))
+		l.matched = append(l.matched, askingFor(rule, severity, *in))
 	}
 }
 

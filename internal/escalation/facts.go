@@ -107,7 +107,9 @@ func factsOf(in Input) Facts {
 		facts.Operation, facts.Path, facts.Unclean, facts.Outcome = record.Operation, alert.CleanPath(path), unclean, string(record.Outcome())
 		facts.Cut = record.Cut
 		facts.Created, facts.Unreviewed = record.Auth.EntityCreated, record.Unreviewed
-		facts.LogRaw, _ = strconv.ParseBool(record.LogRaw) // as Vault does
+		if record.LogRaw != "" {
+			facts.LogRaw, _ = strconv.ParseBool(record.LogRaw) // as Vault does
+		}
 		facts.Login, facts.Mount, facts.MountType, facts.Namespace = record.Login(), record.MountPoint, record.MountType, record.Namespace
 		facts.Address, facts.UserAgent, facts.Granting = record.From(), record.UserAgent, record.Auth.GrantingPolicies
 	}

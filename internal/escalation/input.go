@@ -50,7 +50,7 @@ type State struct {
 	NoResponder   string              `json:",omitzero"` // why custom-vault cannot revoke and disable itself; empty: it can
 	Budgets       map[Action]Budget   `json:",omitzero"` // of what is not planned; SealBudget is that of seals
 	Maintenance   string              `json:",omitzero"` // name of the declared time of maintenance that it is; empty: none
-	Changed       time.Time           `json:",omitzero"` // when the configuration or a file of rules was changed last; zero: not known
+	Changed       time.Time           // when the configuration or a file of rules was changed last; zero: not known
 	ChangeWait    time.Duration       `json:",omitzero"` // how long nothing is acted on after that
 	ObserveOnly   bool                `json:",omitzero"` // one-way: nothing but events leaves this machine
 	Halted        bool                `json:",omitzero"` // the halt file exists
@@ -63,8 +63,8 @@ type State struct {
 	CatchingUp    bool                `json:",omitzero"` // lines from before this start are still being read: Closed may not be all there is to know
 	StaleAfter    time.Duration       `json:",omitzero"`
 	DrillWithin   time.Duration       `json:",omitzero"` // a cluster is sealed only if a drill has succeeded within this time; 0: always
-	Drilled       time.Time           `json:",omitzero"` // when one last did; zero: never, or nobody demands it
-	Began         time.Time           `json:",omitzero"` // since when the daemon remembers what was done; zero: for longer than alerts are acted on
+	Drilled       time.Time           // when one last did; zero: never, or nobody demands it
+	Began         time.Time           // since when the daemon remembers what was done; zero: for longer than alerts are acted on
 	OwnUnknown    bool                `json:",omitzero"` // the cluster has not told yet how the daemon's own token shows in its audit log
 	Silences      []Silence           `json:",omitzero"` // those that Silencing has found for the alert
 	OurToken      bool                `json:",omitzero"` // the actor is the daemon itself, or another manager's

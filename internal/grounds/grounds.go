@@ -5,12 +5,15 @@
 package grounds
 
 import (
+	"bytes"
 	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
+	fastjson "github.com/goccy/go-json"
 	"github.com/klauspost/compress/s2"
 
 	"custom-vault/internal/alert"
@@ -56,25 +59,37 @@ var packing = s2.MakeDict(dictionary, nil)
 // form begins what is written, so that another form can follow.
 const form = 1
 
+// scratch is the memory that Write needs, about 10 kB for each alert.
+type scratch struct {
+	written written
+	alert   alert.Alert
+	text    bytes.Buffer
+	packed  []byte
+}
+
+var scratches = sync.Pool{New: func() any { return new(scratch) }}
+
 // Write writes grounds down.
 func Write(g Grounds) ([]byte, error) {
-	in := g.Input
-	w := written{
-		Rules: g.Rules, Seen: in.Seen, Recent: [4]observe.Span{in.Seen.Last1m, in.Seen.Last5m, in.Seen.Last10m, in.Seen.Last1h},
-		Usual: in.Seen.Usual, New: in.Seen.New, Pattern: in.Seen.Pattern, Place: in.Place, Declared: in.Declared, Evidence: in.Evidence,
-		State: in.State, Now: in.Now, Waited: in.Waited, Again: in.Again,
+	s := scratches.Get().(*scratch)
+	defer scratches.Put(s)
+	s.alert = *g.Alert
+	s.alert.Key = alert.Key{} // whoever keeps this keeps it by the key
+	s.written = written{
+		Rules: g.Rules, Alert: &s.alert, Seen: g.Seen, Recent: [4]observe.Span{g.Seen.Last1m, g.Seen.Last5m, g.Seen.Last10m, g.Seen.Last1h},
+		Usual: g.Seen.Usual, New: g.Seen.New, Pattern: g.Seen.Pattern, Place: g.Place, Declared: g.Declared, Evidence: g.Evidence,
+		State: g.State, Now: g.Now, Waited: g.Waited, Again: g.Again,
 	}
-	about := *in.Alert
-	about.Key = alert.Key{} // whoever keeps this keeps it by the key
-	w.Alert = &about
-	if noted, ok := in.Past.(*Past); ok {
-		w.Past = noted.written()
+	if noted, ok := g.Past.(*Past); ok {
+		s.written.Past = noted.written()
 	}
-	text, err := json.Marshal(w)
-	if err != nil {
+	s.text.Reset()
+	// With encoding/json, to write a decision down takes longer than to make it.
+	if err := fastjson.NewEncoder(&s.text).Encode(&s.written); err != nil {
 		return nil, fmt.Errorf("write down the grounds of a decision: %w", err)
 	}
-	return append([]byte{form}, packing.Encode(nil, text)...), nil
+	s.packed = packing.Encode(s.packed[:cap(s.packed)], s.text.Bytes())
+	return append([]byte{form}, s.packed...), nil
 }
 
 // maxText bounds what is read, in bytes: an alert has at most some hundred texts of 2 kB.
