@@ -17,35 +17,52 @@ import (
 	"custom-vault/internal/store"
 )
 
-// The two loops whose figures belong together: alerts from the text of their lines to a durable commit, and the same
-// transactions, with the same rows in the same tables, by a loop that does nothing else. Alerts come one by one in
-// ordinary hours, and in full batches after an outage.
+// BenchmarkAcceptToCommit takes alerts from the text of their lines to a durable commit, with the default rules. Beside
+// it a bare loop writes the same rows into the same tables, in the same transactions. Both take turns, so they meet the
+// same disk and databases of the same size. Alerts come one by one in ordinary hours, and in full batches after an
+// outage. SQLite is fastest while the database is new, so the first fifth has a ratio of its own.
 func BenchmarkAcceptToCommit(b *testing.B) {
 	for _, c := range []struct {
-		name, what string
-		size       int
-	}{{"one by one", "notable", 1}, {"batches", "notable", limits.Lines}, {"batches, all published", "all", limits.Lines}} {
+		name, what  string
+		size, turns int
+	}{{"one by one", "notable", 1, 250}, {"batches", "notable", limits.Lines, 10}, {"batches, all published", "all", limits.Lines, 10}} {
 		b.Run(c.name, func(b *testing.B) {
-			var whole, bare float64
-			b.Run("line of stages", func(b *testing.B) { whole = benchStages(b, c.what, newFakes(b, c.size)) })
-			b.Run("bare SQLite", func(b *testing.B) { bare = benchBare(b, c.what, newFakes(b, c.size)) })
-			if whole > 0 && bare > 0 {
-				fmt.Printf("accept to commit, %s: %.0f alerts/s; bare SQLite %.0f alerts/s; ratio %.2f\n", c.name, whole, bare, bare/whole)
+			for b.Loop() {
+				ours, theirs := throughStages(b, c.what, newFakes(b, c.size)), throughBareLoop(b, c.what, newFakes(b, c.size))
+				first, firstBare := inTurns(c.turns/5, ours, theirs)
+				rest, restBare := inTurns(c.turns-c.turns/5, ours, theirs)
+				alerts, whole, bare := float64(c.turns*atATime*c.size), first+rest, firstBare+restBare
+				fmt.Printf("accept to commit, %s, %.0f alerts: %.0f alerts/s; bare SQLite %.0f alerts/s; ratio %.2f, in the first fifth %.2f\n",
+					c.name, alerts, alerts/whole, alerts/bare, whole/bare, first/firstBare)
+				b.ReportMetric(whole/bare, "x-bare")
 			}
+			b.ReportMetric(0, "ns/op")
 		})
 	}
 }
 
 // A flood of lines that only look like Vault's, beside one of Vault's own.
 func BenchmarkLinesFromElsewhere(b *testing.B) {
-	ours, others := newFakes(b, limits.Lines), newFakes(b, limits.Lines)
-	others.line = from(others.line, "001", "/var/log/syslog")
-	var own, elsewhere float64
-	b.Run("from a source", func(b *testing.B) { own = benchStages(b, "notable", ours) })
-	b.Run("from elsewhere", func(b *testing.B) { elsewhere = benchStages(b, "notable", others) })
-	if own > 0 && elsewhere > 0 {
-		fmt.Printf("lines from elsewhere: %.0f/s; from a source %.0f/s; ratio %.2f\n", elsewhere, own, elsewhere/own)
+	const turns = 3
+	for b.Loop() {
+		ours, others := newFakes(b, limits.Lines), newFakes(b, limits.Lines)
+		others.line = from(others.line, "001", "/var/log/syslog")
+		own, elsewhere := inTurns(turns, throughStages(b, "notable", ours), throughStages(b, "notable", others))
+		fmt.Printf("lines from elsewhere: %.0f/s; from a source %.0f/s; ratio %.2f\n", float64(others.n)/elsewhere, float64(ours.n)/own, own/elsewhere)
 	}
+	b.ReportMetric(0, "ns/op")
+}
+
+// A turn handles atATime batches, and returns how long that took.
+type turn func() time.Duration
+
+// inTurns runs two loops alternately, and returns the seconds of each.
+func inTurns(turns int, one, other turn) (ofOne, ofOther float64) {
+	for range turns {
+		ofOne += one().Seconds()
+		ofOther += other().Seconds()
+	}
+	return ofOne, ofOther
 }
 
 // fakes makes batches of alerts as different as real ones are: one read after the other by 200 tokens. The text is that
@@ -94,41 +111,36 @@ const atATime = 20
 
 var errNoMore = errors.New("no more batches")
 
-func benchStages(b *testing.B, what string, source *fakes) float64 {
+func throughStages(b *testing.B, what string, source *fakes) turn {
+	b.Helper()
 	w := newWorld(b, publishing(what))
-	var spent time.Duration
-	for b.Loop() {
-		b.StopTimer()
+	return func() time.Duration {
 		feed := &script{err: errNoMore}
 		for range atATime {
 			feed.batches = append(feed.batches, source.batch())
 		}
-		b.StartTimer()
 		begun := time.Now()
-		if err := w.Run(b.Context(), feed); !errors.Is(err, errNoMore) { // it returns when the last batch is kept
+		if source.size == 1 { // Run would join them into fewer transactions
+			for _, batch := range feed.batches {
+				if _, err := w.Take(b.Context(), batch); err != nil {
+					b.Fatal(err)
+				}
+			}
+		} else if err := w.Run(b.Context(), feed); !errors.Is(err, errNoMore) { // it returns when the last batch is kept
 			b.Fatal(err)
 		}
-		spent += time.Since(begun)
+		took := time.Since(begun)
+		if mark, _, err := w.store.Bookmark(b.Context(), "alerts"); err != nil || mark != fmt.Sprint(source.n-source.size) {
+			b.Fatalf("the last bookmark is %q, %v", mark, err)
+		}
+		return took
 	}
-	if mark, _, err := w.store.Bookmark(b.Context(), "alerts"); err != nil || mark != fmt.Sprint(source.n-source.size) {
-		b.Fatalf("the last bookmark is %q, %v", mark, err)
-	}
-	return perSecond(b, source, spent)
 }
 
-func perSecond(b *testing.B, source *fakes, spent time.Duration) float64 {
-	rate := float64(b.N*atATime*source.size) / spent.Seconds()
-	b.ReportMetric(rate, "alerts/s")
-	b.ReportMetric(0, "ns/op")
-	return rate
-}
-
-func benchBare(b *testing.B, what string, source *fakes) float64 {
-	w := newWorld(b, publishing(what))
-	db := openBare(b)
-	var spent time.Duration
-	for b.Loop() {
-		b.StopTimer()
+func throughBareLoop(b *testing.B, what string, source *fakes) turn {
+	b.Helper()
+	w, db := newWorld(b, publishing(what)), openBare(b)
+	return func() time.Duration {
 		var commits []store.Commit
 		for range atATime {
 			j := w.newJob(source.batch())
@@ -137,22 +149,20 @@ func benchBare(b *testing.B, what string, source *fakes) float64 {
 			}
 			commits = append(commits, j.commit)
 		}
-		b.StartTimer()
 		begun := time.Now()
 		for _, commit := range commits {
 			if err := db.commit(b.Context(), commit); err != nil {
 				b.Fatal(err)
 			}
 		}
-		spent += time.Since(begun)
+		return time.Since(begun)
 	}
-	return perSecond(b, source, spent)
 }
 
 // bare is a database with the store's tables and without the store.
 type bare struct {
-	db                   *sql.DB
-	alert, event, marked *sql.Stmt
+	db                            *sql.DB
+	alert, event, marked, counted *sql.Stmt
 }
 
 func openBare(b *testing.B) *bare {
@@ -187,7 +197,8 @@ func openBare(b *testing.B) *bare {
   VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9,$10,$11,$12,$13,$14,$15,$16,$17) ON CONFLICT DO NOTHING`),
 		event: prepare(`INSERT INTO outbox (event_id, destination, seq, kind, cluster, body, state, attempts, created, due, sent, seen, fault)
   VALUES ($1,$2,0,$3,$4,$5,'pending',0,0,0,0,0,'') ON CONFLICT DO NOTHING`),
-		marked: prepare(`INSERT INTO bookmarks (source, mark) VALUES ($1,$2) ON CONFLICT (source) DO UPDATE SET mark=excluded.mark`),
+		counted: prepare(`UPDATE history SET writes=writes+1`),
+		marked:  prepare(`INSERT INTO bookmarks (source, mark) VALUES ($1,$2) ON CONFLICT (source) DO UPDATE SET mark=excluded.mark`),
 	}
 }
 
@@ -215,6 +226,9 @@ func (d *bare) commit(ctx context.Context, c store.Commit) error {
 		if _, err := marked.ExecContext(ctx, source, mark); err != nil {
 			return err
 		}
+	}
+	if _, err := tx.StmtContext(ctx, d.counted).ExecContext(ctx); err != nil {
+		return err
 	}
 	return tx.Commit()
 }
