@@ -105,8 +105,9 @@ func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, e
 	}
 	accepted := make([]Accepted, 0, len(parsed))
 	for _, a := range parsed {
-		p.report(Arrived{a.Source, a.Alert, !known[a.Alert.Key]})
-		if !known[a.Alert.Key] {
+		first := !known[a.Alert.Key] && !p.pending.keys[a.Alert.Key]
+		p.report(Arrived{a.Source, a.Alert, first})
+		if first {
 			known[a.Alert.Key] = true // a second arrival may be in the same batch
 			accepted = append(accepted, a)
 		}

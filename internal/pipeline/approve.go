@@ -29,7 +29,7 @@ func TermsOf(cfg config.Config, act escalation.Action) approval.Terms {
 }
 
 // addApproval gathers the question to people that follows from a decision, and the event that asks them.
-func (p *Pipeline) addApproval(j *job, d Decided, snap *snapshot) {
+func (p *Pipeline) addApproval(j *job, d *Decided, snap *snapshot) {
 	act := d.Decision.Asks
 	if act == escalation.Record || d.before != nil && d.before.Decision.Asks == act { // or they were asked about this alert
 		return

@@ -36,7 +36,7 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 	for _, problem := range out.Decision.Problems {
 		p.report(report.Failure("decide: a rule could not be evaluated", nil, report.Fields{"problem": problem}))
 	}
-	out.Incident = snap.joinIncident(out)
+	out.Incident = snap.joinIncident(&out)
 	if out.leadsToIntent() {
 		out.plan = response.NewPlanID()
 	}
@@ -48,7 +48,7 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 // eventOf makes the event about a decided alert; nil: it is worth none. What a response of ours has caused is told by
 // the events about the response.
 func (p *Pipeline) eventOf(d Decided, snap *snapshot) *event.Event {
-	if snap.triggers[d.Alert.Key].Plan != "" || (d.before == nil || d.before.Event == nil) && !p.worthPublishing(d) {
+	if snap.triggers[d.Alert.Key].Plan != "" || (d.before == nil || d.before.Event == nil) && !p.worthPublishing(&d) {
 		return nil
 	}
 	if d.Alert.Record != nil {
@@ -66,7 +66,7 @@ func (p *Pipeline) eventOf(d Decided, snap *snapshot) *event.Event {
 }
 
 // leadsToIntent says whether a response is to follow, unless an earlier decision about the same alert led to one.
-func (d Decided) leadsToIntent() bool {
+func (d *Decided) leadsToIntent() bool {
 	return d.Decision.Carried() && (d.before == nil || !d.before.Decision.Carried())
 }
 
@@ -78,13 +78,13 @@ var eventAgain = map[string]func(escalation.Input, escalation.Decision, string) 
 // publishLevel is the level from which every alert is published.
 const publishLevel = 7
 
-func (p *Pipeline) worthPublishing(d Decided) bool {
+func (p *Pipeline) worthPublishing(d *Decided) bool {
 	return p.cfg.Publish.What == "all" || d.Alert.Rule.Level >= publishLevel || d.Decision.Wanted >= escalation.Watch ||
 		isNewcomer(d) && p.worthOwnEvent(d, d.Input.Now)
 }
 
 // intent is the response that the decision asks for; ok is false where it asks for none.
-func (d Decided) intent(now time.Time) (intent response.Intent, ok bool, err error) {
+func (d *Decided) intent(now time.Time) (intent response.Intent, ok bool, err error) {
 	if !d.leadsToIntent() && !d.unordered {
 		return response.Intent{}, false, nil
 	}
@@ -97,7 +97,7 @@ func (d Decided) intent(now time.Time) (intent response.Intent, ok bool, err err
 }
 
 // trigger is why a response follows, or people are asked about one.
-func (d Decided) trigger(now time.Time) response.Trigger {
+func (d *Decided) trigger(now time.Time) response.Trigger {
 	return response.Trigger{
 		Decision: d.Decision, AlertID: d.Alert.ID, AlertKey: d.Alert.Key.String(), Agent: event.AgentOf(d.Alert),
 		Evidence: response.EvidenceOf(d.Alert, now.Sub(d.Arrived)), Subject: d.Seen.Subject, Name: d.Identity.Name(), Whom: d.whom(), Incident: d.incidentID(), Plan: d.plan,

@@ -38,7 +38,7 @@ func (h *held) add(id string, now time.Time) (fresh, last bool) {
 // recordHeld has the ledger say that rules asked for an act which does not follow: once for each incident, act, rule
 // and reason a day. What follows comes into the ledger with its intent, and anybody can write what comes from elsewhere
 // than Vault.
-func (p *Pipeline) recordHeld(j *job, d Decided, now time.Time) {
+func (p *Pipeline) recordHeld(j *job, d *Decided, now time.Time) {
 	if d.Decision.Wanted <= escalation.Notify || d.Decision.Carried() || d.Foreign() {
 		return
 	}

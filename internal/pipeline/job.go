@@ -33,6 +33,7 @@ type job struct {
 	rows         []unwritten    // of decided alerts
 	echoes       []*alert.Alert // events of ours that are back
 	lines, bytes int            // that were read
+	backlog      bool           // the batch is full, and more lines wait behind it
 	acting       bool           // a rule could act on one of the alerts
 }
 
@@ -101,6 +102,7 @@ func (p *Pipeline) prepare(ctx context.Context, j *job) error {
 // decideBatch decides about every alert and gathers what follows. It cannot fail: what it needs was read before.
 func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	j.commit.At = snap.now
+	j.result.Decided = slices.Grow(j.result.Decided, len(j.identified))
 	for _, echo := range j.echoes {
 		j.commit.Seen = append(j.commit.Seen, echo.Own.EventID)
 	}
@@ -119,13 +121,13 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 			p.addLate(j, identified, snap)
 		default:
 			d := p.decide(p.observe(identified), snap)
-			p.addDecided(j, d, snap)
+			p.addDecided(j, &d, snap)
 			if !j.dry {
-				p.addNewcomer(d, snap)
-				p.addForeignSeal(d, snap)
+				p.addNewcomer(&d, snap)
+				p.addForeignSeal(&d, snap)
 			}
-			p.prove(j, d, snap)
-			p.awaitProof(d)
+			p.prove(j, &d, snap)
+			p.awaitProof(&d)
 			if !j.dry {
 				p.leaveToResponse(d)
 			}
@@ -170,7 +172,7 @@ func (p *Pipeline) addOwn(j *job, in Identified) bool {
 }
 
 // addDecided gathers what a decided alert leads to.
-func (p *Pipeline) addDecided(j *job, d Decided, snap *snapshot) {
+func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 	p.decided(j, d, firstRow)
 	if j.dry {
 		return
@@ -184,24 +186,24 @@ func (p *Pipeline) addDecided(j *job, d Decided, snap *snapshot) {
 	p.addApproval(j, d, snap)
 	p.addSuspect(j, d, snap)
 	if p.mayImprove(d) {
-		p.late.add(d, snap.now)
+		p.late.add(*d, snap.now)
 	}
 }
 
 // decided takes a decided alert into the result, and reports it. Its row is written when all of the batch are decided.
-func (p *Pipeline) decided(j *job, d Decided, row rowKind) {
+func (p *Pipeline) decided(j *job, d *Decided, row rowKind) {
 	j.rows = append(j.rows, unwritten{len(j.result.Decided), row})
-	j.result.Decided = append(j.result.Decided, d)
+	j.result.Decided = append(j.result.Decided, *d)
 	p.report(&j.result.Decided[len(j.result.Decided)-1])
 }
 
-func encodeFailure(d Decided, err error) report.Entry {
+func encodeFailure(d *Decided, err error) report.Entry {
 	return report.Failure("keep: an alert is stored without its decision, which could not be encoded", err, report.Fields{"alert": d.Alert.ID})
 }
 
 // addSuspect keeps a suspect in the same commit that says that its line was read: the screen remembers it only for as
 // long as this process lives.
-func (p *Pipeline) addSuspect(j *job, d Decided, snap *snapshot) {
+func (p *Pipeline) addSuspect(j *job, d *Decided, snap *snapshot) {
 	if d.Verdict != screen.Suspect && d.Verdict != screen.Stranger {
 		return
 	}
@@ -214,7 +216,7 @@ func (p *Pipeline) addSuspect(j *job, d Decided, snap *snapshot) {
 }
 
 // addIntent gathers the response that was decided on.
-func (p *Pipeline) addIntent(j *job, d Decided, snap *snapshot) {
+func (p *Pipeline) addIntent(j *job, d *Decided, snap *snapshot) {
 	p.recordHeld(j, d, snap.now)
 	switch intent, ok, err := d.intent(snap.now); {
 	case err != nil:

@@ -40,7 +40,7 @@ type waiting struct {
 }
 
 // mayImprove says whether a better answer may come. About a hashed accessor none comes but from an index.
-func (p *Pipeline) mayImprove(d Decided) bool {
+func (p *Pipeline) mayImprove(d *Decided) bool {
 	return d.Alert.Record != nil && d.Identity.MayImprove() && (d.Identity.Why != identity.ReasonHashed || p.indexed[d.Cluster])
 }
 
@@ -209,21 +209,21 @@ func (p *Pipeline) addLate(j *job, in Identified, snap *snapshot) {
 	seen := in.before.Seen
 	seen.Subject = in.subject()
 	d := p.decide(Observed{Identified: in, Seen: seen, common: in.before.common}, snap)
-	p.decided(j, d, lateRow)
+	p.decided(j, &d, lateRow)
 	if j.dry {
 		return
 	}
 	if d.Event != nil {
 		p.publish(j, *d.Event, d.Alert)
 	}
-	p.addIntent(j, d, snap)
-	p.addApproval(j, d, snap)
+	p.addIntent(j, &d, snap)
+	p.addApproval(j, &d, snap)
 	if in.awaited == awaitsIdentity {
 		j.commit.Waits = append(j.commit.Waits, store.Wait{Key: d.Alert.Key, Awaits: awaitsIdentity})
 	} else { // it may still wait for a better identity
 		p.late.replace(d)
 	}
-	p.awaitProof(d)
+	p.awaitProof(&d)
 	if in.awaited != awaitsResponse { // or else none was under way, and it is taken off the list when this is kept
 		p.leaveToResponse(d)
 	}

@@ -55,7 +55,7 @@ func (p *Pipeline) leaveToResponse(d Decided) {
 }
 
 // hasActed says whether an earlier decision about the alert has led to a response: then it is left to its own.
-func (d Decided) hasActed() bool {
+func (d *Decided) hasActed() bool {
 	for before := d.before; before != nil; before = before.before {
 		if before.Decision.Carried() {
 			return true

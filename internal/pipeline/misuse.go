@@ -72,7 +72,7 @@ func (p *Pipeline) misuse(snap *snapshot, key [2]string, a *alert.Alert) {
 }
 
 // addForeignSeal reports a seal with the sealer's token that no plan of ours asked for. The rules take it for ours.
-func (p *Pipeline) addForeignSeal(d Decided, snap *snapshot) {
+func (p *Pipeline) addForeignSeal(d *Decided, snap *snapshot) {
 	_, planned := snap.triggers[d.Alert.Key]
 	_, seals := sealing(d.Alert)
 	if !seals || planned || d.Alert.Record == nil || !d.Alert.InGroup(alert.GroupSealer) {
@@ -118,12 +118,12 @@ func (p *Pipeline) explain(now time.Time) (misuses []unexplained) {
 
 // joinIncident adds a decided alert to its subject's incident. What our own token does is not counted here: whether it
 // was us is found out later.
-func (snap *snapshot) joinIncident(d Decided) *incident.Incident {
+func (snap *snapshot) joinIncident(d *Decided) *incident.Incident {
 	if cause, ok := snap.triggers[d.Alert.Key]; ok {
-		return snap.joinSealingIncident(d, cause)
+		return snap.joinSealingIncident(*d, cause)
 	}
 	if u, ok := snap.unordered[d.Alert.Key]; ok {
-		return snap.joinUnordered(d, u)
+		return snap.joinUnordered(*d, u)
 	}
 	if d.Verdict == screen.Suspect {
 		if n := snap.incidents[misused(d.Cluster, event.DaemonsToken)]; n != nil && n.Open(d.Alert.Timestamp) {

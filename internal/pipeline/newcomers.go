@@ -32,10 +32,10 @@ func newcomersOf(cluster string) [2]string { return [2]string{cluster, "newcomer
 
 // isNewcomer says whether the alert is the first of its actor that day. Our own token does not count: it is mostly us,
 // a moment too early.
-func isNewcomer(d Decided) bool { return d.Seen.FirstToday && d.Verdict != screen.Suspect }
+func isNewcomer(d *Decided) bool { return d.Seen.FirstToday && d.Verdict != screen.Suspect }
 
 // worthOwnEvent says whether a newcomer is worth an event of its own: everybody with an entity, and few of the others.
-func (p *Pipeline) worthOwnEvent(d Decided, now time.Time) bool {
+func (p *Pipeline) worthOwnEvent(d *Decided, now time.Time) bool {
 	switch who := d.Identity; {
 	case who.Entity != nil:
 		return true
@@ -58,7 +58,7 @@ func (p *Pipeline) newcomersAt(cluster string) *newcomers {
 }
 
 // addNewcomer counts a newcomer that has no event of its own.
-func (p *Pipeline) addNewcomer(d Decided, snap *snapshot) {
+func (p *Pipeline) addNewcomer(d *Decided, snap *snapshot) {
 	if d.Event != nil || !isNewcomer(d) || snap.triggers[d.Alert.Key].Plan != "" {
 		return
 	}

@@ -93,7 +93,7 @@ func TestEverybodyWithAnEntityIsAnEventOfHisOwn(t *testing.T) {
 		d := Decided{}
 		d.Cluster, d.Seen.FirstToday = "prod", true
 		d.Identity = identity.Identity{Confidence: identity.Unconfirmed, Why: identity.ReasonUnreachable, Entity: &identity.Entity{ID: fmt.Sprint(i)}}
-		if !w.worthOwnEvent(d, w.clock.now()) {
+		if !w.worthOwnEvent(&d, w.clock.now()) {
 			t.Errorf("the %dth person is not told", i)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // offspring is what the actor of an alert got with its token. When that is revoked, it has to end, too.
-func (d Decided) offspring() []lockout.Offspring {
+func (d *Decided) offspring() []lockout.Offspring {
 	record := d.Alert.Record
 	if record == nil || record.Cut || record.Outcome() != alert.Done || record.Login() || d.Cluster == "" || d.Foreign() {
 		return nil
@@ -37,7 +37,7 @@ func (d Decided) offspring() []lockout.Offspring {
 
 // replacement is the secret that the actor has written anew, or the certificate that it has revoked. The checklist of
 // an incident goes by it.
-func (d Decided) replacement() []store.Memory {
+func (d *Decided) replacement() []store.Memory {
 	record := d.Alert.Record
 	if record == nil || !record.Replaces() || d.Cluster == "" || d.Foreign() {
 		return nil
@@ -46,7 +46,7 @@ func (d Decided) replacement() []store.Memory {
 }
 
 // whom is whose access a response could take away, and on which machine it was used.
-func (d Decided) whom() response.Whom {
+func (d *Decided) whom() response.Whom {
 	whom := lockout.WhomOf(d.Identity)
 	whom.Host = d.Input.State.Host
 	return whom

@@ -125,6 +125,7 @@ type Pipeline struct {
 	nodes     map[[2]string][]string // by cluster and agent
 	incidents *otter.Cache[[2]string, *incident.Incident]
 
+	pending              pendingCommit
 	rulesKept            time.Time // when the store was last told which rules decide
 	keepEvery, lookEvery time.Duration
 	noSourcesReported    string      // the day of the last report
@@ -229,20 +230,17 @@ func (p *Pipeline) Take(ctx context.Context, batch Batch) (Result, error) {
 
 // process takes a job from where it is to its end.
 func (p *Pipeline) process(ctx context.Context, j *job) error {
-	if j.Source != "" && j.Bookmark == "" { // nothing came
-		p.handledUntil(j)
-		return nil
-	}
-	if err := p.prepare(ctx, j); err != nil {
-		p.report(CommitResult{Err: err})
-		return err
-	}
-	if !j.empty() {
-		if err := p.commit(ctx, j); err != nil {
+	nothingCame := j.Source != "" && j.Bookmark == ""
+	if !nothingCame {
+		if err := p.prepare(ctx, j); err != nil {
+			p.report(CommitResult{Err: err})
 			return err
 		}
 	}
-	if !j.Until.IsZero() {
+	if err := p.commit(ctx, j); err != nil {
+		return err
+	}
+	if nothingCame || !j.Until.IsZero() {
 		p.handledUntil(j)
 	}
 	return nil
@@ -254,20 +252,4 @@ func (p *Pipeline) handledUntil(j *job) {
 		p.catchingUp.Store(false)
 	}
 	p.deps.OnRead(j.Source, j.Until)
-}
-
-func (p *Pipeline) commit(ctx context.Context, j *job) error {
-	began := time.Now()
-	err := p.deps.Store.Commit(ctx, j.commit)
-	p.report(CommitResult{Took: time.Since(began), Err: err})
-	if err != nil {
-		return err
-	}
-	for _, n := range j.commit.Incidents {
-		p.incidents.Set([2]string{n.Cluster, n.Subject}, &n)
-	}
-	if j.result.Events+j.result.Intents > 0 {
-		p.deps.Committed(j.result.Events, j.result.Intents)
-	}
-	return nil
 }

@@ -1,9 +1,10 @@
 package pipeline
 
 import (
-	"encoding/json"
 	"errors"
 	"time"
+
+	"github.com/goccy/go-json"
 
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/grounds"
@@ -36,7 +37,7 @@ func (p *Pipeline) addRows(j *job) {
 	})
 	for i, row := range rows {
 		if errs[i] != nil {
-			p.report(encodeFailure(j.result.Decided[j.rows[i].decided], errs[i]))
+			p.report(encodeFailure(&j.result.Decided[j.rows[i].decided], errs[i]))
 		}
 		switch j.rows[i].kind {
 		case lateRow:
@@ -59,14 +60,14 @@ func (p *Pipeline) addRows(j *job) {
 func (d *Decided) row(rules string) (store.Alert, error) {
 	row := d.Accepted.row("decided")
 	row.Subject, row.Incident = d.Seen.Subject, d.incidentID()
-	decision, notDecision := json.Marshal(d.Decision)
-	who, notWho := json.Marshal(d.Identity)
+	decision, notDecision := json.Marshal(&d.Decision)
+	who, notWho := json.Marshal(&d.Identity)
 	wentBy, notGrounds := grounds.Write(grounds.Grounds{Input: d.Input, Rules: rules})
 	row.Decision, row.Identity, row.Grounds = string(decision), string(who), wentBy
 	return row, errors.Join(notDecision, notWho, notGrounds)
 }
 
-func (a Accepted) row(outcome string) store.Alert {
+func (a *Accepted) row(outcome string) store.Alert {
 	return store.Alert{
 		Key: a.Alert.Key, AlertID: a.Alert.ID, Node: a.Alert.Node, At: a.Alert.Timestamp, Source: a.Source,
 		Kind: string(a.Alert.Kind), RuleID: a.Alert.Rule.Shown(), Level: a.Alert.Rule.Level, Agent: string(a.Alert.Agent.ID),

@@ -34,6 +34,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	jobs, better := make(chan *job), make(chan []answer) // unbuffered: work waits in files, not in memory
 	p.catchingUp.Store(true)
 	p.restoreWaits()
+	defer p.pending.writing.Wait()
 	readers, reading := errgroup.WithContext(ctx)
 	readers.Go(func() error { return p.retryLookups(reading, better) })
 	copying := make(chan func())
@@ -49,6 +50,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 		p.report(Heartbeat{})
 		select {
 		case j := <-jobs:
+			j.backlog = j.full() && j.Until.IsZero()
 			behind := p.catchingUp.Load()
 			p.processWithRetry(ctx, j)
 			if behind && !p.catchingUp.Load() { // a daemon that crashes again and again may not live until the first tick
@@ -61,6 +63,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 		case <-ticks.C:
 			p.processWithRetry(ctx, p.newJob(Batch{}))
 		case copyPart := <-copying:
+			_ = p.pending.wait() // it fails only when ctx has ended
 			copyPart()
 		case <-reading.Done():
 		}
@@ -111,13 +114,18 @@ func (p *Pipeline) partsOf(ctx context.Context, copying chan<- func()) func() (o
 
 // processWithRetry goes on with a batch until it is kept or ctx ends; then it is read again after the restart.
 func (p *Pipeline) processWithRetry(ctx context.Context, j *job) (kept bool) {
+	return p.retry(ctx, func() error { return p.process(ctx, j) }) == nil
+}
+
+// retry tries something with the store until it succeeds or ctx ends.
+func (p *Pipeline) retry(ctx context.Context, try func() error) error {
 	return afterFailure.Retry(ctx, func() error {
-		err := p.process(ctx, j)
+		err := try()
 		p.report(Heartbeat{})
 		return err
 	}, func(err error, again time.Duration) {
 		p.report(report.Failure("pipeline: alerts could not be written to the store; the daemon tries again", err, report.Fields{"again_in": again.String()}))
-	}) == nil
+	})
 }
 
 // limits bound one batch: enough to make a transaction worth its sync, little enough to be quick.

@@ -27,7 +27,7 @@ func (p *Pipeline) recordSeals(ctx context.Context, batch []Identified) error {
 }
 
 // sealing says who tells of a sealing in this alert, and when it was; an empty witness: it is about something else.
-func (in Identified) sealing() (sealwatch.Witness, time.Time) {
+func (in *Identified) sealing() (sealwatch.Witness, time.Time) {
 	a := in.Alert
 	switch {
 	case a.Operational != nil:

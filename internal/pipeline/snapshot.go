@@ -101,9 +101,9 @@ func (p *Pipeline) loadIncident(ctx context.Context, snap *snapshot, key [2]stri
 	return err
 }
 
-func (in Identified) incidentKey() [2]string { return [2]string{in.Cluster, in.subject()} }
+func (in *Identified) incidentKey() [2]string { return [2]string{in.Cluster, in.subject()} }
 
-func (in Identified) own() bool { return in.Verdict == screen.Lookup }
+func (in *Identified) own() bool { return in.Verdict == screen.Lookup }
 
 // State reads how things stand now with the guards for an alert that was decided on before. It may be called beside
 // everything else.

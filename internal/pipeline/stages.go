@@ -61,7 +61,7 @@ type (
 
 // subject is the key that acts are counted under: the identity's, else for acts of nobody the address. An alert that
 // belongs to an incident stays with its subject.
-func (in Identified) subject() string {
+func (in *Identified) subject() string {
 	if in.before != nil && in.before.Incident != nil {
 		return in.before.Incident.Subject
 	}
@@ -72,7 +72,7 @@ func (in Identified) subject() string {
 	return subject
 }
 
-func (d Decided) incidentID() string {
+func (d *Decided) incidentID() string {
 	if d.Incident == nil {
 		return ""
 	}

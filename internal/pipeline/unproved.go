@@ -11,7 +11,7 @@ const maxUnproved = 256
 
 // awaitProof lets an alert wait that asks for an act on a claim which is not proved. Of each token or address the
 // latest one waits: later records are nearer to it.
-func (p *Pipeline) awaitProof(d Decided) {
+func (p *Pipeline) awaitProof(d *Decided) {
 	evidence := d.Input.Evidence
 	if evidence == nil || evidence.Verdict() == escalation.Proved || d.common == "" || d.Decision.Wanted <= escalation.Notify {
 		return
@@ -26,17 +26,22 @@ func (p *Pipeline) awaitProof(d Decided) {
 		p.forgetUnproved(0)
 	}
 	d.Line.Text = nil // it may be megabytes, and was read
-	p.unproved = append(p.unproved, d)
-	p.proving.set(d.Alert.Key, waiting{decided: d, since: d.Input.Now})
+	p.unproved = append(p.unproved, *d)
+	p.proving.set(d.Alert.Key, waiting{decided: *d, since: d.Input.Now})
 }
 
 // waiting is the place of the alert that waits for records like d's; -1 if there is none.
-func (p *Pipeline) waiting(d Decided) int {
-	return slices.IndexFunc(p.unproved, func(u Decided) bool { return u.common == d.common })
+func (p *Pipeline) waiting(d *Decided) int {
+	for i := range p.unproved { // by index: each has 4 kB
+		if p.unproved[i].common == d.common {
+			return i
+		}
+	}
+	return -1
 }
 
 // prove decides again about an alert that waits for proof, if the records that came with d are the proof.
-func (p *Pipeline) prove(j *job, d Decided, snap *snapshot) {
+func (p *Pipeline) prove(j *job, d *Decided, snap *snapshot) {
 	i := p.waiting(d)
 	if i < 0 {
 		return

@@ -124,7 +124,7 @@ func (p *Pipeline) addChangedWaits(j *job, awaits string, changed waits) {
 		if w.decided.Alert != nil {
 			text, err := json.Marshal(kept(&w.decided))
 			if err != nil {
-				p.report(encodeFailure(w.decided, err))
+				p.report(encodeFailure(&w.decided, err))
 			}
 			wait.Detail = string(text)
 		}
