@@ -234,7 +234,6 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 		return err
 	}
 	d.served = true
-	limitMemory(inst.cfg)
 	inst.route(ctx)
 	inst.currentResolvers.Store(inst.resolvers)
 	inst.monitor.setCurrent(inst)
@@ -257,6 +256,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { inst.watchReadiness(ctx); return nil })
 	running.Go(func() error { inst.watchHosts(ctx); return nil })
 	running.Go(func() error { inst.runDrills(ctx); return nil })
+	running.Go(func() error { limitMemory(ctx); return nil })
 	running.Go(func() error { return inst.runPruning(ctx) })
 	running.Go(func() error { return inst.runLedger(ctx) })
 	running.Go(func() error { return inst.runStoreMark(ctx) })

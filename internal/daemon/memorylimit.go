@@ -1,32 +1,35 @@
 package daemon
 
 import (
+	"context"
 	"os"
 	"runtime/debug"
+	"runtime/metrics"
+	"time"
 
-	"custom-vault/internal/config"
+	"custom-vault/internal/wait"
 )
 
-// What the Go runtime may hold. The program's text and SQLite's page caches, some 30 MiB, come on top of it.
+// What the Go runtime may hold, in bytes. The program's text and SQLite's page caches, some 35 MiB, come on top of it.
 const (
-	baseMemory   = 44 << 20 // three quarters more than is alive while a million alerts are taken
-	perIdentity  = 3 << 10  // bytes of an answer in the cache, its entity and its reach included
-	garbageShare = 50       // GOGC: the memory is the manager's, and its processors are rarely busy
+	leastMemory   = 44 << 20
+	runtimeMemory = 16 << 20 // stacks, the collector's tables, and pages that are half used
 )
 
-// limitMemory tells the runtime to give memory back rather than to keep it for later. The limit is a soft one: where
-// more than that is alive, collecting costs more, and nothing fails. GOGC and GOMEMLIMIT have the last word.
-func limitMemory(cfg config.Config) {
-	limit := int64(baseMemory)
-	for _, cluster := range cfg.Clusters {
-		if cluster.HasToken() {
-			limit += int64(cfg.Lookup.Entries) * perIdentity
-		}
+// memoryLimit leaves room for a quarter of garbage beside what is alive. A fixed limit would keep the collector running
+// without a pause once the windows of many subjects have grown past it.
+func memoryLimit(alive int64) int64 { return max(leastMemory, alive+alive/4+runtimeMemory) }
+
+// limitMemory has the runtime give memory back to the manager early, until ctx ends. The limit is a soft one: above it
+// collecting costs more, and nothing fails. GOMEMLIMIT has the last word.
+func limitMemory(ctx context.Context) {
+	if os.Getenv("GOMEMLIMIT") != "" {
+		return
 	}
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(garbageShare)
-	}
-	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(limit)
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1)) // as it was
+	alive := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	for wait.For(ctx, time.Second) {
+		metrics.Read(alive)
+		debug.SetMemoryLimit(memoryLimit(int64(alive[0].Value.Uint64())))
 	}
 }

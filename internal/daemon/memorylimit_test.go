@@ -1,0 +1,29 @@
+package daemon
+
+import (
+	"context"
+	"math"
+	"runtime"
+	"runtime/debug"
+	"sync"
+	"testing"
+
+	"custom-vault/test/testbed"
+)
+
+// With 10,000 subjects more was alive than the limit allowed, and the collector ran without a pause.
+func TestTheMemoryLimitGrowsWithWhatIsAlive(t *testing.T) {
+	t.Setenv("GOMEMLIMIT", "")
+	windows := make([]byte, 2*leastMemory)
+	runtime.GC()
+	ctx, stop := context.WithCancel(t.Context())
+	var limiting sync.WaitGroup
+	defer limiting.Wait()
+	defer stop()
+	limiting.Go(func() { limitMemory(ctx) })
+	testbed.Until(t, "a limit above what is alive", func() bool {
+		limit := debug.SetMemoryLimit(-1)
+		return limit > int64(len(windows)) && limit < math.MaxInt64
+	})
+	runtime.KeepAlive(windows)
+}
