@@ -11,6 +11,29 @@ import (
 	"time"
 )
 
+// samples is how many times a latency is taken: enough that the 99th percentile is more than one accident.
+const samples = 1000
+
+// latencies are the times that something took.
+type latencies []time.Duration
+
+// whenIdle takes the time of something, after a pause in which the daemon ends its work on the last line.
+func (l *latencies) whenIdle(do func()) {
+	time.Sleep(5 * time.Millisecond)
+	begun := time.Now()
+	do()
+	*l = append(*l, time.Since(begun))
+}
+
+// at is a percentile, in milliseconds.
+func (l latencies) at(share float64) float64 {
+	return slices.Sorted(slices.Values(l))[int(share*float64(len(l)-1))].Seconds() * 1000
+}
+
+func (l latencies) String() string {
+	return fmt.Sprintf("p50 %.1f ms, p99 %.1f ms", l.at(0.5), l.at(0.99))
+}
+
 // From a line on disk to its event at analysisd's socket, by a daemon that has nothing else to do: what the follower,
 // the stages, a durable commit, the publisher and its durable mark take together. Beside it is what nobody can do
 // without: the line written, two pages of a database synced one after the other, and a datagram.
@@ -22,7 +45,7 @@ func BenchmarkLineToDatagram(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			m := newManager(b, nowhere)
 			cmd := m.serve(b)
-			var took []time.Duration
+			var took latencies
 			buffer := make([]byte, 1<<16)
 			for b.Loop() {
 				line := variants(b, 1+len(took), 1)
@@ -38,24 +61,20 @@ func BenchmarkLineToDatagram(b *testing.B) {
 			}
 			terminate(b, cmd)
 			bare := bareLines(b, m, len(took))
-			at := func(times []time.Duration, share float64) float64 {
-				slices.Sort(times)
-				return times[int(share*float64(len(times)-1))].Seconds() * 1000
-			}
-			p50, p99 := at(took, 0.5), at(took, 0.99)
+			p50, p99 := took.at(0.5), took.at(0.99)
 			b.ReportMetric(p50, "p50-ms")
 			b.ReportMetric(p99, "p99-ms")
 			b.ReportMetric(0, "ns/op")
 			if len(took) > 1 {
 				fmt.Printf("line in %s to datagram, idle: p50 %.1f ms, p99 %.1f ms, %d lines; bare write, two syncs and a datagram: p50 %.1f ms, p99 %.1f ms; p99 is %.2f of 10 ms\n",
-					name, p50, p99, len(took), at(bare, 0.5), at(bare, 0.99), p99/10)
+					name, p50, p99, len(took), bare.at(0.5), bare.at(0.99), p99/10)
 			}
 		})
 	}
 }
 
 // bareLines does for each line what has to be done, on the same disk.
-func bareLines(b *testing.B, m *manager, n int) []time.Duration {
+func bareLines(b *testing.B, m *manager, n int) latencies {
 	b.Helper()
 	fatal := func(err error) {
 		b.Helper()

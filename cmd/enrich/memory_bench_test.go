@@ -54,7 +54,7 @@ func BenchmarkMemoryOverAMillionAlerts(b *testing.B) {
 					b.Fatal("the daemon does not take what is there")
 				}
 				seen = append(seen, statusOf(b, cmd.Process.Pid, "VmRSS"))
-				time.Sleep(50 * time.Millisecond)
+				time.Sleep(500 * time.Millisecond) // each question has the daemon count its outbox
 			}
 			seen = append(seen, statusOf(b, cmd.Process.Pid, "VmRSS"))
 			if fed+chunk >= million/4*(len(quarters)+1) {

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,41 +14,37 @@ import (
 )
 
 // BenchmarkLineToWebhook takes the time from a line on disk to its notification at an HTTPS receiver, by a daemon that
-// has nothing else to do. Beside it is a bare request of the same size to the same receiver.
+// has nothing else to do. Beside it is a bare request of the same size to the same receiver: over an open connection,
+// as the daemon has one, and over a new one, as a script that integratord starts needs one.
 func BenchmarkLineToWebhook(b *testing.B) {
 	m := newManager(b, nowhere)
 	s := newSIEM(b, m)
 	cmd := m.serve(b)
-	var took, bare []time.Duration
+	go drain(m)
 	client, message := s.Client(), make([]byte, 3000)
-	for b.Loop() {
-		n := len(took) + 1
-		line := variants(b, n, 1)
-		begun := time.Now()
-		write(b, m.alerts, line...)
-		s.await(b, n)
-		took = append(took, time.Since(begun))
-		begun = time.Now()
+	post := func() {
 		answer, err := client.Post(s.URL, "application/json", bytes.NewReader(message)) //nolint:noctx // a test
 		if err != nil {
 			b.Fatal(err)
 		}
 		_, _ = io.Copy(io.Discard, answer.Body)
 		answer.Body.Close()
-		bare = append(bare, time.Since(begun))
+	}
+	var took, fresh, open latencies
+	for b.Loop() {
+		for _, line := range variants(b, len(took)+1, samples) {
+			took.whenIdle(func() { write(b, m.alerts, line); s.await(b, len(took)+1) })
+			client.CloseIdleConnections()
+			fresh.whenIdle(post)
+			open.whenIdle(post)
+		}
 	}
 	terminate(b, cmd)
-	at := func(times []time.Duration, share float64) float64 {
-		slices.Sort(times)
-		return times[int(share*float64(len(times)-1))].Seconds() * 1000
-	}
-	b.ReportMetric(at(took, 0.5), "p50-ms")
-	b.ReportMetric(at(took, 0.99), "p99-ms")
+	b.ReportMetric(took.at(0.5), "p50-ms")
+	b.ReportMetric(took.at(0.99), "p99-ms")
 	b.ReportMetric(0, "ns/op")
-	if len(took) > 1 {
-		fmt.Printf("line in alerts.json to webhook, idle: p50 %.1f ms, p99 %.1f ms, %d lines; bare POST: p50 %.1f ms, p99 %.1f ms; p99 is %.1f times that, and %.2f of 1 s\n",
-			at(took, 0.5), at(took, 0.99), len(took), at(bare, 0.5), at(bare, 0.99), at(took, 0.99)/at(bare, 0.99), at(took, 0.99)/1000)
-	}
+	fmt.Printf("line in alerts.json to webhook, idle: %s; bare POST over an open connection: %s, ratio %.1f; over a new one: %s, ratio %.1f\n",
+		took, open, took.at(0.99)/open.at(0.99), fresh, took.at(0.99)/fresh.at(0.99))
 }
 
 // cpuOf is how long a process has had a processor (proc_pid_stat(5): fields 14 and 15, in hundredths of a second).

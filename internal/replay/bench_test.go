@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/metrics"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -19,10 +20,16 @@ import (
 	"custom-vault/internal/recorded"
 )
 
-// One day, replayed with the default rules, beside the same file read by gjson and nothing else. A million alerts:
-// REPLAY_ALERTS=1000000 go test -run '^$' -bench BesideParsing ./internal/replay
+// A day of a million alerts, replayed with the default rules, beside the same file read by gjson and nothing else. The
+// file takes 3 GB in the folder for temporary files. A quarter of a million shows that the memory is flat.
 func BenchmarkReplayBesideParsing(b *testing.B) {
-	number := max(dayAlerts(b), 50_000)
+	for _, number := range []int{250_000, 1_000_000} {
+		b.Run(strconv.Itoa(number), func(b *testing.B) { replayBesideParsing(b, number) })
+	}
+}
+
+func replayBesideParsing(b *testing.B, number int) {
+	b.Helper()
 	path := ordinaryDay(b, number)
 	var alone, whole spent
 	b.Run("gjson alone", func(b *testing.B) {
