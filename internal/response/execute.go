@@ -74,7 +74,7 @@ func (r *Responder) execute(ctx context.Context, plan *activePlan) error {
 				return err
 			}
 		case <-ticks.C:
-			if c.Now().Sub(c.asked) >= c.pace() {
+			if c.Now().Sub(c.asked) >= c.pace()-soon/2 { // a tick comes a little early as often as a little late
 				c.probeNodes(working)
 			}
 		case <-ctx.Done():
