@@ -224,7 +224,11 @@ func (w *Watch) recordStatus(ctx context.Context, name, node string, status Node
 	}
 	w.mu.Unlock()
 	if before != closed {
-		w.cfg.Report(report.Entry{Level: report.Warning, Text: "seal watch: the cluster was sealed (closed=true) or unsealed (closed=false)", Fields: report.Fields{"cluster": name, "node": node, "closed": closed}})
+		text := "seal watch: the cluster serves again"
+		if closed {
+			text = "seal watch: every node of the cluster is sealed"
+		}
+		w.cfg.Report(report.Entry{Level: report.Warning, Text: text, Fields: report.Fields{"cluster": name, "node": node, "closed": closed}})
 	}
 	if !keep {
 		return
