@@ -30,6 +30,7 @@ import (
 // node is sealed. Beside it, alternating with it, a bare client logs in to the same API, sends the same order to the
 // same agent, and asks Vault until it says that it is sealed. API, agent, vault-seal and Vault are in both.
 func BenchmarkDecisionToProved(b *testing.B) {
+	const rounds, settleTime = 41, 200 * time.Millisecond // the alerts of one round must not slow down the next
 	repository, err := filepath.Abs("../../..")
 	fatalIf(b, err)
 	s, err := service.Start(b.Context(), service.Config{
@@ -46,15 +47,22 @@ func BenchmarkDecisionToProved(b *testing.B) {
 	bare := bareClient{Site: s.Site, signer: signer{PrivateKey: private.(ed25519.PrivateKey)}}
 
 	var ours, theirs []time.Duration
-	for round := 1; b.Loop(); round++ {
-		ours = append(ours, ordered(b, s.Path("control.sock")))
+	unseal := func() {
+		time.Sleep(settleTime)
 		fatalIf(b, errors.Join(s.Vault.Unseal(b.Context()), s.Vault.WaitActive(b.Context())))
-		theirs = append(theirs, bare.seal(b, fmt.Sprintf("plan-%d", round)))
-		fatalIf(b, errors.Join(s.Vault.Unseal(b.Context()), s.Vault.WaitActive(b.Context())))
+		time.Sleep(settleTime)
+	}
+	for b.Loop() {
+		for range rounds {
+			ours = append(ours, ordered(b, s.Path("control.sock")))
+			unseal()
+			theirs = append(theirs, bare.seal(b, fmt.Sprintf("plan-%d", len(ours))))
+			unseal()
+		}
 	}
 	slices.Sort(ours)
 	slices.Sort(theirs)
-	middle := b.N / 2
+	middle := len(ours) / 2
 	b.ReportMetric(0, "ns/op") // of both together: means nothing
 	b.ReportMetric(float64(ours[middle].Microseconds())/1000, "ms/proved")
 	b.ReportMetric(float64(theirs[middle].Microseconds())/1000, "ms/bare")
@@ -85,7 +93,7 @@ func ordered(b *testing.B, socket string) time.Duration {
 	for {
 		switch s := ask(http.MethodGet, "/"+plan, ""); s.Get("state").String() {
 		case "waiting", "running":
-			time.Sleep(10 * time.Millisecond)
+			time.Sleep(100 * time.Millisecond) // the plan has the time; questions would only slow it down
 		case "closed":
 			return s.Get("began").Time().Add(time.Duration(s.Get("took_ms").Int()) * time.Millisecond).Sub(start)
 		default:
@@ -128,7 +136,13 @@ func (c bareClient) seal(b *testing.B, plan string) time.Duration {
 	token := gjson.Get(ask(http.MethodPost, "/security/user/authenticate", nil, func(r *http.Request) { r.SetBasicAuth(user.Name, user.Password) }), "data.token").String()
 	order := gjson.Get(c.signer.order(plan, site.Cluster, site.Agent, time.Minute, 0), "parameters.extra_args").Raw
 	ask(http.MethodPut, "/active-response?agents_list="+site.Agent, []byte(`{"command":"!vault-seal","arguments":`+order+`}`), func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) })
-	_, at, err := c.Vault.WaitSealed(b.Context())
-	fatalIf(b, err)
-	return at.Sub(start)
+	for ; ; time.Sleep(5 * time.Millisecond) { // as often as the daemon asks
+		status, err := c.Vault.SealStatus(b.Context())
+		switch took := time.Since(start); {
+		case err != nil || took > time.Minute:
+			b.Fatalf("not sealed after %s: %v", took, err)
+		case status.Sealed:
+			return took
+		}
+	}
 }
