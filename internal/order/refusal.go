@@ -24,6 +24,9 @@ type Host struct {
 // longestLife is more than the manager gives any order.
 const longestLife = 2 * time.Minute
 
+// Repeated is why a host refuses the second copy of an order. It may still be at work on the first.
+const Repeated = "this host has had it before: somebody has sent it again"
+
 // Refusal says why a host does not obey an order with a good signature. It is empty where the host is to obey.
 func (o Order) Refusal(h Host) string {
 	switch {
@@ -42,7 +45,7 @@ func (o Order) Refusal(h Host) string {
 	case o.Fence < h.Last.Fence:
 		return "a later plan has reached this host before: it was held up, or somebody has sent it again"
 	case o.Fence == h.Last.Fence && o.Step <= h.Last.Step:
-		return "this host has had it before: somebody has sent it again"
+		return Repeated
 	}
 	return ""
 }

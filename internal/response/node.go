@@ -7,6 +7,7 @@ import (
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/display"
+	"custom-vault/internal/order"
 	"custom-vault/internal/sealwatch"
 	"custom-vault/internal/wazuh"
 )
@@ -66,6 +67,9 @@ func (r *Report) failed() bool {
 
 // isOutcome tells the result of an order from a line about its progress, which must not replace that result.
 func (r *Report) isOutcome() bool {
+	if strings.HasSuffix(r.Text, order.Repeated) { // two addresses of the API can each deliver the same order
+		return false
+	}
 	return r.failed() || r.Level == alert.ReportSuccess || r.Level == alert.ReportStopped || r.Level == alert.ReportDrill || strings.HasPrefix(r.Text, sealedBefore)
 }
 

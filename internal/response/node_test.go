@@ -9,6 +9,7 @@ import (
 	"custom-vault/internal/alert"
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/ledger"
+	signing "custom-vault/internal/order"
 	. "custom-vault/internal/response"
 )
 
@@ -211,6 +212,22 @@ func TestAClusterThatWasSealedBeforeIsProvedInTheLedger(t *testing.T) {
 		w.respond(t)
 		if last, _, err := w.store.LastEntry(t.Context(), ledger.Proved, ledger.Unproved); err != nil || last.Kind != ledger.Proved {
 			t.Errorf("%+v, %v", last, err)
+		}
+	})
+}
+
+func TestAnOrderThatArrivesTwiceDoesNotEndThePlan(t *testing.T) {
+	t.Parallel()
+	in(t, []*agent{obeys()}, func(t *testing.T, w *world) {
+		w.agents["001"].after = 5 * time.Second
+		w.want(t, "int-1", decision())
+		r, end := w.run(t)
+		time.Sleep(time.Second)
+		r.Hear(Report{Plan: w.running(t).Plan, Agent: "001", Level: alert.ReportRefused, Text: "the order does nothing: " + signing.Repeated})
+		time.Sleep(time.Minute)
+		end()
+		if got := w.states(t); got != "dispatched sealed" {
+			t.Error(got)
 		}
 	})
 }
