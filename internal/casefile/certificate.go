@@ -43,7 +43,7 @@ func ReadCertificate(ctx context.Context, from *store.Reader, id string) (c Cert
 // closedBy are the plans that have sealed each node of a cluster.
 func closedBy(entries []ledger.Entry) (plans []string) {
 	for _, e := range entries {
-		if e.Kind == ledger.Proved && e.Action == "seal" && e.Act != "" {
+		if e.Kind == ledger.Proved && (e.Action == "seal" || e.Action == "follow") && e.Act != "" {
 			plans = append(plans, e.Act)
 		}
 	}

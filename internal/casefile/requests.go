@@ -83,12 +83,18 @@ func requestsOf(alerts []seen) []request {
 var noSecrets = []string{"sys/", "auth/", "identity/", "cubbyhole/"}
 
 // readsSecret says whether a request is for a secret, or for one that is made for it.
-func (r *request) readsSecret() bool {
-	record := r.in.Alert.Record
-	if record.Operation != "read" || slices.ContainsFunc(noSecrets, func(mount string) bool { return strings.HasPrefix(r.path, mount) }) {
+func (r *request) readsSecret() bool { return asksForSecret(r.in.Alert.Record, r.path) }
+
+// GivesSecret says whether a record shows that Vault has allowed somebody to read a secret.
+func GivesSecret(record *alert.Record) bool {
+	return asksForSecret(record, record.Path) && outcomeOf(record) == allowed
+}
+
+func asksForSecret(record *alert.Record, path string) bool {
+	if record.Operation != "read" || slices.ContainsFunc(noSecrets, func(mount string) bool { return strings.HasPrefix(path, mount) }) {
 		return false
 	}
-	inMount := strings.TrimPrefix(r.path, record.MountPoint)
+	inMount := strings.TrimPrefix(path, record.MountPoint)
 	return !strings.HasPrefix(inMount, "metadata/") && inMount != "config"
 }
 

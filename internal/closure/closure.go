@@ -29,8 +29,16 @@ type Certificate struct {
 	Closed    time.Time `json:"closed"` // when the last node was known to be closed
 	Orders    []Order   `json:"orders"` // the last one to each agent
 	Nodes     []Node    `json:"nodes"`
+	// LastRead is the last read of a secret that the daemon had seen in the audit log when it signed.
+	LastRead Read `json:"last_read,omitzero"`
 
 	Ledger ledger.Signed `json:"ledger"` // the head of the ledger that has all of this
+}
+
+// Read is a request for a secret that Vault has allowed.
+type Read struct {
+	At    time.Time `json:"at"` // by the audit log
+	Alert string    `json:"alert_sha256"`
 }
 
 // Order is one to an agent.
@@ -104,6 +112,9 @@ func (c Certificate) Write(w io.Writer, _ time.Time) error {
 			by = "vault-seal on agent " + string(n.Agent)
 		}
 		s.Say("", fmt.Sprintf("%s: %s at %s, by %s", n.Name, n.State, stamp(n.At), by))
+	}
+	if !c.LastRead.At.IsZero() {
+		s.Say("last read", stamp(c.LastRead.At)+", as far as the audit log had reached the manager")
 	}
 	s.Say("ordered by", c.OrderedBy)
 	for _, o := range c.Orders {

@@ -49,6 +49,7 @@ type instance struct {
 	lockouts   *lockout.Desk
 	closers    []func() error
 	inspection inspection
+	lastReads  lastReads
 	canaries   map[string]*canary.Canary // by cluster
 
 	ruleHash  string

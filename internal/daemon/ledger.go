@@ -200,6 +200,9 @@ func (inst *instance) certify(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if plan.Ended.After(inst.started) { // else the reads may be from after an unseal
+			certificate.LastRead = inst.lastReads.of(plan.Cluster)
+		}
 		text, err := certificate.Sign(inst.ledgerKey)
 		if errors.Is(err, closure.ErrOpen) { // an earlier release has not kept when each node was proved
 			continue

@@ -24,6 +24,7 @@ func (inst *instance) report(what any) {
 	inst.canaryBack(what)
 	if d, ok := what.(*pipeline.Decided); ok && inst.responder != nil {
 		inst.hearSealer(d)
+		inst.lastReads.note(d)
 	}
 }
 

@@ -60,7 +60,7 @@ const (
 // can says whether there is a way to carry an action out.
 func (r *Responder) can(action escalation.Action) bool {
 	_, act := r.Acts[action]
-	return act || action == escalation.Seal || action == escalation.Drill
+	return act || action == escalation.Seal || action == escalation.Drill || action == escalation.Follow
 }
 
 // carryOut works on a plan until it has ended. Here alone actions part.

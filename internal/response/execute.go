@@ -149,7 +149,7 @@ func (c *execution) stuck() bool {
 // publishStuck tells people early, and once, what is left to do by hand, while the plan goes on trying.
 func (c *execution) publishStuck(ctx context.Context) error {
 	work, tried := &c.plan.Work, c.Now().Sub(c.plan.Started)
-	if work.Told || c.plan.Action == escalation.Drill || len(c.probed) < len(work.Nodes) || !slices.ContainsFunc(c.plan.open(), func(n *Node) bool {
+	if work.Told || c.plan.Action != escalation.Seal || len(c.probed) < len(work.Nodes) || !slices.ContainsFunc(c.plan.open(), func(n *Node) bool {
 		return n.stuck() && tried >= troubleAfter || n.inTrouble() && tried >= 2*troubleAfter || tried >= 3*troubleAfter
 	}) {
 		return nil
@@ -230,6 +230,9 @@ func (c *execution) deliver(ctx context.Context, entry func() error) {
 
 // orderAgents sends orders to those agents that are to have one now, unless a guard holds them back.
 func (c *execution) orderAgents(ctx, working context.Context) error {
+	if c.plan.Action == escalation.Follow {
+		return nil
+	}
 	agents := c.agentsToOrder()
 	if len(agents) == 0 {
 		return c.checkUndone(ctx)
@@ -358,7 +361,7 @@ func (r *Responder) end(ctx context.Context, plan *activePlan) error {
 		ended = plan.proved() // somebody may have unsealed the cluster since, and be robbed already
 	}
 	state := outcome
-	if outcome == PlanClosed && !plan.ordered() {
+	if outcome == PlanClosed && !plan.ordered() && plan.Action != escalation.Follow {
 		state = PlanFound
 	}
 	kept, err := plan.stored(state, ended)

@@ -1,10 +1,8 @@
 package response
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"custom-vault/internal/alert"
@@ -37,37 +35,6 @@ func byReport(intent Intent) (Authority, error) {
 		return Authority{}, errors.New("nobody has reported a seal")
 	}
 	return Authority{action: escalation.Follow, orderedBy: "somebody else", trigger: trigger}, nil
-}
-
-// follower is the act that asks the nodes of a cluster whether they are sealed.
-type follower struct{ *Responder }
-
-// Step implements Act.
-func (f follower) Step(ctx context.Context, task Task) (Progress, error) {
-	target, ok := f.target(task.Cluster)
-	if !ok {
-		return Progress{Final: true, Why: noCluster}, nil
-	}
-	next := Progress{Things: make([]Thing, len(target.Nodes))}
-	var asking sync.WaitGroup
-	for i, node := range target.Nodes {
-		asking.Go(func() {
-			at := f.Now()
-			status, err := f.Prober.Look(ctx, task.Cluster, node.Name)
-			thing := Thing{Name: node.Name, Tried: true}
-			switch {
-			case err != nil:
-				thing.Detail = err.Error()
-			case status.Sealed:
-				thing.Proved = at
-			default:
-				thing.Detail = string(NodeServing)
-			}
-			next.Things[i] = thing
-		})
-	}
-	asking.Wait()
-	return next, nil
 }
 
 // followSentence is sentence for a seal that somebody else has ordered.

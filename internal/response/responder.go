@@ -102,13 +102,7 @@ func New(cfg Config) *Responder {
 	if cfg.EventsWritten == nil {
 		cfg.EventsWritten = func() {}
 	}
-	r := &Responder{Config: cfg, wake: wait.NewSignal(), began: cfg.Now(), reopened: make(map[string]bool), last: make(map[string]time.Time), heard: make(map[string][]Report), drilling: make(map[wazuh.AgentID]string)}
-	r.Acts = maps.Clone(cfg.Acts)
-	if r.Acts == nil {
-		r.Acts = make(map[escalation.Action]Act)
-	}
-	r.Acts[escalation.Follow] = follower{r}
-	return r
+	return &Responder{Config: cfg, wake: wait.NewSignal(), began: cfg.Now(), reopened: make(map[string]bool), last: make(map[string]time.Time), heard: make(map[string][]Report), drilling: make(map[wazuh.AgentID]string)}
 }
 
 // Wake says that there may be a new intent. It never blocks.

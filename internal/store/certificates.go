@@ -16,7 +16,7 @@ const certificates = "certificate"
 // Uncertified returns the plans that have closed their cluster since a time, and have no certificate of it.
 func (s *Store) Uncertified(ctx context.Context, since time.Time) ([]response.Plan, error) {
 	return list(ctx, s, "plans without a certificate", planFields, `SELECT `+planColumns+`
-  FROM plans AS p WHERE action='seal' AND state IN ('closed','found') AND ended>=$1
+  FROM plans AS p WHERE action IN ('seal','follow') AND state IN ('closed','found') AND ended>=$1
   AND NOT EXISTS (SELECT 1 FROM memories WHERE kind=$2 AND cluster=p.cluster AND subject=p.id) ORDER BY ended`, millis(since), certificates)
 }
 
