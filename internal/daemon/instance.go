@@ -42,6 +42,7 @@ type instance struct {
 	responder  *response.Responder
 	trial      *trial           // of the rules; nil in a dry run
 	seals      *sealwatch.Watch // nil in a dry run
+	prober     *prober          // nil in a dry run
 	api        *wazuhapi.Client // nil: none is configured
 	people     permission.Table // who may do what
 	approvals  *approval.Desk
@@ -115,6 +116,7 @@ func (inst *instance) watchSeals() error {
 		return &ConfigError{err}
 	}
 	inst.closers = append(inst.closers, func() error { nodes.close(); return nil })
+	inst.prober = nodes
 	inst.seals = sealwatch.New(sealwatch.Config{Prober: nodes, Store: inst.store, Nodes: nodesOf(inst.cfg), Started: inst.started, Report: inst.report})
 	return nil
 }
@@ -146,7 +148,7 @@ func (inst *instance) workers() error {
 	inst.lockouts = inst.newDesk()
 	inst.responder = response.New(response.Config{
 		Acts:  map[escalation.Action]response.Act{escalation.Revoke: lockout.Revoke{Desk: inst.lockouts}, escalation.Disable: lockout.Disable{Desk: inst.lockouts}},
-		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg),
+		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.unlisted,
 		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide), Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
 	})
 	inst.approvals = approval.NewDesk(approval.Config{

@@ -139,7 +139,7 @@ func (inst *instance) drillStanding(ctx context.Context, f *health.Standing) err
 func (inst *instance) outcome(ctx context.Context, plan response.Plan, now time.Time) (last response.Outcome, err error) {
 	last = response.OutcomeOf(plan)
 	cluster := inst.seals.Status(plan.Cluster)
-	last.Closed = last.Closed || cluster.Closed.After(last.Ended)
+	last.Closed = last.Closed || !last.Unlisted && cluster.Closed.After(last.Ended)
 	if last.Closed && last.Reopened.IsZero() && cluster.Open {
 		last.Reopened = now
 		err = inst.store.Reopened(ctx, plan.ID, now)

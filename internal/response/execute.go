@@ -41,6 +41,7 @@ type execution struct {
 	stuckSince time.Time              // since when no order closes what is open; zero: it may
 	reports    int                    // of agents that were entered
 	saved      []NodeState            // as the store has them
+	surveying  bool                   // the survey has no result yet
 	background sync.WaitGroup
 }
 
@@ -57,6 +58,7 @@ func (r *Responder) execute(ctx context.Context, plan *activePlan) error {
 	ticks := time.NewTicker(min(r.ProbeEvery, soon))
 	defer ticks.Stop()
 	c.probeNodes(working)
+	c.survey(working)
 	for c.enterReports(); !c.over(); c.enterReports() {
 		r.markActive(plan.lane())
 		if err := c.publishStuck(working); err != nil {
@@ -109,7 +111,7 @@ const timeOver = "the plan's time is over"
 // obeyed already.
 func (c *execution) over() bool {
 	switch {
-	case len(c.probed) < len(c.plan.Work.Nodes):
+	case c.surveying || len(c.probed) < len(c.plan.Work.Nodes):
 		return false
 	case c.plan.closed() || c.plan.Work.Stopped != "":
 		return true
@@ -192,7 +194,7 @@ func (c *execution) probeNodes(ctx context.Context) {
 			c.probed[node.Name] = true
 			continue
 		}
-		if c.probing[node.Name] {
+		if c.probing[node.Name] || node.Unlisted {
 			continue
 		}
 		c.probing[node.Name] = true
@@ -230,7 +232,7 @@ func (c *execution) deliver(ctx context.Context, entry func() error) {
 
 // orderAgents sends orders to those agents that are to have one now, unless a guard holds them back.
 func (c *execution) orderAgents(ctx, working context.Context) error {
-	if c.plan.Action == escalation.Follow {
+	if c.plan.Action == escalation.Follow || c.awaitsSurvey() {
 		return nil
 	}
 	agents := c.agentsToOrder()

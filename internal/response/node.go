@@ -41,6 +41,7 @@ type Node struct {
 	Raft      bool          `json:"raft,omitempty"`
 	Leads     bool          `json:"leads,omitempty"`       // or nobody has asked whether it does
 	KeyServer bool          `json:"auto_unseal,omitempty"` // a key service unseals it whenever it is started
+	Unlisted  bool          `json:"unlisted,omitempty"`    // the cluster has it, and the configuration does not
 
 	Delivery  Delivery  `json:"delivery,omitempty"` // of the last order
 	Reason    string    `json:"reason,omitempty"`   // why it did not go out
@@ -158,6 +159,8 @@ func (n *Node) detail() string {
 		return strings.Join(why, ", ")
 	}
 	switch {
+	case n.Unlisted:
+		add("belongs to the cluster and is missing in clusters[].nodes")
 	case n.Agent == "":
 		add("has no agent")
 	case n.Delivery != "" && n.Delivery != Sent:

@@ -1,6 +1,7 @@
 package response_test
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -228,6 +229,24 @@ func TestAnOrderThatArrivesTwiceDoesNotEndThePlan(t *testing.T) {
 		end()
 		if got := w.states(t); got != "dispatched sealed" {
 			t.Error(got)
+		}
+	})
+}
+
+func TestANodeThatTheConfigurationLacksKeepsThePlanOpen(t *testing.T) {
+	t.Parallel()
+	in(t, []*agent{obeys(), obeys()}, func(t *testing.T, w *world) {
+		w.config.Unlisted = func(context.Context, string) []string {
+			time.Sleep(time.Second)
+			if len(w.sent()) == 0 {
+				t.Error("the orders wait for a Vault that hangs")
+			}
+			return []string{"third"}
+		}
+		w.want(t, "int-1", decision())
+		w.respond(t)
+		if last := w.last(t); last.state != "partly" || !strings.HasPrefix(last.nodes, "vault-1: sealed; vault-2: sealed; third: unknown, belongs to the cluster") {
+			t.Errorf("%+v", last)
 		}
 	})
 }

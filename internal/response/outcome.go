@@ -17,6 +17,7 @@ type Outcome struct {
 	OrderedBy string    // by whom or what
 	Incident  string
 	Remaining string   // what was left to do, node by node; empty where it closed
+	Unlisted  bool     // the cluster has nodes that the configuration lacks
 	Mute      []string // nodes whose agents may have got an order, and have reported nothing
 }
 
@@ -34,6 +35,7 @@ func OutcomeOf(kept Plan) Outcome {
 	if !o.Closed {
 		o.Remaining = remaining(&plan)
 		for _, node := range plan.Work.Nodes {
+			o.Unlisted = o.Unlisted || node.Unlisted
 			if node.Reached && node.Said == nil {
 				o.Mute = append(o.Mute, node.Name)
 			}

@@ -65,7 +65,7 @@ func (p *activePlan) setNodes(target Target) {
 		p.Work.Nodes[i] = node
 	}
 	for _, old := range before {
-		if !slices.ContainsFunc(target.Nodes, func(n TargetNode) bool { return n.Name == old.Name }) {
+		if !old.Unlisted && !slices.ContainsFunc(target.Nodes, func(n TargetNode) bool { return n.Name == old.Name }) {
 			p.Work.Removed = append(p.Work.Removed, old.Name)
 		}
 	}

@@ -42,6 +42,8 @@ type Config struct {
 	Carrier Carrier // nil: no wazuh.api is configured, and every intent is dropped with that reason
 	Prober  Prober
 	Targets []Target
+	// Unlisted names the nodes that a cluster has beyond its target, each once. It returns within seconds. nil: none.
+	Unlisted func(ctx context.Context, cluster string) []string
 
 	// State says how things stand with the guards now, for the cluster that the alert belongs to now.
 	State func(ctx context.Context, a *alert.Alert) (escalation.State, error)

@@ -26,6 +26,7 @@ const (
 	Capabilities   = "sys/capabilities-accessor"
 	Accessors      = "auth/token/accessors"
 	AuditDevices   = "sys/audit"          // for enrich check
+	HAStatus       = "sys/ha-status"      // for seals and drills
 	EntityByID     = "identity/entity/id" // with an id behind it
 	GroupByID      = "identity/group/id"  // with an id behind it
 	AuditHash      = "sys/audit-hash"     // with a device behind it
@@ -47,6 +48,17 @@ func kindOf(path string) string {
 		}
 	}
 	return path
+}
+
+// Members gives the address that each unsealed node advertises, at most MaxList. It gives none if Vault does not answer.
+func (c *Cluster) Members(ctx context.Context) (addresses []string) {
+	answer, _ := c.Read(ctx, HAStatus)
+	nodes, _ := answer["nodes"].([]any)
+	for _, node := range nodes[:min(len(nodes), MaxList)] {
+		fields, _ := node.(map[string]any)
+		addresses = append(addresses, Fields(fields).Text("api_address"))
+	}
+	return addresses
 }
 
 // Hash gives the hash of a value as an audit device writes it.

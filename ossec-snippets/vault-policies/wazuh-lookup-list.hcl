@@ -17,6 +17,9 @@ path "auth/token/renew-self"      { capabilities = ["update"] }
 # sys/audit/NAME. The daemon works without this line.
 path "sys/audit" { capabilities = ["read", "sudo"] }
 
+# Lists the nodes of the cluster. Without it, a seal or a drill does not notice a standby that the configuration lacks.
+path "sys/ha-status" { capabilities = ["read"] }
+
 # The path of a LIST request ends with a slash. Vault demands sudo for this one.
 path "auth/token/accessors/" { capabilities = ["list", "sudo"] }
 

@@ -27,3 +27,6 @@ path "auth/token/renew-self"  { capabilities = ["update"] }
 # Lists the audit devices and their options, for `enrich check`. Vault demands sudo for this list. The token cannot enable or disable a device: that is
 # sys/audit/NAME. The daemon works without this line.
 path "sys/audit" { capabilities = ["read", "sudo"] }
+
+# Lists the nodes of the cluster. Without it, a seal or a drill does not notice a standby that the configuration lacks.
+path "sys/ha-status" { capabilities = ["read"] }
