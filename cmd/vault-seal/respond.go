@@ -76,6 +76,9 @@ func handle(ctx context.Context, r *reporter, configFile string, stdin *os.File)
 	case message.Action == sealing.Undo:
 		r.report(sealing.Info, sealing.NoNode, "nothing to do: a seal is not undone by a response that ends")
 		return exit.Done
+	case message.RollCall:
+		r.report(sealing.Info, sealing.NoNode, "roll call: vault-seal is installed")
+		return exit.Done
 	case configErr != nil:
 		r.report(sealing.Error, sealing.NoNode, "nothing was sealed: "+configErr.Error())
 		return exit.Usage

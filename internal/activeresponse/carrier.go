@@ -42,6 +42,9 @@ func (c *Carrier) carry(ctx context.Context, content order.Order) (response.Rece
 	} else if content.Action == order.Drill { // a plan alone is an order to seal
 		arguments = append(arguments, "order="+order.UnsignedDrill)
 	}
+	if content.RollCall {
+		arguments = append(arguments, order.RollCall)
+	}
 	outcome, err := c.api.ActiveResponse(ctx, content.Agent, wazuhapi.Order{Command: c.command, Arguments: arguments})
 	receipt := response.Receipt{Delivery: response.Unknown, Reason: string(outcome.Reason), Retry: outcome.Retry}
 	switch outcome.Delivery {

@@ -33,7 +33,12 @@ type Order struct {
 	// Fence is the plan's fencing number. A later plan has a greater one, so that an order of an earlier plan, which
 	// was held up on its way, is known as such.
 	Fence int64
+	// RollCall asks only whether vault-seal is there. It is not signed, and travels as the argument RollCall.
+	RollCall bool
 }
+
+// RollCall is the argument that makes vault-seal answer a drill at once, without a request to Vault.
+const RollCall = "roll-call"
 
 const (
 	version = "v1"

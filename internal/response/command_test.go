@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"custom-vault/internal/alert"
 	"custom-vault/internal/escalation"
 	. "custom-vault/internal/response"
 	"custom-vault/internal/store"
@@ -169,5 +170,25 @@ func TestASealDoesNotWaitForOtherResponses(t *testing.T) {
 			t.Errorf("told %s", got)
 		}
 		end()
+	})
+}
+
+func TestARollCallNamesWhoIsMuteAndLeavesNoEvent(t *testing.T) {
+	t.Parallel()
+	in(t, []*agent{says(alert.ReportDrill), says(alert.ReportDrill), says(alert.ReportDrill)}, func(t *testing.T, w *world) {
+		w.order(t, byAlice(escalation.Drill))
+		w.respond(t)
+		drill, _, err := w.store.LastDrill(t.Context(), "prod")
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.agents["002"], w.agents["003"] = sentInVain(), notActive()
+		if mute, err := w.responder.RollCall(t.Context(), drill); err != nil || strings.Join(mute, " ") != "vault-2" || w.states(t) != "drilled" {
+			t.Errorf("mute %q, events %s, %v", mute, w.states(t), err)
+		}
+		w.state.Halted = true
+		if _, err := w.responder.RollCall(t.Context(), drill); err != nil || len(w.sent()) != 2 {
+			t.Errorf("halted: orders %q, %v", w.sent(), err)
+		}
 	})
 }

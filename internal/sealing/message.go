@@ -25,17 +25,18 @@ const NoPlan = "none"
 
 // Message is what execd asks for.
 type Message struct {
-	Action Action
-	Plan   string // the plan that this run is a step of, or NoPlan
-	Signed string // the order as the manager has signed it, not verified yet; empty where nobody has
-	Drill  bool   // it asks for a drill without a signature
+	Action   Action
+	Plan     string // the plan that this run is a step of, or NoPlan
+	Signed   string // the order as the manager has signed it, not verified yet; empty where nobody has
+	Drill    bool   // it asks for a drill without a signature
+	RollCall bool   // it only asks whether this program is there
 	// Ignored counts the arguments that mean nothing here.
 	Ignored int
 }
 
 // ParseMessage reads the line that execd writes. Its command is the one at the top of the object, spelt exactly so and
 // given once; whatever the alert below it holds is never looked at, and nested deeper than encoding/json goes (10,000)
-// it is an error. Of the arguments plan=ID, order=SIGNED, check and drill have a meaning; a plan that is malformed is
+// it is an error. Of the arguments plan=ID, order=SIGNED, check, drill and roll-call have a meaning; a plan that is malformed is
 // ignored, because an order to seal should not fail for its label.
 func ParseMessage(line []byte) (Message, error) {
 	top, err := members(line)
@@ -74,6 +75,8 @@ func (m *Message) setArguments(arguments []json.RawMessage) {
 		case err == nil && text == "": // execd passes on empty ones
 		case text == "check", text == order.Drill, isSigned && signed == order.UnsignedDrill:
 			m.Drill = true
+		case text == order.RollCall:
+			m.RollCall = true
 		case isPlan && m.Plan == NoPlan && order.IsLabel(plan):
 			m.Plan = plan
 		case isSigned && m.Signed == "" && signed != "":
