@@ -2,9 +2,8 @@
 // arguments and almost without an environment, and writes one line to its stdin; it seals the Vault nodes of this host
 // and appends one line per node to the agent's active-responses.log.
 //
-// It prints nothing on stdout when execd runs it: execd would take that for a check_keys message, and then, where a
-// timeout is registered for the response, swallow every further order until that has passed. A person gets the report
-// on stderr, too, and with -h what there is to know.
+// Under execd it prints only the check_keys message on stdout, and only where a timeout is registered. A person gets
+// the report on stderr, too, and with -h what there is to know.
 package main
 
 import (
@@ -97,7 +96,7 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 		case carryOn:
 			return goOn(ctx, config, stdin, stderr)
 		}
-		return respond(ctx, config, former, stdin, stderr)
+		return respond(ctx, config, former, stdin, stdout, stderr)
 	default:
 		err = fmt.Errorf("unknown command %q", command)
 	}

@@ -47,9 +47,9 @@ func (r *reporter) report(level sealing.Level, node, text string) {
 
 // respond obeys one line of stdin. Nothing that goes wrong stays unsaid as long as the report file can be written.
 // former says that the configuration lies where the next release does not look.
-func respond(ctx context.Context, configFile string, former bool, stdin *os.File, stderr io.Writer) int {
+func respond(ctx context.Context, configFile string, former bool, stdin *os.File, stdout, stderr io.Writer) int {
 	r := newReporter(stderr)
-	code := handle(ctx, r, configFile, stdin)
+	code := handle(ctx, r, configFile, stdin, stdout)
 	if former {
 		r.report(sealing.Info, sealing.NoNode, "the configuration is still read from "+configFile+": move it to "+sealing.DefaultConfigFile+
 			", since the next release does not look there")
@@ -60,7 +60,7 @@ func respond(ctx context.Context, configFile string, former bool, stdin *os.File
 	return code
 }
 
-func handle(ctx context.Context, r *reporter, configFile string, stdin *os.File) int {
+func handle(ctx context.Context, r *reporter, configFile string, stdin *os.File, stdout io.Writer) int {
 	message, messageErr := readMessage(stdin)
 	cfg, configErr := sealing.LoadConfig(configFile)
 	if configErr == nil {
@@ -82,6 +82,9 @@ func handle(ctx context.Context, r *reporter, configFile string, stdin *os.File)
 	case configErr != nil:
 		r.report(sealing.Error, sealing.NoNode, "nothing was sealed: "+configErr.Error())
 		return exit.Usage
+	case sealing.HasTimeout() && sealing.CheckKeys(stdin, stdout):
+		r.report(sealing.Error, sealing.NoNode, "nothing was sealed: execd has aborted the response: remove its timeout from ossec.conf")
+		return exit.Held
 	}
 	memory, memoryErr := sealing.OpenMemory(cfg.MemoryDir)
 	defer func() { _ = memory.Close() }() // nothing is written through it

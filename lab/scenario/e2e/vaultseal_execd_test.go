@@ -97,27 +97,24 @@ func TestAVaultThatHangsDoesNotHoldExecdUp(t *testing.T) {
 	})
 }
 
-// A response with a timeout is undone by execd when that has passed, and a repetition is swallowed until then. Both is
-// so only for programs that print their keys, which vault-seal does not: each order counts, and nothing is undone.
+// execd aborts a response with a known key until its timeout has passed, and then sends delete. The same order has to
+// seal again after an unseal, and delete must not seal.
 func TestATimeoutThatIsRegisteredChangesNothing(t *testing.T) {
 	t.Parallel()
 	h := newSealHost(t)
 	u := startExecd(t, h)
-	for _, plan := range []string{"plan-1", "plan-2"} {
-		u.send(t, "vault-seal600", "plan="+plan)
-		if run := u.next(t); run.ExitCode != 0 || run.Keys != "" || run.Answer != "" {
-			t.Errorf("%s: %+v", plan, run)
+	for range 2 {
+		u.send(t, "vault-seal600")
+		if run := u.next(t); run.ExitCode != 0 || run.Answer != "continue" {
+			t.Errorf("%+v", run)
 		}
-		h.wantReport(t, "SUCCESS", "sealed", plan)
+		h.wantReport(t, "SUCCESS", "sealed", "none")
 		fatalIf(t, h.vault.Unseal(t.Context()))
 		fatalIf(t, h.vault.WaitActive(t.Context()))
 	}
 	u.Stop() // which undoes what is pending
-	select {
-	case run := <-u.runs:
-		t.Errorf("execd has run %+v", run)
-	default:
-	}
+	testbed.Until(t, "vault-seal gets delete", func() bool { return h.reports(t, "a seal is not undone") })
+	h.wantSealed(t, false)
 }
 
 // execd was busy with something else, and the order is too old when its turn comes.
