@@ -59,6 +59,8 @@ type Report struct {
 	Level string        `json:"level"` // one of package alert
 	Text  string        `json:"text"`
 	At    time.Time     `json:"at"` // when it was heard
+	// Doubted: a refusal does not end the plan. Anybody who may use the Wazuh API can send a bad order in its name.
+	Doubted bool `json:"doubted,omitempty"`
 }
 
 // failed reports whether the agent could not do what it was told.
@@ -68,7 +70,7 @@ func (r *Report) failed() bool {
 
 // isOutcome tells the result of an order from a line about its progress, which must not replace that result.
 func (r *Report) isOutcome() bool {
-	if strings.HasSuffix(r.Text, order.Repeated) { // two addresses of the API can each deliver the same order
+	if strings.HasSuffix(r.Text, order.Repeated) { // somebody has replayed the order
 		return false
 	}
 	return r.failed() || r.Level == alert.ReportSuccess || r.Level == alert.ReportStopped || r.Level == alert.ReportDrill || strings.HasPrefix(r.Text, sealedBefore)
@@ -134,7 +136,7 @@ const sealedBefore = "already sealed"
 // stuck reports whether no further order closes the node.
 func (n *Node) stuck() bool {
 	return n.Agent == "" || n.Delivery == Refused && !n.Retry ||
-		n.Said.failed() && (n.State == NodeNoQuorum || n.State == NodeUnready || n.Said.Level == alert.ReportRefused)
+		n.Said.failed() && (n.State == NodeNoQuorum || n.State == NodeUnready || n.Said.Level == alert.ReportRefused && !n.Said.Doubted)
 }
 
 // inTrouble reports whether a person should know of the node before the plan's time is over.

@@ -250,3 +250,19 @@ func TestANodeThatTheConfigurationLacksKeepsThePlanOpen(t *testing.T) {
 		}
 	})
 }
+
+func TestAStrangersOrderInTheNameOfAPlanDoesNotEndIt(t *testing.T) {
+	t.Parallel()
+	in(t, []*agent{obeys()}, func(t *testing.T, w *world) {
+		w.agents["001"].from = 2
+		w.want(t, "int-1", decision())
+		r, end := w.run(t)
+		time.Sleep(time.Second)
+		r.Hear(Report{Plan: w.running(t).Plan, Agent: "001", Level: alert.ReportRefused, Text: "the order does nothing: nobody has signed it"})
+		time.Sleep(time.Minute)
+		end()
+		if got := w.states(t); got != "dispatched sealed" {
+			t.Error(got)
+		}
+	})
+}

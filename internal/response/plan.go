@@ -150,6 +150,7 @@ func (p *activePlan) states() []NodeState {
 
 // reported enters what an agent says, of its nodes alone.
 func (p *activePlan) reported(r Report) {
+	r.Doubted = p.Work.Trigger.Command == nil // a person gets the answer at once, and can try again
 	before := p.states()
 	for i := range p.Work.Nodes {
 		if n := &p.Work.Nodes[i]; n.Agent == r.Agent && (r.Node == "" || r.Node == n.Name) {
