@@ -45,7 +45,7 @@ func (c *Carrier) carry(ctx context.Context, content order.Order) (response.Rece
 	if content.RollCall {
 		arguments = append(arguments, order.RollCall)
 	}
-	outcome, err := c.api.ActiveResponse(ctx, content.Agent, wazuhapi.Order{Command: c.command, Arguments: arguments})
+	outcome, err := c.api.ActiveResponse(ctx, content.Agent, wazuhapi.Order{Command: c.command, Arguments: arguments, Routine: content.Action == order.Drill})
 	receipt := response.Receipt{Delivery: response.Unknown, Reason: string(outcome.Reason), Retry: outcome.Retry}
 	switch outcome.Delivery {
 	case wazuhapi.Sent:

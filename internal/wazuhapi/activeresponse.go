@@ -31,7 +31,7 @@ func (c *Client) ActiveResponse(ctx context.Context, agent wazuh.AgentID, order 
 		return Outcome{Delivery: Refused, Reason: ReasonCancelled, Retry: true}, err
 	}
 	defer done()
-	req := request{method: http.MethodPut, path: "/active-response", query: "agents_list=" + string(agent), body: body, urgent: true}
+	req := request{method: http.MethodPut, path: "/active-response", query: "agents_list=" + string(agent), body: body, urgent: !order.Routine}
 	got, failed := c.do(ctx, req)
 	if failed != nil {
 		return outcomeOf(failed), failed

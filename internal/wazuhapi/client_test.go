@@ -197,6 +197,10 @@ func TestAReserveIsKeptForActiveResponses(t *testing.T) {
 	if e := failure(t, err); e.Reason != ReasonHeldBack || e.Delivery != Refused || !e.Retry {
 		t.Errorf("the sixth question: %v", err)
 	}
+	_, err = c.ActiveResponse(t.Context(), "001", Order{Command: "!vault-seal", Routine: true})
+	if e := failure(t, err); e.Reason != ReasonHeldBack {
+		t.Errorf("a drill: %v", err)
+	}
 	for range 4 {
 		if _, err := c.ActiveResponse(t.Context(), "001", seal()); err != nil {
 			t.Fatalf("an active response within the reserve: %v", err)

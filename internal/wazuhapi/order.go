@@ -41,6 +41,8 @@ type Order struct {
 	// Alert reaches the program as parameters.alert, without members that are null (the API removes them). It is one
 	// JSON object, or empty for none.
 	Alert json.RawMessage
+	// Routine keeps it from using the requests that are reserved for seals.
+	Routine bool
 }
 
 // body is the request's body. The API refuses keys that it does not know (400 "Invalid field found").
