@@ -40,7 +40,11 @@ func (s *Server) SealStatus(ctx context.Context) (SealStatus, error) {
 // Init initialises an empty Vault and remembers the keys for Unseal and Root.
 func (s *Server) Init(ctx context.Context, shares, threshold int) (Keys, error) {
 	var keys Keys
-	err := s.askPlain(ctx, http.MethodPut, "sys/init", map[string]int{"secret_shares": shares, "secret_threshold": threshold}, &keys)
+	kind := "secret"
+	if s.config.AutoUnseal {
+		kind = "recovery"
+	}
+	err := s.askPlain(ctx, http.MethodPut, "sys/init", map[string]int{kind + "_shares": shares, kind + "_threshold": threshold}, &keys)
 	if err != nil {
 		return Keys{}, err
 	}
@@ -65,7 +69,7 @@ func (s *Server) Unseal(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if len(s.keys.Unseal) == 0 {
+	if len(s.keys.Unseal) == 0 && status.Sealed {
 		return errors.New("unseal Vault: its keys are not known here, as Init was not called on this server")
 	}
 	for _, key := range s.keys.Unseal {

@@ -63,6 +63,8 @@ type Config struct {
 	// RefuseAuditPrefix is Vault's own default since 1.20.1. The lab's is to allow it, because audit devices with a
 	// prefix are what the product has to read.
 	RefuseAuditPrefix bool
+	// AutoUnseal unseals the server at each start, as a key service does.
+	AutoUnseal bool
 	// LogLevel is trace, debug, info (the default), warn or error.
 	LogLevel string
 	// LogJSON writes the operational log as JSON.
@@ -183,6 +185,9 @@ func (s *Server) arguments() ([]string, error) {
 		"-storage", string(c.Storage), "-log-level", c.LogLevel,
 		"-allow-audit-prefix=" + strconv.FormatBool(!c.RefuseAuditPrefix),
 		"-log-json=" + strconv.FormatBool(c.LogJSON),
+	}
+	if c.AutoUnseal {
+		args = append(args, "-auto-unseal")
 	}
 	if c.Storage != Inmem {
 		args = append(args, "-dir", filepath.Join(c.Dir, "data"))

@@ -22,6 +22,7 @@ type options struct {
 	nodeID        string
 	clusterListen string
 
+	autoUnseal       bool
 	allowAuditPrefix bool
 	logLevel         hclog.Level
 	logJSON          bool
@@ -44,6 +45,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	flags.StringVar(&o.nodeID, "node-id", "", "raft: `name` of this node in its cluster")
 	flags.StringVar(&o.clusterListen, "cluster-listen", "", "raft: `address` for raft and forwarded requests")
 	flags.BoolVar(&o.allowAuditPrefix, "allow-audit-prefix", false, "accept audit devices with option prefix, which Vault since 1.20.1 refuses by default (allow_audit_log_prefixing)")
+	flags.BoolVar(&o.autoUnseal, "auto-unseal", false, "unseal at each start with a fixed key, as a key service would")
 	flags.StringVar(&level, "log-level", "info", "trace, debug, info, warn or error")
 	flags.BoolVar(&o.logJSON, "log-json", false, "operational log as JSON")
 	if err := flags.Parse(args); err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -10,9 +11,11 @@ import (
 	"syscall"
 
 	"github.com/hashicorp/go-hclog"
+	wrapping "github.com/hashicorp/go-kms-wrapping/v2"
 	"github.com/hashicorp/vault/audit"
 	"github.com/hashicorp/vault/sdk/physical"
 	"github.com/hashicorp/vault/vault"
+	"github.com/hashicorp/vault/vault/seal"
 )
 
 // The vault CLI's own lines in the operational log (command/server.go:1590-1669).
@@ -70,6 +73,13 @@ func (s *server) makeCore(o options) error {
 		BuiltinRegistry:        newRegistry(),
 		AllowAuditLogPrefixing: o.allowAuditPrefix,
 	}
+	if o.autoUnseal {
+		access, err := seal.NewAccessFromWrapper(s.logger, wrapping.NewTestWrapper([]byte("lab")), wrapping.WrapperTypeTest.String())
+		if err != nil {
+			return fmt.Errorf("make the seal: %w", err)
+		}
+		s.config.Seal = vault.NewAutoSeal(access)
+	}
 	var cluster *net.TCPAddr
 	if o.storage == storageRaft {
 		if cluster, err = clusterAddress(o); err != nil {
@@ -91,6 +101,10 @@ func (s *server) makeCore(o options) error {
 	}
 	if cluster != nil {
 		joinCluster(s.core, cluster)
+	}
+	// This does nothing with key shares. A Vault that is not initialised has no stored key, which is not fatal.
+	if err := s.core.UnsealWithStoredKeys(context.Background()); err != nil && vault.IsFatalError(err) {
+		return fmt.Errorf("unseal with the stored key: %w", err)
 	}
 	return nil
 }

@@ -46,6 +46,8 @@ type Config struct {
 	VaultServer string
 	// Nodes is how many nodes Vault has, each with an agent of its own: more than one are a raft cluster.
 	Nodes int
+	// AutoUnseal gives a single node a key service.
+	AutoUnseal bool
 	// Restarts lets the agents restart and stop their Vault.
 	Restarts bool
 	// Manager is changed by the site where the site knows better: home, rules, agents, ossec.conf.
@@ -144,7 +146,7 @@ func (s *Site) startVault(ctx context.Context) (err error) {
 		return s.startCluster(ctx)
 	}
 	s.Vault, err = vault.Start(ctx, vault.Config{
-		Binary: s.cfg.VaultServer, Dir: s.Path("vault"), Storage: vault.File, LogLevel: "info", TrustForwardedFrom: s.cfg.TrustForwardedFrom,
+		Binary: s.cfg.VaultServer, Dir: s.Path("vault"), Storage: vault.File, AutoUnseal: s.cfg.AutoUnseal, LogLevel: "info", TrustForwardedFrom: s.cfg.TrustForwardedFrom,
 	})
 	if err != nil {
 		return err

@@ -33,6 +33,8 @@ type Fault struct {
 	// Status is answered in Vault's name, with Text as its error; Vault never hears of the request.
 	Status int
 	Text   string
+	// Location goes with a status that redirects.
+	Location string
 }
 
 // Proxy is a running proxy.
@@ -122,6 +124,9 @@ func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		panic(http.ErrAbortHandler)
 	case fault.Status != 0:
 		w.Header().Set("Content-Type", "application/json")
+		if fault.Location != "" {
+			w.Header().Set("Location", fault.Location)
+		}
 		w.WriteHeader(fault.Status)
 		_ = json.NewEncoder(w).Encode(map[string][]string{"errors": {fault.Text}}) // who has gone needs no answer
 	case fault.Cut || fault.Delay > 0:

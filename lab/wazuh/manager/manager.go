@@ -85,6 +85,8 @@ type Config struct {
 	OnAlert   func(line []byte)
 	OnOrder   func(agentID string, message []byte)
 	OnProgram func(integration string, pid int)
+	// Tamper, if set, replaces each message for an execd, as an attacker on the way would.
+	Tamper func(message []byte) []byte
 	// OnProgramEnd is told each integration that has ended, or could not be started.
 	OnProgramEnd func(integratord.Run)
 }

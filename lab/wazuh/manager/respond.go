@@ -155,6 +155,9 @@ func (m *Manager) Send(id string, message []byte) {
 	if m.cfg.OnOrder != nil {
 		m.cfg.OnOrder(id, message)
 	}
+	if m.cfg.Tamper != nil {
+		message = m.cfg.Tamper(message)
+	}
 	if id == managerID {
 		m.sendToOwnExecd(message)
 		return
