@@ -39,9 +39,10 @@ func run(ctx context.Context, args []string) int {
 		fmt.Fprintf(os.Stderr, "demo: MODE is %q, it can be %s\n", *mode, strings.Join(modes, ", "))
 		return 2
 	}
-	options := demo.Options{Mode: demo.Mode(*mode), Keep: *keep, Repository: *repository, Out: os.Stdout, Nodes: *nodes, Restarts: *restart && *nodes > 1, Freeze: *freeze, Kill: *kill}
+	options := demo.Options{Mode: demo.Mode(*mode), Repository: *repository, Out: os.Stdout, Nodes: *nodes, Restarts: *restart && *nodes > 1, Freeze: *freeze, Kill: *kill}
 	code := 0
 	for n := 1; n <= *runs && code == 0; n++ {
+		options.Keep = *keep && n == *runs
 		if *runs > 1 {
 			fmt.Printf("\nrun %d of %d\n", n, *runs)
 		}

@@ -138,6 +138,10 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 	last := reads.end()
 	closing.LastRead, closing.LastReadMS = last, last.Sub(closing.began).Milliseconds()
 	tell.change(func(t *Timeline) { t.Closing = &closing.Closing })
+	if err := s.onlyPlan(ctx, watch.plan); err != nil {
+		return err
+	}
+	tell.tell(KindStage, "the ledger has exactly one plan")
 	if !closing.Closed {
 		return ErrOpen
 	}
@@ -151,6 +155,18 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 	}
 	closing.Certificate, err = s.certified(ctx, watch.plan, o.Dir)
 	return err
+}
+
+// onlyPlan checks that the ledger has this plan and no other, also where the daemon was killed.
+func (s *stage) onlyPlan(ctx context.Context, plan string) error {
+	entries, err := exec.CommandContext(ctx, s.Enrich(), "--config", s.config, "ledger", "show", "--json").Output()
+	if err != nil {
+		return fmt.Errorf("enrich ledger show: %w", err)
+	}
+	if plans := gjson.GetBytes(entries, `..#(kind=="planned")#.act`).Raw; plans != fmt.Sprintf("[%q]", plan) {
+		return fmt.Errorf("the ledger has the plans %s, and should have only %s", plans, plan)
+	}
+	return nil
 }
 
 // closed is what the daemon says of a plan.

@@ -203,6 +203,12 @@ Everything is still running; Ctrl-C ends it.
   timeline        %s
 %s`, s.Vault.Address(), s.Vault.CAFile(), s.Vault.CAFile(), s.Vault.Address(), s.Story.AuditFile, s.Manager.URL(), s.Manager.CAFile(),
 		s.Manager.QueueSocket(), s.Manager.AlertsFile(), s.log, s.Path("config.yml"), filepath.Join(o.Dir, "timeline.json"), s.logins())
+	if s.Cluster != nil {
+		fmt.Fprintln(o.Out, "The nodes have the same key. Vault serves again when most of them are unsealed:")
+		for i, node := range s.Cluster.Nodes {
+			fmt.Fprintf(o.Out, "  vault operator unseal -address=%s %s   # vault-%d\n", node.Address(), node.Keys().Unseal[0], i+1)
+		}
+	}
 	<-ctx.Done()
 }
 
