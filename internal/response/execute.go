@@ -292,11 +292,9 @@ func (c *execution) repeatAfter(node *Node) time.Duration {
 
 // order sends one agent its order, and keeps what became of it.
 func (c *execution) order(ctx context.Context, agent wazuh.AgentID, order Order) {
-	if c.plan.Action == escalation.Drill {
-		c.mu.Lock()
-		c.drilling[agent] = c.plan.ID
-		c.mu.Unlock()
-	}
+	c.mu.Lock()
+	c.lastPlan[agent] = c.plan.ID
+	c.mu.Unlock()
 	c.background.Go(func() {
 		select {
 		case c.slots <- struct{}{}:

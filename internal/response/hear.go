@@ -23,7 +23,7 @@ func (r *Responder) Hear(said Report) {
 	if said.Plan == "" && said.Level == alert.ReportRefused {
 		// An agent does not name the plan of an order whose signature is not good. A drill takes its word, since a
 		// false one does no harm there. A seal goes on: anybody could have sent such an order to stop it.
-		said.Plan = r.drilling[said.Agent]
+		said.Plan, said.Doubted = r.lastPlan[said.Agent], true
 	}
 	maps.DeleteFunc(r.heard, func(_ string, all []Report) bool { return said.At.Sub(all[len(all)-1].At) > heardFor })
 	if _, known := r.heard[said.Plan]; said.Plan == "" || !known && len(r.heard) >= mostHeard || len(r.heard[said.Plan]) >= mostHeard {

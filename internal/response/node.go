@@ -99,7 +99,7 @@ func (n *Node) answered(status sealwatch.NodeStatus, leads bool, err error, at t
 
 // reported enters what the node's agent says.
 func (n *Node) reported(r Report) {
-	if !r.isOutcome() {
+	if !r.isOutcome() || r.Doubted && n.Said != nil {
 		return
 	}
 	n.Said = &r
@@ -136,7 +136,7 @@ const sealedBefore = "already sealed"
 // stuck reports whether no further order closes the node.
 func (n *Node) stuck() bool {
 	return n.Agent == "" || n.Delivery == Refused && !n.Retry ||
-		n.Said.failed() && (n.State == NodeNoQuorum || n.State == NodeUnready || n.Said.Level == alert.ReportRefused && !n.Said.Doubted)
+		n.Said.failed() && !n.Said.Doubted && (n.State == NodeNoQuorum || n.State == NodeUnready || n.Said.Level == alert.ReportRefused)
 }
 
 // inTrouble reports whether a person should know of the node before the plan's time is over.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/alert"
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/sealwatch"
 	"custom-vault/internal/wazuh"
@@ -150,7 +151,8 @@ func (p *activePlan) states() []NodeState {
 
 // reported enters what an agent says, of its nodes alone.
 func (p *activePlan) reported(r Report) {
-	r.Doubted = p.Work.Trigger.Command == nil // a person gets the answer at once, and can try again
+	// A person gets the refusal of his own plan at once, and can try again.
+	r.Doubted = r.Level == alert.ReportRefused && p.Action != escalation.Drill && (r.Doubted || p.Work.Trigger.Command == nil)
 	before := p.states()
 	for i := range p.Work.Nodes {
 		if n := &p.Work.Nodes[i]; n.Agent == r.Agent && (r.Node == "" || r.Node == n.Name) {

@@ -78,7 +78,7 @@ type Responder struct {
 	mu       sync.Mutex
 	last     map[string]time.Time     // see Progress
 	heard    map[string][]Report      // by plan, see Hear
-	drilling map[wazuh.AgentID]string // the last drill in which each agent had an order
+	lastPlan map[wazuh.AgentID]string // the last plan in which each agent had an order
 }
 
 // New returns a responder; Run does the work.
@@ -104,7 +104,7 @@ func New(cfg Config) *Responder {
 	if cfg.EventsWritten == nil {
 		cfg.EventsWritten = func() {}
 	}
-	return &Responder{Config: cfg, wake: wait.NewSignal(), began: cfg.Now(), reopened: make(map[string]bool), last: make(map[string]time.Time), heard: make(map[string][]Report), drilling: make(map[wazuh.AgentID]string)}
+	return &Responder{Config: cfg, wake: wait.NewSignal(), began: cfg.Now(), reopened: make(map[string]bool), last: make(map[string]time.Time), heard: make(map[string][]Report), lastPlan: make(map[wazuh.AgentID]string)}
 }
 
 // Wake says that there may be a new intent. It never blocks.
