@@ -126,9 +126,8 @@ torture: build vaultserver ## kill the daemon for 10 minutes, and check that no 
 	@$(BIN)/torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
 
 .PHONY: seal-faults
-seal-faults: build vaultserver ## seal one node and a raft cluster in spite of faults on the way, and kill the daemon during 100 seals
-	cd lab && go test -count=1 -timeout 30m -v -run FaultsOnTheWay ./scenario/e2e -raft
-	go test -count=1 -timeout 30m -run WhereverTheDaemonIsKilled ./cmd/enrich -kills 100
+seal-faults: build vaultserver ## respond on a real Vault with each fault of the table in lab/scenario/e2e/faults_test.go: [ROW=token]
+	cd lab && go test -count=1 -timeout 60m -parallel 6 -v -run "TestFaultTable/($(ROW))" ./scenario/e2e -all-faults
 
 .PHONY: cases
 cases: build vaultserver ## play reported cases, and compare the result with what is expected: [CASES=DIR] [CASE=NAME*] [KEEP=1]

@@ -36,8 +36,8 @@ type Message struct {
 
 // ParseMessage reads the line that execd writes. Its command is the one at the top of the object, spelt exactly so and
 // given once; whatever the alert below it holds is never looked at, and nested deeper than encoding/json goes (10,000)
-// it is an error. Of the arguments plan=ID, order=SIGNED, check, drill and roll-call have a meaning; a plan that is malformed is
-// ignored, because an order to seal should not fail for its label.
+// it is an error. Of the arguments plan=ID, order=SIGNED, check, drill and roll-call have a meaning; a plan that is
+// malformed is ignored, because an order to seal should not fail for its label.
 func ParseMessage(line []byte) (Message, error) {
 	top, err := members(line)
 	if err != nil {

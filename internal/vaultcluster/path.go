@@ -50,7 +50,8 @@ func kindOf(path string) string {
 	return path
 }
 
-// Members gives the address that each unsealed node advertises, at most MaxList. It gives none if Vault does not answer.
+// Members gives the address that each unsealed node advertises, at most MaxList. It gives none if Vault does not
+// answer.
 func (c *Cluster) Members(ctx context.Context) (addresses []string) {
 	answer, _ := c.Read(ctx, HAStatus)
 	nodes, _ := answer["nodes"].([]any)

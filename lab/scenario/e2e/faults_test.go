@@ -2,147 +2,96 @@ package e2e
 
 import (
 	"flag"
-	"fmt"
-	"os"
-	"slices"
-	"strings"
-	"sync"
+	"net/http"
 	"testing"
-
-	"github.com/tidwall/gjson"
+	"time"
 
 	"custom-vault/lab/scenario/site"
-	"custom-vault/lab/vault"
+	"custom-vault/lab/vault/vaultproxy"
 )
 
-// seal orders a seal that has to end with a code, and gives how it ended.
-func (s installation) seal(t *testing.T, code int) gjson.Result {
-	t.Helper()
-	return gjson.Parse(s.enrich(t, code, "seal", "--yes", "--json", "--reason", "a test"))
-}
+var allFaults = flag.Bool("all-faults", false, "also run the rows of TestFaultTable that take long")
 
-func isSealed(t *testing.T, node *vault.Server) bool {
-	t.Helper()
-	status, err := node.SealStatus(t.Context())
-	must(t, err)
-	return status.Sealed
-}
-
-// Each fault lies between the daemon and the node. Vault itself says what came of the order.
-func TestFaultsOnTheWayToOneNode(t *testing.T) {
+// TestFaultTable plants one fault in each row. Orders go from the daemon through the lab's Wazuh API and agent to
+// vault-seal, and a real Vault says what came of them. Revocations go from the daemon to Vault.
+//
+// make test runs the quick rows, make seal-faults all of them, and make seal-faults ROW=token some.
+func TestFaultTable(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		plant func(*testing.T, installation)
-		code  int
-		says  string
+	const quick, long = true, false
+	var (
+		one      = site.Config{}
+		restarts = site.Config{Restarts: true} // the agent may restart Vault
+		three    = site.Config{Nodes: 3, Restarts: true}
+	)
+	for _, row := range []struct {
+		name  string
+		quick bool
+		run   func(*testing.T)
 	}{
-		"3021, delivered": {func(_ *testing.T, s installation) { s.Manager.API().TimeOutNext(true) }, 0, `"closed"`},
-		"3021, lost":      {func(_ *testing.T, s installation) { s.Manager.API().TimeOutNext(false) }, 0, `"closed"`},
-		"200 with a failure": {func(t *testing.T, s installation) {
-			must(t, s.Manager.Agent(site.Agent).DisableResponses(true))
-		}, 1, "agent-responses-disabled"},
-		"the first address of the API is down": {func(t *testing.T, s installation) {
-			must(t, s.Configure(map[string]any{"wazuh": map[string]any{"api": map[string]any{"addresses": []any{"https://localhost:1", s.Manager.URL()}}}}))
-		}, 0, `"closed"`},
-		"the manager cannot reach the node": {func(t *testing.T, s installation) {
-			s.configureCluster(t, "nodes", []any{map[string]any{"name": site.Node, "address": "https://127.0.0.1:1", "agent": site.Agent}})
-		}, 0, "says agent 001"},
-		"already sealed": {func(t *testing.T, s installation) {
-			_, err := s.Vault.Root().Seal(t.Context())
-			must(t, err)
-		}, 0, `"sealed"`},
+		{"active node's agent disconnected", long, closes(three, "", agentDisconnected)},
+		{"standby's agent missing", long, standbyWithoutAgent},
+		{"leader changes between plan and dispatch", long, leaderChanges},
+		{"standbys missing in the configuration", long, standbysUnlisted},
+
+		{"200 with failure", quick, staysOpen(one, failed, "agent-responses-disabled", responsesDisabled)},
+		{"200 affected but nothing done", long, staysOpen(one, partly, "the plan's time is over", binaryMissing)},
+		{"3021 delivered", quick, closes(one, "", apiTimesOut(true))},
+		{"3021 not delivered", long, closes(one, "", apiTimesOut(false))},
+		{"API down", long, staysOpen(one, failed, "unreachable", apiDown)},
+		{"API down at its first address", quick, closes(one, "", firstAddressDown)},
+		{"execd busy for 60 s, order expires", long, execdBusy},
+		{"vault-seal killed halfway", long, sealerKilled},
+
+		{"sealer token wrong", long, staysOpen(one, partly, "token is not valid", tokenWrong)},
+		{"sealer token expired", long, staysOpen(one, partly, "token is not valid", tokenExpired)},
+		{"sealer token world-readable", long, staysOpen(one, partly, "0644", tokenReadable)},
+		{"sealer token without permission", long, staysOpen(one, partly, "may not seal", tokenPowerless)},
+		{"sealer token wrong, agent may restart", long, closes(restarts, "", tokenWrong)},
+
+		{"Vault hangs", long, vaultHangs},
+		{"only audit device blocked", long, staysOpen(one, partly, "audit device is blocked", auditBlocked)},
+		{"only audit device blocked, agent may restart", quick, closes(restarts, "", auditBlocked)},
+		{"only audit device blocked, auto-unseal, agent may stop", long, stoppedByAgent},
+		{"307 that means nothing", long, staysOpen(one, partly, "it points elsewhere", sealAnswered(vaultproxy.Fault{Status: http.StatusTemporaryRedirect}))},
+		{"204 that means nothing", long, staysOpen(one, partly, "goes on saying that it is not sealed", sealAnswered(vaultproxy.Fault{Status: http.StatusNoContent}))},
+		{"seal accepted and connection cut", quick, connectionCut},
+		{"node unreachable but sealed", quick, closes(one, "says agent 001", nodeUnreachable)},
+		{"unsealed again by hand", quick, unsealedByHand},
+		{"unsealed again by auto-unseal", long, unsealedByKeyService},
+		{"already sealed", quick, closes(one, "", alreadySealed)},
+		{"sealed without us", quick, sealedByOthers},
+
+		{"order forged", long, orderRefused("seal", "no key of this host has signed it", forged)},
+		{"order changed in one byte", long, orderRefused("seal", "no key of this host has signed it", oneByteChanged)},
+		{"order replayed", quick, orderReplayed},
+		{"order expired", quick, orderRefused("seal", "it expired", clockAhead(time.Hour))},
+		{"order for another cluster", quick, staysOpen(one, partly, "it is for cluster prod", otherCluster)},
+
+		{"SIGKILL of serve at 100 random points on one node", long, daemonKilled(one, 100, 300*time.Millisecond)},
+		{"SIGKILL of serve at 10 random points on raft", long, daemonKilled(three, 10, 3*time.Second)},
+		{"kill switch between decision and dispatch", quick, haltedBeforeDispatch},
+		{"revoke of child, orphan, unknown accessor", quick, revokeFamily},
+		{"revoke of batch; disable with a timer over a restart", quick, disableEntity},
+		{"one cluster hanging while another seals", long, otherClusterHangs},
+
+		{"drill without keys seals nothing", quick, drillWithoutKeys},
+		{"drill with binary missing on one agent", long, drillFails(three, partly, "is active-response/bin/vault-seal there", binaryMissing)},
+		{"drill with AR disabled", long, drillFails(one, failed, "agent-responses-disabled", responsesDisabled)},
+		{"drill with wrong key", long, drillFails(one, partly, "no key of this host has signed it", wrongKey)},
+		{"drill with token without permission", long, drillFails(one, partly, "may not seal", tokenPowerless)},
+		{"drill with node down", long, drillFails(one, partly, "unreachable, is it stopped?", nodeDown)},
+		{"drill with clock ahead", long, orderRefused("drill", "the clocks differ", clockAhead(5*time.Minute))},
+		{"drill with clock behind", long, orderRefused("drill", "behind the manager's", clockAhead(-5*time.Minute))},
+		{"binary goes missing while armed", long, binaryGoesMissing},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := install(t, site.Config{}, "observe")
-			c.plant(t, s)
-			must(t, s.Daemon.Start(t.Context()))
-			if end := s.seal(t, c.code); !strings.Contains(end.Raw, c.says) || isSealed(t, s.Vault) != (c.code == 0) {
-				t.Errorf("sealed: %t, %s", isSealed(t, s.Vault), end)
+		t.Run(row.name, func(t *testing.T) {
+			if *allFaults {
+				t.Parallel() // most of the long rows only wait for the end of their plan
+			} else if !row.quick {
+				t.Skip("make seal-faults runs this row")
 			}
+			row.run(t)
 		})
 	}
-}
-
-func TestWithoutKeysADrillSealsNothingAndKeyHoldersUndoASeal(t *testing.T) {
-	t.Parallel()
-	s := install(t, site.Config{}, "observe")
-	agent := s.Path("agent", "etc", "vault-seal", "vault-seal.yml")
-	text, err := os.ReadFile(agent)
-	must(t, err)
-	must(t, os.WriteFile(agent, []byte(strings.Replace(string(text), "unsigned: refuse", "unsigned: warn", 1)), 0o600))
-	must(t, os.Remove(s.Path("secrets", "order.key")))
-	must(t, s.Daemon.Start(t.Context()))
-	out, err := s.Run(t.Context(), "drill", "--yes") // red on a machine that is too busy
-	if err != nil || !strings.Contains(out.Stdout, "vault-1: would") || isSealed(t, s.Vault) {
-		t.Fatalf("sealed: %t, %+v, %v", isSealed(t, s.Vault), out, err)
-	}
-	plan := s.seal(t, 0).Get("plan").String()
-	s.unseal(t)
-	reopened := s.responded(t, "reopened")
-	must(t, s.Idle(t.Context()))
-	if reopened.Level() != 14 || isSealed(t, s.Vault) {
-		t.Errorf("level %d, sealed: %t", reopened.Level(), isSealed(t, s.Vault))
-	}
-	s.enrich(t, 0, "release", plan)
-	s.responded(t, "released")
-	s.enrich(t, 0, "ledger", "verify")
-}
-
-var onRaft = flag.Bool("raft", false, "run the faults that each need a raft cluster")
-
-// Three nodes of raft, whose agents may restart them.
-func TestFaultsOnTheWayToACluster(t *testing.T) {
-	t.Parallel()
-	if !*onRaft {
-		t.Skip("make seal-faults runs this: it takes minutes, and raft's elections need a machine that is not overloaded")
-	}
-	start := func(t *testing.T, cfg site.Config) installation {
-		t.Helper()
-		cfg.Nodes, cfg.Restarts = 3, true
-		return install(t, cfg, "observe")
-	}
-	allSealed := func(t *testing.T, s installation) bool {
-		t.Helper()
-		return !slices.ContainsFunc(s.Cluster.Nodes, func(node *vault.Server) bool { return !isSealed(t, node) })
-	}
-	t.Run("the agent of the active node is disconnected", func(t *testing.T) {
-		s := start(t, site.Config{})
-		s.Manager.Agent(site.Agent).StopAgentd()
-		must(t, s.Daemon.Start(t.Context()))
-		if end := s.seal(t, 0); !allSealed(t, s) {
-			t.Error(end)
-		}
-	})
-	t.Run("the leader changes between plan and order", func(t *testing.T) {
-		leader := make(chan *vault.Client, 1)
-		stepDown := sync.OnceValue(func() error { return write(<-leader, t, "sys/step-down", nil) })
-		var cfg site.Config
-		cfg.Manager.OnOrder = func(string, []byte) { _ = stepDown() } // holds all orders up
-		s := start(t, cfg)
-		leader <- s.Vault.Root()
-		must(t, s.Daemon.Start(t.Context()))
-		if end := s.seal(t, 0); !allSealed(t, s) {
-			t.Error(end)
-		}
-		must(t, stepDown())
-	})
-	// Raft chooses whether this standby leads next. If it does, another agent seals it. Else it is left without quorum.
-	t.Run("the agent of a standby is missing", func(t *testing.T) {
-		s := start(t, site.Config{})
-		var nodes []any
-		for i, agent := range []string{"001", "002", "009"} {
-			nodes = append(nodes, map[string]any{"name": fmt.Sprint("vault-", i+1), "address": s.Cluster.Nodes[i].Address(), "agent": agent})
-		}
-		s.configureCluster(t, "nodes", nodes)
-		must(t, s.Daemon.Start(t.Context()))
-		out, err := s.Run(t.Context(), "seal", "--yes", "--json", "--reason", "a test")
-		must(t, err)
-		states := gjson.Get(out.Stdout, "nodes.#.state").Raw
-		closed := out.Code == 0 && allSealed(t, s)
-		partly := out.Code == 8 && strings.HasPrefix(states, `["sealed","sealed",`) && isSealed(t, s.Cluster.Nodes[0]) && isSealed(t, s.Cluster.Nodes[1])
-		if !closed && !partly {
-			t.Errorf("%+v", out)
-		}
-		t.Log(states)
-	})
 }

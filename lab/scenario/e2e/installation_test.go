@@ -3,12 +3,18 @@ package e2e
 import (
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/scenario/story"
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/vault"
 )
@@ -32,6 +38,7 @@ func install(t *testing.T, cfg site.Config, seal string) installation {
 			t.Log(s.Daemon.LastWords())
 		}
 		must(t, s.Stop())
+		installation{s}.killSealers() // they would write into the folder while the test removes it
 	})
 	return installation{s}
 }
@@ -85,4 +92,84 @@ func (s installation) unseal(t *testing.T) {
 	})
 	must(t, s.Vault.Unseal(t.Context()))
 	must(t, s.Vault.WaitActive(t.Context()))
+}
+
+// seal orders a seal that has to end with a code, and gives how it ended.
+func (s installation) seal(t *testing.T, code int) gjson.Result {
+	t.Helper()
+	return gjson.Parse(s.enrich(t, code, "seal", "--yes", "--json", "--reason", "a test"))
+}
+
+func isSealed(t *testing.T, node *vault.Server) bool {
+	t.Helper()
+	status, err := node.SealStatus(t.Context())
+	must(t, err)
+	return status.Sealed
+}
+
+// wantSealed asks every node.
+func (s installation) wantSealed(t *testing.T, want bool) {
+	t.Helper()
+	nodes := []*vault.Server{s.Vault}
+	if s.Cluster != nil {
+		nodes = s.Cluster.Nodes
+	}
+	for i, node := range nodes {
+		if isSealed(t, node) != want {
+			t.Errorf("node %d says sealed: %t", i+1, !want)
+		}
+	}
+}
+
+// alerted waits for an alert of a rule whose line has a text.
+func (s installation) alerted(t *testing.T, rule, text string) {
+	t.Helper()
+	awaitFor(t, patience, "an alert of rule "+rule+" with "+text, func() bool {
+		return slices.ContainsFunc(s.All(), func(e service.Event) bool { return e.Rule() == rule && strings.Contains(e.Text, text) })
+	})
+}
+
+// wantPlans counts the plans in the ledger, once the daemon has nothing left to do.
+func (s installation) wantPlans(t *testing.T, want int) {
+	t.Helper()
+	must(t, s.Idle(t.Context()))
+	if plans := gjson.Get(s.enrich(t, 0, "ledger", "show", "--json"), `..#(kind=="planned")#`); len(plans.Array()) != want {
+		t.Errorf("want %d of these: %s", want, plans)
+	}
+}
+
+// certificate waits for the certificate of a plan or an incident.
+func (s installation) certificate(t *testing.T, of string) (text string) {
+	t.Helper()
+	awaitFor(t, patience, "a certificate", func() bool {
+		out, err := s.Run(t.Context(), "incident", "certificate", of)
+		text = out.Stdout
+		return err == nil && out.Code == 0
+	})
+	return text
+}
+
+// attack plays bob's story. Its last read makes a rule ask for a seal.
+func (s installation) attack(t *testing.T) {
+	t.Helper()
+	_, err := s.Story.Run(t.Context(), story.Pace{}, nil)
+	must(t, err)
+}
+
+// startResponse has the first agent run a program, without custom-vault.
+func (s installation) startResponse(program string) {
+	s.Manager.Send(site.Agent, []byte(`{"version":1,"origin":{"name":null,"module":"API"},"command":"!`+program+`","parameters":{"extra_args":[],"alert":{}}}`))
+}
+
+// killSealers kills the detached vault-seal processes of this installation, and reports whether there was one.
+func (s installation) killSealers() (found bool) {
+	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, file := range files {
+		line, _ := os.ReadFile(file)
+		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file)))
+		if err == nil && strings.HasPrefix(string(line), "/proc/self/exe\x00-config\x00"+s.Path("agent")) {
+			found = syscall.Kill(pid, syscall.SIGKILL) == nil || found
+		}
+	}
+	return found
 }

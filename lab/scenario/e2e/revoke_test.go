@@ -70,8 +70,7 @@ func (w *world) works(t *testing.T, token string) bool {
 }
 
 // Somebody takes the bait. His token dies, with its child, and with an orphan that Vault leaves alive.
-func TestATokenDiesWithAllThatWasMadeWithIt(t *testing.T) {
-	t.Parallel()
+func revokeFamily(t *testing.T) {
 	w := newWorld(t, "")
 	responder := w.stops(t)
 	must(t, write(w.root, t, "secret/data/bait", map[string]any{"data": map[string]string{"a": "b"}}))
@@ -122,8 +121,7 @@ func TestATokenDiesWithAllThatWasMadeWithIt(t *testing.T) {
 
 // A batch token cannot be revoked, so its entity is disabled, and enabled again when its time is over: also over a
 // restart.
-func TestABatchTokenIsStoppedByItsEntity(t *testing.T) {
-	t.Parallel()
+func disableEntity(t *testing.T) {
 	w := newWorld(t, "")
 	responder := w.stops(t)
 	must(t, write(w.root, t, "secret/data/bait", map[string]any{"data": map[string]string{"a": "b"}}))
