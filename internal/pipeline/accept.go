@@ -3,36 +3,19 @@ package pipeline
 import (
 	"context"
 	"errors"
-	"runtime"
 	"slices"
-	"sync"
 	"time"
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
+	"custom-vault/internal/wait"
 )
 
 // parse reads lines as alerts, on all processors, and leaves out those that are not ours.
 func (p *Pipeline) parse(lines []Line) []Accepted {
 	parsed := make([]Accepted, len(lines))
-	onAllProcessors(len(lines), func(i int) { parsed[i] = p.parseLine(lines[i]) })
+	wait.All(len(lines), func(i int) { parsed[i] = p.parseLine(lines[i]) })
 	return slices.DeleteFunc(parsed, func(a Accepted) bool { return a.Alert == nil })
-}
-
-// onAllProcessors does something with each of so many, and returns when all are done.
-func onAllProcessors(number int, do func(i int)) {
-	each := (number + runtime.GOMAXPROCS(0) - 1) / runtime.GOMAXPROCS(0)
-	part := func(begin int) {
-		for i := begin; i < min(begin+each, number); i++ {
-			do(i)
-		}
-	}
-	var others sync.WaitGroup
-	for begin := each; begin < number; begin += each {
-		others.Go(func() { part(begin) })
-	}
-	part(0)
-	others.Wait()
 }
 
 func (p *Pipeline) parseLine(line Line) Accepted {

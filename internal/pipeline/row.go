@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/grounds"
 	"custom-vault/internal/report"
 	"custom-vault/internal/store"
+	"custom-vault/internal/wait"
 )
 
 // rowKind says what becomes of a decided alert's row.
@@ -32,7 +33,7 @@ type unwritten struct {
 // for that.
 func (p *Pipeline) addRows(j *job) {
 	rows, errs := make([]store.Alert, len(j.rows)), make([]error, len(j.rows))
-	onAllProcessors(len(j.rows), func(i int) {
+	wait.All(len(j.rows), func(i int) {
 		rows[i], errs[i] = j.result.Decided[j.rows[i].decided].row(p.deps.Rules.Hash())
 	})
 	for i, row := range rows {

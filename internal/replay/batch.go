@@ -1,20 +1,19 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
-
-	"golang.org/x/sync/errgroup"
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/grounds"
 	"custom-vault/internal/identity"
 	"custom-vault/internal/recorded"
 	"custom-vault/internal/store"
+	"custom-vault/internal/wait"
 )
 
 // Kept is what a daemon has kept of the alerts that it has handled.
@@ -63,31 +62,10 @@ func (t Trial) next(ctx context.Context, lines *recorded.Lines) (b batch, ok boo
 	return b, true, t.recall(ctx, &b)
 }
 
-// onAllProcessors does something with each of so many.
-func onAllProcessors(number int, do func(i int) error) error {
-	var work errgroup.Group
-	work.SetLimit(runtime.GOMAXPROCS(0))
-	const each = 64
-	for begin := 0; begin < number; begin += each {
-		work.Go(func() error {
-			for i := begin; i < min(begin+each, number); i++ {
-				if err := do(i); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-	}
-	return work.Wait()
-}
-
 // parse reads lines as alerts. What is not ours is left out.
 func parse(lines []recorded.Line) batch {
 	alerts, errs := make([]*alert.Alert, len(lines)), make([]error, len(lines))
-	_ = onAllProcessors(len(lines), func(i int) error { // it returns nil
-		alerts[i], errs[i] = alert.Parse(lines[i].Text)
-		return nil
-	})
+	wait.All(len(lines), func(i int) { alerts[i], errs[i] = alert.Parse(lines[i].Text) })
 	var next batch
 	for i, a := range alerts {
 		switch {
@@ -121,7 +99,9 @@ func (t Trial) recall(ctx context.Context, b *batch) error {
 		rows = append(rows, &known{Alert: row})
 		b.known[key] = rows[len(rows)-1]
 	}
-	return onAllProcessors(len(rows), func(i int) error { return rows[i].read() })
+	errs := make([]error, len(rows))
+	wait.All(len(rows), func(i int) { errs[i] = rows[i].read() })
+	return cmp.Or(errs...)
 }
 
 func (k *known) read() error {

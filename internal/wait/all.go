@@ -1,0 +1,24 @@
+package wait
+
+import (
+	"runtime"
+	"sync"
+	"sync/atomic"
+)
+
+// All calls do for each number below n, on all processors, and returns when all are done. It is for work that only
+// computes. A processor that is busy with something else gets less of it.
+func All(n int, do func(i int)) {
+	var next atomic.Int64
+	work := func() {
+		for i := int(next.Add(1)); i <= n; i = int(next.Add(1)) {
+			do(i - 1)
+		}
+	}
+	var others sync.WaitGroup
+	for range min(n, runtime.GOMAXPROCS(0)) - 1 {
+		others.Go(work)
+	}
+	work()
+	others.Wait()
+}
