@@ -17,7 +17,7 @@ type Said interface {
 	Write(w io.Writer, now time.Time) error
 }
 
-// Asking makes a command that asks the running daemon, and shows what it says. An answer can have a method ExitCode.
+// Asking makes a command that asks the running daemon, and shows what it says. An answer can be an exit.Coder.
 func Asking(opts *Options, use, short string, args cobra.PositionalArgs, ask func(context.Context, *control.Finder, []string) (Said, error)) *cobra.Command {
 	command := &cobra.Command{Use: use, Short: short, Args: args}
 	asJSON := command.Flags().Bool("json", false, "print the answer as JSON")
@@ -28,7 +28,7 @@ func Asking(opts *Options, use, short string, args cobra.PositionalArgs, ask fun
 			return Coded(err)
 		}
 		err = Show(cmd, *asJSON, answer, func(w io.Writer) error { return answer.Write(w, time.Now()) })
-		if coded, ok := answer.(interface{ ExitCode() int }); ok && err == nil && coded.ExitCode() != exit.Done {
+		if coded, ok := answer.(exit.Coder); ok && err == nil && coded.ExitCode() != exit.Done {
 			return &exit.Error{Code: coded.ExitCode()}
 		}
 		return err

@@ -14,7 +14,7 @@ import (
 
 // Failed gives an error the code of a failure, unless it has one of its own.
 func Failed(err error) error {
-	var coded interface{ ExitCode() int }
+	var coded exit.Coder
 	if errors.As(err, &coded) {
 		return exit.With(coded.ExitCode(), err)
 	}
@@ -36,7 +36,7 @@ func Interrupted(ctx context.Context) error {
 func Coded(err error) error { return exit.With(codeOf(err), err) }
 
 func codeOf(err error) int {
-	var coded interface{ ExitCode() int }
+	var coded exit.Coder
 	switch {
 	case errors.As(err, &coded):
 		return coded.ExitCode()

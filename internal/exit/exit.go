@@ -43,3 +43,6 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // ExitCode is what the process ends with. Errors of other packages may have this method, too.
 func (e *Error) ExitCode() int { return e.Code }
+
+// Coder is an error, or the answer of a command, that knows its exit code.
+type Coder interface{ ExitCode() int }
