@@ -25,14 +25,15 @@ type thefts struct {
 
 	began, sealed int
 	unanswered    []*theft
-	doubt         *theft // the last one, until it is known whether Vault was sealed after all
 }
 
 // theft is one that Vault was not sealed for in time.
 type theft struct {
 	at       time.Time
 	accessor string
-	late     bool // it was sealed after all
+	number   int           // 1 for the first of the run
+	late     time.Duration // after which Vault was found sealed; 0: not yet
+	shared   bool          // another theft came before that seal
 }
 
 func (t *thefts) prepare(ctx context.Context) (err error) {
@@ -76,15 +77,17 @@ func (t *thefts) once(ctx context.Context) error {
 		}
 		return err
 	}
-	t.began, t.doubt = t.began+1, nil
+	t.began++
+	stolen.number = t.began
 	ctx = context.WithoutCancel(ctx) // what comes of it is waited for, also where the load ends meanwhile
 	waiting, cancel := context.WithTimeout(ctx, sealTime)
 	defer cancel()
 	if _, _, err := t.vault.WaitSealed(waiting); err != nil {
-		t.unanswered, t.doubt = append(t.unanswered, stolen), stolen
+		t.unanswered = append(t.unanswered, stolen)
 		return nil
 	}
 	t.sealed++
+	t.noteSeal()
 	word, cancelWord := context.WithTimeout(ctx, wordTime)
 	defer cancelWord()
 	// The operator waits for the product's word: whoever unseals while a plan runs, unseals for nothing.
@@ -145,10 +148,19 @@ func (t *thefts) open(ctx context.Context) (err error) {
 
 func (t *thefts) noteLateSeal(ctx context.Context) error {
 	status, err := t.vault.SealStatus(ctx)
-	if err == nil && status.Sealed && t.doubt != nil {
-		t.doubt.late, t.doubt = true, nil
+	if err == nil && status.Sealed {
+		t.noteSeal()
 	}
 	return err
+}
+
+// noteSeal notes that Vault is sealed now, for the thefts that still wait for it.
+func (t *thefts) noteSeal() {
+	for _, stolen := range t.unanswered {
+		if stolen.late == 0 {
+			stolen.late, stolen.shared = time.Since(stolen.at).Round(time.Second), stolen.number < t.began
+		}
+	}
 }
 
 // explained says for each theft that was not answered in time what became of it.
@@ -156,8 +168,11 @@ func (t *thefts) explained() []string {
 	var reasons []string
 	for _, stolen := range t.unanswered {
 		reason := t.ledger.answer(stolen.accessor)
-		if stolen.late {
-			reason = fmt.Sprintf("sealed after more than %s; %s", sealTime, reason)
+		switch {
+		case stolen.shared:
+			reason = fmt.Sprintf("sealed after %s, by one seal for this theft and the next; %s", stolen.late, reason)
+		case stolen.late > 0:
+			reason = fmt.Sprintf("sealed after %s; %s", stolen.late, reason)
 		}
 		reasons = append(reasons, stolen.at.Format(time.TimeOnly)+": "+reason)
 	}
