@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/screen"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wait"
 )
 
 // Bounds on how long alerts that only inform keep the pipeline waiting for Vault. What is not known by then comes from
@@ -71,22 +72,14 @@ func (p *Pipeline) unhide(ctx context.Context, batch []Accepted) {
 func (p *Pipeline) ask(ctx context.Context, acting, informing []*Identified, pressing bool) {
 	patient, enough := context.WithTimeout(ctx, p.cfg.Lookup.Timeout)
 	defer enough()
-	var deciding, asking sync.WaitGroup
+	var deciding sync.WaitGroup
 	for _, in := range acting {
 		deciding.Go(func() { p.askAbout(ctx, in) })
 	}
 	asked := make(chan struct{})
 	go func() { // it ends with what it waits for, below
 		defer close(asked)
-		places := make(chan struct{}, informingAtOnce)
-		for _, in := range informing {
-			places <- struct{}{}
-			asking.Go(func() {
-				p.askAbout(patient, in)
-				<-places
-			})
-		}
-		asking.Wait()
+		wait.AllBy(informingAtOnce, len(informing), func(i int) { p.askAbout(patient, informing[i]) })
 	}()
 	deciding.Wait()
 	if !pressing {

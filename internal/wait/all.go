@@ -8,7 +8,10 @@ import (
 
 // All calls do for each number below n, on all processors, and returns when all are done. It is for work that only
 // computes. A processor that is busy with something else gets less of it.
-func All(n int, do func(i int)) {
+func All(n int, do func(i int)) { AllBy(runtime.GOMAXPROCS(0), n, do) }
+
+// AllBy is All with a number of workers, for work that waits for others.
+func AllBy(workers, n int, do func(i int)) {
 	var next atomic.Int64
 	work := func() {
 		for i := int(next.Add(1)); i <= n; i = int(next.Add(1)) {
@@ -16,7 +19,7 @@ func All(n int, do func(i int)) {
 		}
 	}
 	var others sync.WaitGroup
-	for range min(n, runtime.GOMAXPROCS(0)) - 1 {
+	for range min(n, workers) - 1 {
 		others.Go(work)
 	}
 	work()
