@@ -28,8 +28,9 @@ control: {socket: ""}
 log: {format: text, file: ""}
 `
 
-// mostMemory is what the daemon may take, in MiB.
-const mostMemory = 96
+// mostMemory is what the daemon may take, in MiB: 96 for itself, and for the windows of 10,000 subjects a tenth of the
+// 256 that 100,000 may take.
+const mostMemory = 96 + 256/10
 
 // What a million alerts leave behind in memory: fed as fast as the daemon takes them, one in a hundred notable, of ten
 // thousand actors. The figures are the resident memory after each quarter, as the median of what was seen in it, and
