@@ -89,7 +89,7 @@ func Verify(text string, keys []ed25519.PublicKey) (Order, error) {
 		return Order{}, errors.New("it is not written as a signed order is")
 	}
 	signature, err := signatures.DecodeString(text[at+1:])
-	if err != nil || len(signature) != ed25519.SignatureSize {
+	if err != nil || len(signature) != ed25519.SignatureSize || strings.ContainsAny(text, "\r\n") { // the decoder skips these
 		return Order{}, errors.New("it is not written as a signed order is")
 	}
 	for _, key := range keys {
