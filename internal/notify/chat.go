@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"time"
 
 	"custom-vault/internal/notice"
 )
@@ -36,8 +35,8 @@ func (d *Destination) sendSlack(ctx context.Context, n notice.Notice, thread str
 	}
 	_ = json.Unmarshal(a.body, &says) // an answer that is no JSON does not say ok
 	switch outcome, known := slackErrors[says.Error]; {
-	case known && a.status == http.StatusOK:
-		return a, "", failure(outcome, "Slack refuses the message: %s", a.said)
+	case known && f != nil && a.status == http.StatusOK:
+		return a, "", &Failure{Outcome: outcome, Text: "Slack refuses the message: " + a.said, After: f.After}
 	case f != nil || d.cfg.Channel == "":
 		return a, "", cmp.Or(f, saysOK(a))
 	case !says.OK:
@@ -85,7 +84,7 @@ func (d *Destination) sendTeams(ctx context.Context, n notice.Notice, _ string) 
 	a, f := d.ask(ctx, "Bearer", notice.Request{Message: message}, err)
 	if said := teamsError.FindSubmatch(a.body); f == nil && said != nil {
 		status, _ := strconv.Atoi(string(said[1]))
-		if f = answered(status, nil, ", as "+a.said+" says", time.Now()); f == nil {
+		if f = answered(status, ", as "+a.said+" says"); f == nil {
 			f = failure(BadAnswer, "%s", a.said)
 		}
 	}

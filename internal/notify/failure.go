@@ -1,9 +1,9 @@
 package notify
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/tidwall/gjson"
 )
 
 // Outcome is what became of an attempt to tell a destination. It is a label of a metric.
@@ -105,9 +107,8 @@ func innermost(err error) error {
 
 // answered says what the status of an answer means; nil: the destination has taken the message. said is what it says
 // about it.
-func answered(status int, header http.Header, said string, now time.Time) *Failure {
+func answered(status int, said string) *Failure {
 	f := failure(BadAnswer, "the answer is status %d%s", status, said)
-	f.After = retryAfter(header, now)
 	switch {
 	case status >= 200 && status < 300:
 		return nil
@@ -131,14 +132,22 @@ func answered(status int, header http.Header, said string, now time.Time) *Failu
 // errorInBody finds an error behind a status that says success, in the ways that JSON APIs write one; nil: there is
 // none.
 func errorInBody(a answer) *Failure {
-	var body struct{ OK, Success, Status, Error any }
-	if json.Unmarshal(a.body, &body) != nil {
+	if !bytes.HasPrefix(bytes.TrimSpace(a.body), []byte("{")) {
 		return nil
 	}
-	text, _ := body.Error.(string)
-	details, _ := body.Error.(map[string]any)
-	named := text != "" || len(details) > 0 || body.Error == true || body.Status == "error"
-	if body.OK == true || body.Success == true || body.OK != false && body.Success != false && !named {
+	good, bad := false, false
+	gjson.ParseBytes(a.body).ForEach(func(key, value gjson.Result) bool { // it also reads an answer that is cut
+		switch strings.ToLower(key.Str) {
+		case "ok", "success":
+			good, bad = good || value.Type == gjson.True, bad || value.Type == gjson.False
+		case "status":
+			bad = bad || value.Str == "error"
+		case "error", "errors":
+			bad = bad || value.Type == gjson.True || value.Str != "" || len(value.Map()) > 0 || value.Get("#").Int() > 0
+		}
+		return true
+	})
+	if good || !bad {
 		return nil
 	}
 	return &Failure{Outcome: ServerError, Text: "the answer names an error: " + a.said, perMessage: true}
@@ -151,8 +160,8 @@ const longestAfter = time.Hour
 func retryAfter(header http.Header, now time.Time) time.Duration {
 	text := strings.TrimSpace(header.Get("Retry-After"))
 	var after time.Duration
-	if seconds, err := strconv.ParseInt(text, 10, 32); err == nil {
-		after = time.Duration(seconds) * time.Second
+	if seconds, err := strconv.ParseFloat(text, 64); err == nil && seconds > 0 {
+		after = time.Duration(min(seconds, longestAfter.Seconds()) * float64(time.Second))
 	} else if date, err := http.ParseTime(text); err == nil {
 		after = date.Sub(now)
 	}

@@ -13,8 +13,10 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -186,6 +188,10 @@ func TestReceiversThatMisbehave(t *testing.T) {
 		"200, not ok":       {says(`{"ok":false}`), ServerError, others},
 		"200 with an error": {says(`{"error":{"code":7}}`), ServerError, others},
 		"200 without one":   {says(`{"error":null,"status":["a"]}`), Delivered, ""},
+		"200 with errors":   {says(`{"errors":["full"]}`), ServerError, others},
+		"200 with none":     {says(`{"errors":[]}`), Delivered, ""},
+		"200, long error":   {says(`{"ok":false,"trace":"` + strings.Repeat("x", maxAnswer) + `"}`), ServerError, others},
+		"200, cut error":    {says(`{"error":"full","trace":"a`), ServerError, others},
 		"400":               {status(400), Rejected, never},
 		"413":               {status(413), Rejected, never},
 		"401":               {status(401), Unauthorized, later},
@@ -250,7 +256,7 @@ func TestADestinationIsLeftAloneForAsLongAsItWants(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 12, 18, 3, 4, 5, 0, time.UTC)
 	for value, want := range map[string]time.Duration{
-		"": 0, "7": 7 * time.Second, "Fri, 18 Dec 2026 03:05:05 GMT": time.Minute, "99999999": time.Hour, "-5": 0, "soon": 0, "Fri, 18 Dec 2020 03:05:05 GMT": 0,
+		"": 0, "7": 7 * time.Second, "Fri, 18 Dec 2026 03:05:05 GMT": time.Minute, "99999999": time.Hour, "99999999999999": time.Hour, "1.5": 1500 * time.Millisecond, "NaN": 0, "-5": 0, "soon": 0, "Fri, 18 Dec 2020 03:05:05 GMT": 0,
 	} {
 		if got := retryAfter(http.Header{"Retry-After": {value}}, now); got != want {
 			t.Errorf("%q: %s, want %s", value, got, want)
@@ -379,5 +385,68 @@ func TestAProxyIsUsedWhereOneIsNamed(t *testing.T) {
 	}
 	if want := "CONNECT " + strings.TrimPrefix(s.URL, "https://"); len(asked) != 1 || asked[0] != want {
 		t.Errorf("the proxy was asked %q, want %q", asked, want)
+	}
+}
+
+// Servers repeat a request in their errors, and write it in their own way.
+func TestASecretIsHiddenHoweverAnAnswerWritesIt(t *testing.T) {
+	t.Parallel()
+	const token = planted + "/a+" + planted + "=="
+	for name, body := range map[string]string{
+		"as JSON":           strings.ReplaceAll(token, "/", `\/`),
+		"encoded":           url.QueryEscape(token),
+		"in lower case":     strings.ToLower(token),
+		"its beginning":     planted + "***",
+		"behind much space": strings.Repeat(" ", 4080) + token,
+		"the query decoded": "sig Signature/1 is wrong",
+		"the host":          "no tenant hiddenhost",
+	} {
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "https://hiddenhost.example.com/?sig=%53ignature%2F1", nil)
+		request.Header.Set("Authorization", "Bearer "+token)
+		if text := said([]byte(body), request, ""); regexp.MustCompile(`(?i)planted|ignature|hiddenhost`).MatchString(text) {
+			t.Errorf("%s%s", name, text)
+		}
+	}
+}
+
+func TestRetryAfterCountsBehindStatus200(t *testing.T) {
+	t.Parallel()
+	s := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "90")
+		fmt.Fprint(w, `{"ok":false,"error":"ratelimited"}`)
+	})
+	for _, kind := range []string{"webhook", "slack"} {
+		d, _ := to(t, s, func(cfg *config.Notify) { cfg.Kind = kind })
+		var f *Failure
+		if err := send(t, d, sample); !errors.As(err, &f) || f.After != 90*time.Second {
+			t.Errorf("%s: %#v", kind, f)
+		}
+	}
+}
+
+// A firewall can drop a connection in silence. The next attempt must not wait on the same one.
+func TestAConnectionThatGaveNoAnswerIsNotUsedAgain(t *testing.T) {
+	t.Parallel()
+	ctx, giveUp := context.WithCancel(t.Context())
+	from := make(chan string, 2)
+	s := &service{Server: httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		if from <- r.RemoteAddr; ctx.Err() == nil {
+			giveUp()
+			<-r.Context().Done()
+		}
+	}))}
+	s.EnableHTTP2 = true
+	s.StartTLS()
+	t.Cleanup(s.Close)
+	d, _ := to(t, s, nil)
+	if err := d.Bundle([]outbox.Row{row(t, sample)})[0].Send(ctx); err == nil {
+		t.Fatal("the first attempt got an answer")
+	}
+	if err := send(t, d, sample); err != nil {
+		t.Fatal(err)
+	}
+	if first := <-from; first == <-from {
+		t.Error("both attempts used one connection")
 	}
 }

@@ -48,8 +48,9 @@ func newWeb(cfg config.Notify, cas []byte) (*web, error) {
 		trusted.Certificates = []tls.Certificate{certificate}
 	}
 	dialer := &net.Dialer{Timeout: cfg.Timeout, KeepAlive: 30 * time.Second, Control: mayDial}
+	// HTTP/1.1 closes a connection that gives no answer. HTTP/2 would send the next attempt over the same dead one.
 	transport := &http.Transport{
-		DialContext: dialer.DialContext, TLSClientConfig: trusted, ForceAttemptHTTP2: true, TLSHandshakeTimeout: cfg.Timeout,
+		DialContext: dialer.DialContext, TLSClientConfig: trusted, TLSHandshakeTimeout: cfg.Timeout,
 		MaxIdleConnsPerHost: 1, IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: maxAnswer,
 	}
 	if cfg.Proxy != "" {
@@ -115,7 +116,7 @@ type answer struct {
 type outgoing struct {
 	notice.Request
 	header http.Header
-	secret string // in the body, which an answer may repeat
+	secret string // a key that is in no header, and that an answer may repeat
 }
 
 // post sends a request. The answer is there beside a failure, too, if there was one.
@@ -146,22 +147,37 @@ func (w *web) post(ctx context.Context, out outgoing) (answer, *Failure) {
 	body, _ := io.ReadAll(io.LimitReader(response.Body, maxAnswer)) // the status says whether the message was taken
 	text := said(body, request, out.secret)
 	a := answer{response.StatusCode, fmt.Sprintf("status %d%s", response.StatusCode, text), body}
-	return a, cmp.Or(answered(a.status, response.Header, text, time.Now()), errorInBody(a))
+	f := cmp.Or(answered(a.status, text), errorInBody(a))
+	if f != nil {
+		f.After = retryAfter(response.Header, time.Now())
+	}
+	return a, f
 }
 
-// said is what an answer says, for an error: without any part of the address or of a header, which it may repeat.
+// revealing is how many bytes in a row must not be shown of a secret.
+const revealing = 6
+
+// said is what an answer says, for an error. An answer may repeat the address or a token: cut, encoded, or in other
+// letters. So each run of bytes is left out that stands in one of them.
 func said(body []byte, request *http.Request, secret string) string {
-	text := strings.ToValidUTF8(string(body[:min(len(body), 4<<10)]), "")
-	hide := []string{request.URL.String(), request.URL.RequestURI(), request.URL.RawQuery, secret}
-	hide = append(hide, strings.FieldsFunc(request.URL.Path+"&"+request.URL.RawQuery, func(r rune) bool { return strings.ContainsRune("/&=?", r) })...)
-	hide = append(hide, strings.Fields(request.Header.Get("Authorization"))...)
-	for _, part := range hide {
-		if len(part) >= 6 {
-			text = strings.ReplaceAll(text, part, "…")
-		}
-	}
-	if text = strings.TrimSpace(text); text == "" {
+	text := strings.TrimSpace(string(body))
+	if text == "" {
 		return ""
 	}
-	return ": " + display.Line(text, 200)
+	address := request.URL.String()
+	decoded, _ := url.PathUnescape(address) // empty if it cannot be decoded
+	secrets := strings.ToLower(strings.Join([]string{address, decoded, request.Header.Get("Authorization"), secret}, "\n"))
+	var shown strings.Builder
+	for i, hidden := 0, -1; i < min(len(text), 1<<10); i++ {
+		if i+revealing <= len(text) && strings.Contains(secrets, strings.ToLower(text[i:i+revealing])) {
+			if i > hidden {
+				shown.WriteString("…")
+			}
+			hidden = i + revealing
+		}
+		if i >= hidden {
+			shown.WriteByte(text[i])
+		}
+	}
+	return ": " + display.Line(strings.ToValidUTF8(shown.String(), ""), 200)
 }

@@ -29,14 +29,15 @@ func (d *Destination) signed(ctx context.Context, id string, message notice.Mess
 		return answer{}, f
 	}
 	var keys []secret.Text
+	var hidden []byte
 	for _, path := range d.cfg.SignKeyFiles {
 		key, err := secret.ReadFile(path)
 		if err != nil {
 			return answer{}, failure(Misconfigured, "%v", err)
 		}
-		keys = append(keys, key)
+		keys, hidden = append(keys, key), append(hidden, key.Reveal()...)
 	}
 	header.Set("Idempotency-Key", id)
 	sign(header, keys, id, time.Now(), message.Body)
-	return d.web.post(ctx, outgoing{Request: notice.Request{Message: message}, header: header})
+	return d.web.post(ctx, outgoing{Request: notice.Request{Message: message}, header: header, secret: string(hidden)})
 }
