@@ -16,7 +16,8 @@ import (
 
 // evil is what somebody may call himself who wants to speak through our messages.
 const evil = "@here @channel <!channel> <@U1> <https://evil.example|click> [click](https://evil.example) ![x](http://evil.example/x.png) www.evil.example " +
-	"`vault operator seal` \"},{\"text\":\"x\" \\ \n# big \u202e {{DATE(2026-11-24T14:00:00Z,SHORT)}} &lt; ~town-square *bold*"
+	"`vault operator seal` \"},{\"text\":\"x\" \\ \n# big \u202e {{DATE(2026-11-24T14:00:00Z,SHORT)}} &lt; ~town-square *bold* " +
+	"&commat;here mailto:x tel:+1555"
 
 // hostile is an event that is full of it.
 func hostile(t *testing.T, text string) Notice {
@@ -55,7 +56,7 @@ func decoded(t *testing.T, body []byte) (value any) {
 }
 
 // acts finds what calls somebody or becomes a link, in any of the services.
-var acts = regexp.MustCompile(`@(here|channel|all|everyone|U1)|<[!@#h]|https?://[a-z]|www\.e|evil\.e|[^\\]\]\(|\{\{`)
+var acts = regexp.MustCompile(`@(here|channel|all|everyone|U1)|<[!@#h]|https?://[a-z]|www\.e|evil\.e|[^\\]\]\(|\{\{|&commat;|mailto:x|tel:\\?\+`)
 
 func TestAHostileNameCallsNobodyAndDrawsNoLink(t *testing.T) {
 	t.Parallel()

@@ -168,8 +168,10 @@ func inert(text string) string {
 		switch before, _ := utf8.DecodeLastRuneInString(text[:i]); {
 		case r == '`':
 			r = '\'' // or it would begin a command
-		case before == '@', before == '<', before == ']' && r == '(', before == '{' && r == '{', before == ':' && r == '/',
-			before == '.' && unicode.IsLetter(r): // example.com, and not 10.0.0.7
+		case before == '@', before == '<', before == ']' && r == '(', before == '{' && r == '{',
+			before == '&' && r != ' ',                                      // Markdown makes an @ of &commat;
+			before == ':' && (r == '/' || r == '+' || unicode.IsLetter(r)), // mailto:x, and not 14:39
+			before == '.' && unicode.IsLetter(r):                           // example.com, and not 10.0.0.7
 			out.WriteString(gap)
 		}
 		out.WriteRune(r)
