@@ -121,13 +121,15 @@ func TestOnlyAnArmedDaemonTouchesAnything(t *testing.T) {
 		decide string
 		halted bool
 		acts   bool
+		writes bool // to Vault, in place of an order
 	}{
 		"nothing is set":         {},
 		"a person has to say so": {decide: "seal: approve, revoke: approve, disable: approve, "},
 		"observe only":           {decide: all + "observe_only: true, "},
 		"halted":                 {decide: all, halted: true},
-		"without a budget":       {decide: all + "seals_per_day: 0, "},
-		"armed":                  {decide: all, acts: true},
+		"without a budget":       {decide: all + "seals_per_day: 0, revokes_per_day: 0, disables_per_day: 0, "},
+		"armed":                  {decide: "seal: armed, ", acts: true},
+		"revoking is armed":      {decide: "revoke: armed, ", acts: true, writes: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -137,6 +139,8 @@ func TestOnlyAnArmedDaemonTouchesAnything(t *testing.T) {
 			write("vault.pem", string(vault.CAPEM))
 			write("api.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: api.Certificate().Raw})))
 			write("token", vaultfake.OwnToken)
+			vault.Own("r", "responder", map[string]any{"period": 3600})
+			write("responder", "r")
 			write("password", "secret")
 			write("rules.yml", everyRule(t))
 			if c.halted {
@@ -148,10 +152,12 @@ store: {dir: %[1]s/state}
 control: {socket: %[1]s/control}
 log: {file: ""}
 publish: {what: all}
+lookup: {timeout: 10s}
 clusters:
   - name: prod
     ca_file: %[1]s/vault.pem
     token_file: %[1]s/token
+    responder_token_file: %[1]s/responder
     nodes: [{name: vault-1, address: "%[3]s", agent: "001"}]
     sources: [{agent: "001", location: /var/log/vault_audit.log, kind: audit}]
 decide: {%[4]s rules: [%[1]s/rules.yml], halt_file: %[1]s/halt}
@@ -170,15 +176,15 @@ decide: {%[4]s rules: [%[1]s/rules.yml], halt_file: %[1]s/halt}
 			must(t, file.Close())
 			m.alerts("1.1") // it is the last one
 			if c.acts {
-				testbed.Until(t, "an order", func() bool { return len(api.told()) > 0 })
+				testbed.Until(t, "a response", func() bool { return len(api.told()) > 0 || c.writes && len(changing(vault)) > 0 })
 			}
 			end()
 			must(t, <-ended)
 			must(t, d.Close())
-			if orders := api.told(); (len(orders) > 0) != c.acts {
+			if orders := api.told(); (len(orders) > 0) != (c.acts && !c.writes) {
 				t.Errorf("the Wazuh API was told %q", orders)
 			}
-			if all := changing(vault); len(all) > 0 {
+			if all := changing(vault); (len(all) > 0) != c.writes {
 				t.Errorf("Vault was changed: %q", all)
 			}
 			if n := decidedToAct(t, m.path("state/state.db")); (n > 0) != c.acts {
