@@ -40,6 +40,7 @@ type Job struct {
 	Role     string   `yaml:"role" doc:"Or the role by which it logs in, with the mount: approle/backup."`
 	Networks []string `yaml:"networks" doc:"Names of the networks that it comes from; empty: any."`
 	Paths    []Path   `yaml:"paths" doc:"What it uses; empty: anything. As in policies a + stands for one part of a path, and a * at the end for all that follows."`
+	ReadOnly bool     `yaml:"read_only" doc:"The job only reads and lists. A write or a deletion with its identity does not fit."`
 	Hours    Hours    `yaml:"hours" doc:"When it runs, such as 02:00-04:30; empty: always."`
 	Zone     Zone     `yaml:"zone" doc:"Time zone of hours, such as Europe/Berlin; UTC if it is empty."`
 }
@@ -60,9 +61,10 @@ type Who string
 type Known struct {
 	Job       string `expr:"job" doc:"Name of the declared job that the request fits: entity or role, network, path and hours. Empty if it fits none."`
 	Strayed   bool   `expr:"strayed" doc:"The actor belongs to a declared job, and the request fits no declared job."`
+	Elsewhere bool   `json:",omitzero" expr:"elsewhere" doc:"The actor belongs to a declared job, and comes from no declared network that overlaps a network of one of its jobs."`
 	Ceremony  bool   `expr:"ceremony" doc:"The request is part of a declared ceremony."`
 	Responder bool   `expr:"responder" doc:"The actor is a declared responder."`
-	Protected bool   `expr:"protected" doc:"The actor is in declared.protected: custom-vault must not stop it."`
+	Protected bool   `expr:"protected" doc:"The actor is in declared.protected, or the maker of its token is there by id or accessor: custom-vault must not stop it."`
 }
 
 // Place is what they say of where a request came from and went to, whoever it was.
@@ -109,22 +111,62 @@ func (d *Declared) Of(who identity.Identity, record *alert.Record) Known {
 		Responder: slices.ContainsFunc(d.Responders, func(w Who) bool { return w.Is(who) }),
 		Protected: d.Protects(who),
 	}
-	network := d.PlaceOf(record).Network
-	path, unclean := record.UsedPath()
 	for _, ceremony := range d.Ceremonies {
-		known.Ceremony = known.Ceremony || ceremony.holds(who, network, record.Time)
+		known.Ceremony = known.Ceremony || ceremony.at(record.Time) && ceremony.includes(who, d.comesFrom(record, ceremony.Networks))
 	}
+	near := false
 	for _, job := range d.Jobs {
 		if !job.does(who) {
 			continue
 		}
-		if !unclean && job.fits(network, alert.CleanPath(path), record.Time) { // no honest job goes around a policy
+		if (len(job.Networks) == 0 || d.comesFrom(record, job.Networks)) && job.fits(record) {
 			known.Job, known.Strayed = job.Name, false
 			break
 		}
 		known.Strayed = true
+		near = near || len(job.Networks) == 0 || record.From() == "" || d.comesFrom(record, d.overlapping(job.Networks))
+	}
+	known.Elsewhere = known.Strayed && !near
+	return known
+}
+
+// keyWork begins the lines of the server's log about work with unseal keys.
+var keyWork = []string{"root generation ", "rekey ", "security barrier rekeyed"}
+
+// OfAlert is Of with what no audit record says. maker is the subject that made the actor's token, or empty. A line of
+// the server's log names nobody, so only its time ties it to a ceremony.
+func (d *Declared) OfAlert(a *alert.Alert, who identity.Identity, maker string) Known {
+	known := d.Of(who, a.Record)
+	if _, id, _ := strings.Cut(maker, ":"); id != "" && slices.Contains(d.Protected, Who(id)) {
+		known.Protected = true
+	}
+	if line := a.Operational; line != nil && slices.ContainsFunc(keyWork, func(words string) bool { return strings.HasPrefix(line.Message, words) }) {
+		known.Ceremony = slices.ContainsFunc(d.Ceremonies, func(c Ceremony) bool { return c.at(a.Timestamp) })
 	}
 	return known
+}
+
+// comesFrom reports whether a request came from one of the named networks, even if a narrower one has its address, too.
+func (d *Declared) comesFrom(record *alert.Record, names []string) bool {
+	address, err := netip.ParseAddr(record.From())
+	address = address.Unmap()
+	return err == nil && d.overlap(names, netip.PrefixFrom(address, address.BitLen()))
+}
+
+// overlapping names the networks that share an address with one of the named ones.
+func (d *Declared) overlapping(names []string) (all []string) {
+	for _, network := range d.Networks {
+		if slices.ContainsFunc(network.CIDRs, func(p netip.Prefix) bool { return d.overlap(names, p) }) {
+			all = append(all, network.Name)
+		}
+	}
+	return all
+}
+
+func (d *Declared) overlap(names []string, prefix netip.Prefix) bool {
+	return slices.ContainsFunc(d.Networks, func(n Network) bool {
+		return slices.Contains(names, n.Name) && slices.ContainsFunc(n.CIDRs, prefix.Overlaps)
+	})
 }
 
 // Protects reports whether somebody must not be stopped, whatever he does.
@@ -160,17 +202,36 @@ func roleOf(who identity.Identity) string {
 	return ""
 }
 
-func (j Job) fits(network, path string, at time.Time) bool {
-	return (len(j.Networks) == 0 || slices.Contains(j.Networks, network)) &&
-		(len(j.Paths) == 0 || slices.ContainsFunc(j.Paths, func(p Path) bool { return p.has(path) })) && j.Hours.hold(at.In(j.Zone.location()))
-}
+// housekeeping is what the client of any job asks beside its work.
+var housekeeping = []Path{"auth/token/lookup-self", "auth/token/renew-self", "auth/token/revoke-self", "sys/internal/ui/mounts*"}
 
-// holds goes by the network only for whom nothing else tells: requests with unseal keys, and root tokens. Colleagues at
-// the same office take no part.
-func (c Ceremony) holds(who identity.Identity, network string, at time.Time) bool {
-	if at.Before(c.From) || !at.Before(c.Until) {
+func (j Job) fits(record *alert.Record) bool {
+	path, unclean := record.UsedPath()
+	if unclean || !j.Hours.hold(record.Time.In(j.Zone.location())) { // no honest job goes around a policy
 		return false
 	}
+	path = alert.CleanPath(path)
+	writes := slices.Contains([]string{"create", "update", "patch", "delete"}, record.Operation)
+	has := func(p Path) bool { return p.has(path) || !writes && p.has(dataOf(record, path)) }
+	if record.Login() || slices.ContainsFunc(housekeeping, has) {
+		return true
+	}
+	return (!j.ReadOnly || !writes) && (len(j.Paths) == 0 || slices.ContainsFunc(j.Paths, has))
+}
+
+// dataOf is the path of the secrets whose metadata a request asks for. Any other path stays as it is.
+func dataOf(record *alert.Record, path string) string {
+	if rest, ok := strings.CutPrefix(path, record.MountPoint+"metadata/"); ok && record.MountType == "kv" {
+		return record.MountPoint + "data/" + rest
+	}
+	return path
+}
+
+func (c Ceremony) at(moment time.Time) bool { return !moment.Before(c.From) && moment.Before(c.Until) }
+
+// includes goes by the network only for whom nothing else tells: requests with unseal keys, and root tokens. Colleagues
+// at the same office take no part.
+func (c Ceremony) includes(who identity.Identity, fromItsNetwork bool) bool {
 	named := who.Entity != nil && who.Entity.ID != "" && len(c.Who) > 0
-	return len(c.Who)+len(c.Networks) == 0 || !named && slices.Contains(c.Networks, network) || slices.ContainsFunc(c.Who, func(w Who) bool { return w.Is(who) })
+	return len(c.Who)+len(c.Networks) == 0 || !named && fromItsNetwork || slices.ContainsFunc(c.Who, func(w Who) bool { return w.Is(who) })
 }

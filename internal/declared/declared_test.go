@@ -212,3 +212,34 @@ func TestHoursMayGoOverMidnight(t *testing.T) {
 		}
 	}
 }
+
+func TestANarrowerNetworkTakesNoAddressFromAJobOrACeremony(t *testing.T) {
+	t.Parallel()
+	d := declaration()
+	d.Jobs[0].Networks, d.Ceremonies[0].Networks, d.Ceremonies[0].Who = []string{"datacentre"}, []string{"datacentre"}, nil
+	if got := d.Of(backup(), request("secret/data/x", "10.20.0.40", now)); got.Job == "" || !got.Ceremony {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestAJobOnTheNextHostIsNotElsewhere(t *testing.T) {
+	t.Parallel()
+	for address, want := range map[string]bool{"10.20.0.40": false, "10.20.0.41": false, "": false, "10.40.0.1": true, "192.0.2.1": true} {
+		if got := declaration().Of(backup(), request("secret/data/x", address, now)); got.Elsewhere != want {
+			t.Errorf("%q: %+v", address, got)
+		}
+	}
+}
+
+func TestAJobThatOnlyReadsMayRenewItsToken(t *testing.T) {
+	t.Parallel()
+	d := declaration()
+	d.Jobs[0].ReadOnly = true
+	for path, strays := range map[string]bool{"auth/token/renew-self": false, "secret/data/x": true} {
+		record := request(path, "10.20.0.40", now)
+		record.Operation = "update"
+		if got := d.Of(backup(), record); got.Strayed != strays {
+			t.Errorf("%s: %+v", path, got)
+		}
+	}
+}

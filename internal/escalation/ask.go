@@ -3,6 +3,7 @@ package escalation
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/expr-lang/expr/vm"
@@ -185,9 +186,12 @@ func FamilyOf(row string) string {
 	return row[:1]
 }
 
+// happened reports whether an alert is about more than an attempt. Anybody can begin a rekey or the generation of a
+// root token, without a token or a key.
 func happened(a *alert.Alert) bool {
 	if a.Record == nil {
-		return true
+		line := a.Operational
+		return line == nil || !strings.HasPrefix(line.Message, "rekey initialized") && !strings.HasPrefix(line.Message, "root generation initialized")
 	}
 	outcome := a.Record.Outcome()
 	return outcome != alert.Denied && outcome != alert.Failed

@@ -1,6 +1,7 @@
 package escalation
 
 import (
+	"regexp"
 	"strconv"
 	"time"
 
@@ -12,28 +13,30 @@ import (
 // Facts is what a condition may name: the tag expr is the name, the tag doc stands in docs/rules.md. Its values are
 // texts that attackers have chosen, or counts of them: data to an expression, never part of one.
 type Facts struct {
-	Rule       RuleFacts `expr:"rule" doc:"The Wazuh rule that raised the alert."`
-	Kind       string    `expr:"kind" doc:"audit (a record of the audit log), operational (a line of the server's log), report (of vault-seal), unread (a line of Vault's logs that custom-vault does not understand) or other."`
-	Operation  string    `expr:"operation" doc:"create, read, update, patch, delete, list or help."`
-	Path       string    `expr:"path" doc:"The path without dots and empty parts. Where Vault has two names for one thing, this is the newer one: sys/policies/acl/x, not sys/policy/x."`
-	Unclean    bool      `expr:"unclean" doc:"Vault checked its policies for one path and used another one, because the path had dots, empty parts or a slash at its end."`
-	Outcome    string    `expr:"outcome" doc:"done, denied, failed, or asked: the record is of the request, and another record has the answer."`
-	Cut        bool      `expr:"cut" doc:"A part of the audit record is missing. A value that is empty here may have been in that part."`
-	Login      bool      `expr:"login" doc:"The request is an attempt to log in."`
-	Created    bool      `expr:"entity_created" doc:"Vault made a new entity for this login."`
-	LogRaw     bool      `expr:"log_raw" doc:"The request adds an audit device that writes secrets in clear."`
-	Unreviewed bool      `expr:"unreviewed" doc:"The request writes a policy, and its text differs from the one in declared.policies."`
-	Mount      string    `expr:"mount" doc:"Path of the mount, such as secret/ or auth/userpass/."`
-	MountType  string    `expr:"mount_type" doc:"Type of the mount, such as kv, transit, userpass."`
-	Namespace  string    `expr:"namespace" doc:"Path of the namespace; empty for the root namespace."`
-	Address    string    `expr:"address" doc:"Address that the request came from. Behind a load balancer in declared.balancers it is the client's address, or empty if Vault does not log X-Forwarded-For."`
-	UserAgent  string    `expr:"user_agent" doc:"Name that the client gives itself. A client can choose any name."`
-	Message    string    `expr:"message" doc:"Message of a line of the server's log."`
-	Time       TimeFacts `expr:"time" doc:"When it happened, by Vault's clock and in the time zone declared.zone."`
-	Granting   []string  `expr:"granting" doc:"Policies that allowed the request."`
+	Rule        RuleFacts `expr:"rule" doc:"The Wazuh rule that raised the alert."`
+	Kind        string    `expr:"kind" doc:"audit (a record of the audit log), operational (a line of the server's log), report (of vault-seal), unread (a line of Vault's logs that custom-vault does not understand) or other."`
+	Operation   string    `expr:"operation" doc:"create, read, update, patch, delete, list or help."`
+	Path        string    `expr:"path" doc:"The path without dots and empty parts. Where Vault has two names for one thing, this is the newer one: sys/policies/acl/x, not sys/policy/x."`
+	Unclean     bool      `expr:"unclean" doc:"Vault checked its policies for one path and used another one, because the path had dots, empty parts or a slash at its end."`
+	Outcome     string    `expr:"outcome" doc:"done, denied, failed, or asked: the record is of the request, and another record has the answer."`
+	Cut         bool      `expr:"cut" doc:"A part of the audit record is missing. A value that is empty here may have been in that part."`
+	Login       bool      `expr:"login" doc:"The request is an attempt to log in."`
+	Administers bool      `expr:"administers" doc:"The request changes Vault's own settings, identities, or who may log in. What every user does below sys/, such as renewing a lease or asking for capabilities, does not count."`
+	Created     bool      `expr:"entity_created" doc:"Vault made a new entity for this login."`
+	LogRaw      bool      `expr:"log_raw" doc:"The request adds an audit device that writes secrets in clear."`
+	Unreviewed  bool      `expr:"unreviewed" doc:"The request writes a policy, and its text differs from the one in declared.policies."`
+	Mount       string    `expr:"mount" doc:"Path of the mount, such as secret/ or auth/userpass/."`
+	MountType   string    `expr:"mount_type" doc:"Type of the mount, such as kv, transit, userpass."`
+	Namespace   string    `expr:"namespace" doc:"Path of the namespace; empty for the root namespace."`
+	Address     string    `expr:"address" doc:"Address that the request came from. Behind a load balancer in declared.balancers it is the client's address, or empty if Vault does not log X-Forwarded-For."`
+	UserAgent   string    `expr:"user_agent" doc:"Name that the client gives itself. A client can choose any name."`
+	Message     string    `expr:"message" doc:"Message of a line of the server's log."`
+	Time        TimeFacts `expr:"time" doc:"When it happened, by Vault's clock and in the time zone declared.zone."`
+	Granting    []string  `expr:"granting" doc:"Policies that allowed the request."`
 
 	Network string `expr:"network" doc:"Name of the declared network that the address is in; empty if it is in none."`
 	Outside bool   `expr:"outside" doc:"The configuration declares networks, and the address is in none of them."`
+	AtHome  bool   `expr:"at_home" doc:"The actor is a machine in its usual network, and nobody uses the same token from another one. The instances of a service share one entity, and so its signals."`
 	Honey   bool   `expr:"honey" doc:"The request is about a secret in declared.honey_paths, through any endpoint of its secrets engine."`
 	Refuted bool   `expr:"refuted" doc:"A frequency rule raised the alert, and the daemon has counted fewer requests than the rule claims."`
 
@@ -105,7 +108,8 @@ func factsOf(in Input) Facts {
 	if record := a.Record; record != nil {
 		path, unclean := record.UsedPath()
 		facts.Operation, facts.Path, facts.Unclean, facts.Outcome = record.Operation, alert.CleanPath(path), unclean, string(record.Outcome())
-		facts.Cut = record.Cut
+		facts.Cut, facts.Administers = record.Cut, administers(facts.Operation, facts.Path)
+		facts.AtHome = facts.Actor.Kind == "machine" && !facts.Outside && !facts.New.Lately && !facts.Pattern.TwoNetworks && !in.Declared.Elsewhere
 		facts.Created, facts.Unreviewed = record.Auth.EntityCreated, record.Unreviewed
 		if record.LogRaw != "" {
 			facts.LogRaw, _ = strconv.ParseBool(record.LogRaw) // as Vault does
@@ -114,4 +118,16 @@ func factsOf(in Input) Facts {
 		facts.Address, facts.UserAgent, facts.Granting = record.From(), record.UserAgent, record.Auth.GrantingPolicies
 	}
 	return facts
+}
+
+// Paths of Vault's settings, and those among them to which ordinary users and the web interface write.
+var (
+	settings    = regexp.MustCompile(`^(sys|identity)/|^auth/.+/(role|roles|users|groups|map|certs|config)(/|$)`)
+	selfService = regexp.MustCompile(`^sys/(capabilities(-self)?|wrapping|tools|renew|leases/(renew|lookup|revoke)|mfa/validate|internal/ui|control-group/request)(/|$)|` +
+		`^identity/(lookup/|oidc/(introspect$|provider/[^/]+/))`)
+)
+
+func administers(operation, path string) bool {
+	writes := operation == "create" || operation == "update" || operation == "patch" || operation == "delete"
+	return writes && settings.MatchString(path) && !selfService.MatchString(path)
 }

@@ -465,3 +465,15 @@ func TestExpensiveConditionsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+// The server's log has a line about it, and no sign that the caller had no token.
+func TestWhatAnybodyCanBeginCorroboratesNoSeal(t *testing.T) {
+	t.Parallel()
+	for message, want := range map[string]bool{"rekey initialized: shares=1 threshold=1": false, "root generation initialized": false, "root generation finished": true} {
+		in := detected(everythingArmed(), "b4", 15)
+		in.Alert.Record, in.Alert.Operational = nil, &alert.Operational{Message: message}
+		if found := signalsOf(in, nil); counts(found[0]) != want {
+			t.Errorf("%s: %+v", message, found)
+		}
+	}
+}

@@ -116,6 +116,9 @@ func kindOf(record *alert.Record, path string) kind {
 	}
 	switch record.Operation {
 	case "read":
+		if strings.HasPrefix(path, "sys/internal/ui/") { // `vault kv get` asks there before each secret, with its path
+			return other
+		}
 		return reading
 	case "list", "scan":
 		return listing

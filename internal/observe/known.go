@@ -9,7 +9,7 @@ import "time"
 // once, and by cleaned paths.
 type Span struct {
 	Requests     int  `json:",omitzero" expr:"requests" doc:"Requests."`
-	Reads        int  `json:",omitzero" expr:"reads" doc:"Reads that were not refused."`
+	Reads        int  `json:",omitzero" expr:"reads" doc:"Reads that were not refused. Those below sys/internal/ui/, which clients send by themselves, do not count."`
 	Lists        int  `json:",omitzero" expr:"lists" doc:"Lists that were not refused."`
 	Writes       int  `json:",omitzero" expr:"writes" doc:"Creations, updates and patches that were not refused."`
 	Deletes      int  `json:",omitzero" expr:"deletes" doc:"Deletions that were not refused."`
@@ -55,7 +55,7 @@ type Novelty struct {
 type Pattern struct {
 	TwoNetworks  bool `json:",omitzero" expr:"two_networks" doc:"Requests with one token alternate between two networks within 10 minutes (F4): once there and back with two clients, or five times with one client. Between declared networks one client may do so."`
 	ListThenRead bool `json:",omitzero" expr:"list_then_read" doc:"The actor listed at least three folders of a mount, and read 60 % of the secrets in them, or 50 secrets (D2). It takes at least 10 secrets within 15 minutes, or 20 within an hour."`
-	Guessed      bool `json:",omitzero" expr:"guessed" doc:"A login succeeded after at least five logins with the same name had failed within half an hour (F3). They came from this address and the actor never did, or the actor's network is new. One failed login is enough if logins with ten names failed from this address, and it is outside the declared networks."`
+	Guessed      bool `json:",omitzero" expr:"guessed" doc:"A login succeeded after at least five logins with the same name had failed within half an hour (F3). They came from this address and the actor never did, or the actor's network is new. If logins with ten names failed from this address, and it is outside the declared networks, one failed login or a new address is enough."`
 	SelfGranted  bool `json:",omitzero" expr:"self_granted" doc:"The actor, or somebody at the same address, wrote a policy within the last 15 minutes, and this policy allowed the request, on a path that the actor has not used before (C3). Policies that a declared job writes do not count."`
 	TakenOver    bool `json:",omitzero" expr:"taken_over" doc:"Somebody else set the password or the policies of this user within the last hour. Now the user logs in from the address of that person, or from a new network (C8)."`
 	Woke         bool `json:",omitzero" expr:"woke" doc:"The token is older than 30 days, and nobody has used it for 30 days, or since the daemon began to watch the cluster, at least 14 days ago (F7)."`

@@ -138,7 +138,7 @@ func (w *Windows) guessed(d Doing, a act) bool {
 	switch moved := a.Novel.is(ofNetwork) && a.Novel&newSubject == 0; {
 	case here >= guesses && a.Novel.is(ofAddress), all >= guesses && moved:
 		return true
-	case here == 0 || !d.Outside:
+	case here == 0 && !a.Novel.is(ofAddress), !d.Outside: // a spray tries each name once, so the right one never fails
 		return false
 	}
 	there := w.subjects[[2]string{d.Cluster, Nobody(d.Record)}]

@@ -135,7 +135,7 @@ func TestAGuessedPassword(t *testing.T) {
 		"five failures long ago":                {5, 0, "", time.Hour, false},
 		"one of many names, from outside":       {1, 10, "", time.Second, true},
 		"one of many people behind one address": {1, 10, "office", time.Second, false},
-		"many names, and this one never failed": {0, 10, "", time.Second, false},
+		"many names, and this one never failed": {0, 10, "", time.Second, true},
 	} {
 		s := newStory()
 		for i := range c.spray {

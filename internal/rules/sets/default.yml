@@ -26,6 +26,26 @@ rules:
       - {rule: {level: 12}, declared: {ceremony: true}}
       - {rule: {level: 12}, declared: {responder: true}}
 
+  - name: grave-though-declared
+    description: >
+      A declared job, ceremony or responder does one of the gravest things, such as removing an audit device. A declaration excuses only a
+      generated root token, and a job that reads the bait.
+    when: >
+      rule.level >= 14 and any(rule.rows, # not in ["B3", "D5"]) and rule.id not in ["100617", "100618"]
+      and (declared.job != "" or declared.ceremony or declared.responder)
+    severity: 14
+    action: notify
+    reasons: [this is too grave for a declaration to excuse it]
+    matches:
+      - {rule: {level: 14, rows: [A1]}, declared: {job: terraform}}
+      - {rule: {level: 14, rows: [B2]}, declared: {ceremony: true}}
+      - {rule: {level: 15, rows: [B10]}, declared: {responder: true}}
+    ignores:
+      - {rule: {level: 13, rows: [E5]}, declared: {job: terraform}}
+      - {rule: {level: 15, rows: [B3]}, declared: {ceremony: true}}
+      - {rule: {level: 14, rows: [D1], id: 100617}, declared: {job: nightly}}
+      - {rule: {level: 14, rows: [A1]}}
+
   # ---- Signals about a credential (family F) ----------------------------------------------------------------------
   - name: token-in-two-networks
     description: Somebody uses one token from two networks in turn. Innocent if a proxy hides the clients.
@@ -57,13 +77,47 @@ rules:
       - {actor: {kind: machine}, new: {network_3d: true}}
       - {outside: true, actor: {kind: machine}, new: {network_3d: true}, declared: {job: ci}}
 
+  - name: ownerless-token-outside
+    description: >
+      A token without an entity, made more than an hour ago, turns up in a new network outside the declared ones. Innocent if somebody has
+      handed it to a partner.
+    row: F8
+    when: outside and new.network_3d and actor.kind == "" and actor.entity == "" and actor.age > duration("1h")
+    severity: 10
+    action: watch
+    cooldown: 1h
+    reasons: ["the token {actor.name} belongs to no entity and comes from {address}, outside the declared networks"]
+    references: [T1550.001]
+    matches: [{outside: true, new: {network_3d: true}, actor: {age: 2h}}]
+    ignores:
+      - {new: {network_3d: true}, actor: {age: 2h}}
+      - {outside: true, actor: {age: 2h}}
+      - {outside: true, new: {network_3d: true}, actor: {age: 1h}}
+      - {outside: true, new: {network_3d: true}, actor: {age: 2h, entity: e-1}}
+      - {outside: true, new: {network_3d: true}, actor: {age: 2h, kind: root}}
+
+  - name: person-outside
+    description: A person comes from a new network outside the declared ones. Innocent when somebody travels, so it only adds to other signals.
+    row: F8
+    when: outside and new.network and new.learned and actor.kind == "person"
+    severity: 8
+    action: record
+    reasons: ["{actor.name} comes from {address} for the first time, outside the declared networks"]
+    references: [T1078.004]
+    matches: [{outside: true, new: {network: true, learned: true}, actor: {kind: person}}]
+    ignores:
+      - {new: {network: true, learned: true}, actor: {kind: person}}
+      - {outside: true, new: {learned: true}, actor: {kind: person}}
+      - {outside: true, new: {network: true}, actor: {kind: person}}
+      - {outside: true, new: {network: true, learned: true}, actor: {kind: machine}}
+
   - name: job-strays
     description: >
       The identity of a declared job uses secrets on other paths, from another network or at another hour than declared. Wazuh is silent about the
       reads of such a job. Innocent where the declaration is out of date.
     row: F8
     when: declared.strayed and not (path matches "^(auth|sys|identity|cubbyhole)/")
-    severity: 10
+    severity: 8 # too low for a revocation: the declared reads of a job look like a sweep
     action: notify
     cooldown: 1h
     reasons: ["{actor.name} does something that its declared job does not do: {operation} {path} from {address}"]
@@ -73,30 +127,36 @@ rules:
       - {operation: read, path: secret/data/payroll}
       - {declared: {strayed: true}, operation: update, path: auth/token/renew-self}
 
+  - name: job-elsewhere
+    description: The identity of a declared job comes from a network that has nothing in common with that of the job. Innocent after a move.
+    row: F8
+    when: declared.elsewhere
+    severity: 10
+    action: watch
+    cooldown: 1h
+    reasons: ["{actor.name} comes from {address}, far from where its declared job runs"]
+    references: [T1078.004]
+    matches: [{declared: {strayed: true, elsewhere: true}}]
+    ignores: [{declared: {strayed: true}}]
+
   - name: administration-outside
     description: >
       A person changes Vault's own settings from a network outside the declared ones, and has not come from there for long. Innocent when
       somebody travels.
     row: F8
-    when: >
-      outside and new.network_3d and actor.kind == "person" and operation in ["create", "update", "patch", "delete"]
-      and path matches "^(sys|identity)/|^auth/.+/(role|roles|users|groups|map|certs|config)(/|$)" and outcome != "denied"
+    when: outside and new.network_3d and actor.kind == "person" and administers and outcome != "denied"
     severity: 9
     action: watch
     cooldown: 1h
     reasons: ["{actor.name} changes {path} from {address}, outside the declared networks"]
     references: [T1078.004]
-    matches:
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}, operation: update, path: sys/audit/file, outcome: done}
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}, operation: delete, path: identity/group/id/x, outcome: asked}
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}, operation: update, path: auth/approle/role/app/custom-secret-id, outcome: done}
+    matches: [{outside: true, new: {network_3d: true}, actor: {kind: person}, administers: true}]
     ignores:
-      - {outside: true, actor: {kind: person}, operation: update, path: sys/audit/file, outcome: done}
-      - {outside: false, new: {network_3d: true}, actor: {kind: person}, operation: update, path: sys/audit/file, outcome: done}
-      - {outside: true, new: {network_3d: true}, actor: {kind: machine}, operation: update, path: sys/audit/file, outcome: done}
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}, operation: read, path: sys/audit, outcome: done}
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}, operation: update, path: secret/data/x, outcome: done}
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}, operation: update, path: sys/audit/file, outcome: denied}
+      - {outside: true, actor: {kind: person}, administers: true}
+      - {new: {network_3d: true}, actor: {kind: person}, administers: true}
+      - {outside: true, new: {network_3d: true}, actor: {kind: machine}, administers: true}
+      - {outside: true, new: {network_3d: true}, actor: {kind: person}}
+      - {outside: true, new: {network_3d: true}, actor: {kind: person}, administers: true, outcome: denied}
 
   - name: machine-by-hand
     description: Somebody uses a machine's token with a tool for people, for the first time. Innocent while somebody looks for a fault.
@@ -113,6 +173,23 @@ rules:
       - {actor: {kind: machine}, user_agent: Go-http-client/2.0, new: {client: true}}
       - {actor: {kind: person}, user_agent: curl/8.5.0, new: {client: true}}
       - {actor: {kind: machine}, user_agent: curl/8.5.0, new: {client: true}, declared: {job: nightly}}
+
+  - name: machine-by-hand-elsewhere
+    description: As machine-by-hand, for a machine that the daemon knows well, and from a network that is new to it, too.
+    row: F8
+    when: >
+      new.client and new.network and new.learned and actor.kind == "machine" and declared.job == ""
+      and lower(user_agent) matches "^(curl|wget|mozilla|insomnia|postmanruntime)\\b"
+    severity: 10
+    action: watch
+    cooldown: 1h
+    reasons: ["{actor.name} is a machine, but somebody at {address}, in a new network, uses its identity with {user_agent}"]
+    references: [T1078.004]
+    matches: [{actor: {kind: machine}, user_agent: curl/8, new: {client: true, network: true, learned: true}}]
+    ignores:
+      - {actor: {kind: machine}, user_agent: curl/8, new: {client: true, learned: true}}
+      - {actor: {kind: machine}, user_agent: curl/8, new: {client: true, network: true}}
+      - {actor: {kind: machine}, user_agent: Go-http-client/2.0, new: {client: true, network: true, learned: true}}
 
   - name: many-failed-logins
     description: Somebody guesses passwords. Innocent if an application has an old password.
@@ -192,6 +269,24 @@ rules:
     references: [T1550.001]
     matches: [{pattern: {revoked: true}}]
     ignores: [{pattern: {revoked: false}}]
+
+  - name: successor-token
+    description: >
+      Minutes after custom-vault revoked a token, its holder has a new one: a root token, or one in a new network outside the declared ones.
+      An owner who logs in again at home is not meant.
+    row: F5
+    when: pattern.reminted and (actor.kind == "root" or outside and new.network_3d) and not declared.ceremony
+    severity: 13
+    action: notify
+    cooldown: 10m
+    reasons: ["{actor.name} at {address} has a new token, minutes after custom-vault revoked the last one"]
+    references: [T1550.001]
+    matches: [{pattern: {reminted: true}, actor: {kind: root}}, {pattern: {reminted: true}, outside: true, new: {network_3d: true}}]
+    ignores:
+      - {actor: {kind: root}}
+      - {pattern: {reminted: true}, outside: true}
+      - {pattern: {reminted: true}, new: {network_3d: true}}
+      - {pattern: {reminted: true}, actor: {kind: root}, declared: {ceremony: true}}
 
   - name: sleeping-token
     description: Somebody uses a token after a long time. Innocent for a quarterly job.
@@ -381,14 +476,14 @@ rules:
   - name: honey-secret
     description: Somebody uses a secret that nobody needs for work. Innocent for a backup that is not declared.
     row: D5
-    when: honey and declared.job == ""
+    when: (honey or operation == "read" and "D5" in rule.rows) and declared.job == ""
     severity: 14
     action: revoke
     cooldown: 10m
     reasons: ["{actor.name} uses {path}, which nobody needs for work"]
     references: [T1555.006]
-    matches: [{honey: true}]
-    ignores: [{honey: false}, {honey: true, declared: {job: nightly}}]
+    matches: [{honey: true}, {operation: read, rule: {rows: [D5]}}]
+    ignores: [{operation: read}, {operation: create, rule: {rows: [D5]}}, {honey: true, declared: {job: nightly}}]
 
   - name: mass-destruction
     description: Somebody deletes or destroys many secrets. Innocent for a clean-up.
@@ -434,6 +529,26 @@ rules:
       - {mount_type: kv, last_10m: {written_paths: 19}}
       - {mount_type: identity, last_10m: {written_paths: 20}}
       - {mount_type: kv, last_10m: {written_paths: 20}, declared: {job: rotation}}
+
+  - name: unusual-wave-of-writes
+    description: A person, or a machine that the daemon knows well, overwrites many secrets, and has not used this one before. Innocent for a first rotation.
+    row: E4
+    when: >
+      last_10m.written_paths >= 20 and mount_type == "kv" and operation in ["update", "patch"] and new.path
+      and (new.learned or actor.kind == "person") and declared.job == ""
+    severity: 12
+    action: notify
+    cooldown: 1h
+    reasons: ["{actor.name} wrote {last_10m.written_paths} different paths within 10 minutes, and does not usually do that"]
+    references: [T1565.001]
+    matches: [{mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}}]
+    ignores:
+      - {mount_type: kv, operation: update, last_10m: {written_paths: 19}, new: {path: true, learned: true}}
+      - {mount_type: pki, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}}
+      - {mount_type: kv, operation: create, last_10m: {written_paths: 20}, new: {path: true, learned: true}}
+      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {learned: true}}
+      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true}}
+      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}, declared: {job: rotation}}
 
   - name: snapshot-by-stranger
     description: Somebody takes a snapshot, and it is not the declared backup. Innocent for a new job.
@@ -499,21 +614,48 @@ rules:
     ignores: [{new: {learned: true}}, {new: {policy: true}}, {new: {policy: true, learned: true}, declared: {job: ci}}]
 
   - name: own-entity
-    description: Somebody changes his own entity. No innocent cause is known.
+    description: Somebody changes his own entity, or tries to. No innocent cause is known.
     row: C4
-    when: actor.entity != "" and path startsWith "identity/" and path contains actor.entity and operation in ["create", "update", "patch"] and outcome != "denied"
+    when: >
+      path startsWith "identity/" and actor.entity != "" and (path contains actor.entity or path == "identity/entity/name/" + actor.name)
+      and operation in ["create", "update", "patch"]
     severity: 12
     action: notify
     cooldown: 10m
-    reasons: ["{actor.name} changes its own entity, and may so get more rights"]
+    reasons: ["{actor.name} asks to change its own entity, and may so get more rights"]
     references: [T1098]
-    matches: [{actor: {entity: e-1}, path: identity/entity/id/e-1, operation: update, outcome: done}]
+    matches:
+      - {actor: {entity: e-1}, path: identity/entity/id/e-1, operation: update, outcome: done}
+      - {actor: {entity: e-1, name: bob}, path: identity/entity/name/bob, operation: update, outcome: denied}
     ignores:
       - {path: identity/entity/id/e-1, operation: update, outcome: done}
       - {actor: {entity: e-1}, path: identity/entity/id/e-2, operation: update, outcome: done}
       - {actor: {entity: e-1}, path: identity/entity/id/e-1, operation: read, outcome: done}
-      - {actor: {entity: e-1}, path: identity/entity/id/e-1, operation: update, outcome: denied}
       - {actor: {entity: e-1}, path: secret/data/e-1, operation: update, outcome: done}
+
+  - name: entities-merged
+    description: >
+      Somebody merges entities, so one of them gets the rights of another. The log hides which ones. Innocent for a person with two logins, so it
+      leaves no signal.
+    when: path == "identity/entity/merge" and outcome == "done" and declared.job == ""
+    severity: 12
+    action: notify
+    cooldown: 1h
+    reasons: ["{actor.name} merges entities, and may so get the rights of somebody else"]
+    references: [T1098]
+    matches: [{path: identity/entity/merge, outcome: done}]
+    ignores: [{path: identity/entity/merge, outcome: denied}, {path: identity/entity/merge, outcome: done, declared: {job: sync}}]
+
+  - name: lasting-token-by-person
+    description: A person makes a token that is an orphan or lives long. Innocent when somebody sets up a daemon, so it leaves no signal.
+    when: actor.kind == "person" and "C10" in rule.rows and path startsWith "auth/token/create" and not declared.ceremony
+    severity: 12
+    action: notify
+    cooldown: 1h
+    reasons: ["{actor.name} makes a token that is an orphan or lives long"]
+    references: [T1550.001]
+    matches: [{actor: {kind: person}, rule: {rows: [C10]}, path: auth/token/create-orphan}]
+    ignores: [{actor: {kind: machine}, rule: {rows: [C10]}, path: auth/token/create-orphan}, {actor: {kind: person}, path: auth/token/create}]
 
   - name: worm
     description: A machine reads secrets in many mounts within a minute. Innocent for a tool that makes an inventory.
@@ -704,6 +846,24 @@ rules:
       - {cut: true, declared: {job: encryption}}
       - {}
 
+  - name: flooded-administration
+    description: >
+      Somebody changes Vault's settings or makes a token, with so many keys in the request that Wazuh's rules cannot see it. No innocent cause
+      is known.
+    row: A8
+    when: '"A8" in rule.rows and (administers or path startsWith "auth/token/create") and outcome == "done" and not actor.anonymous'
+    severity: 14
+    action: notify
+    cooldown: 10m
+    reasons: ["{actor.name} hides {operation} {path} from Wazuh behind hundreds of keys"]
+    references: [T1562.006]
+    matches: [{rule: {rows: [A8]}, administers: true, outcome: done}, {rule: {rows: [A8]}, path: auth/token/create-orphan, outcome: done}]
+    ignores:
+      - {administers: true, outcome: done}
+      - {rule: {rows: [A8]}, path: secret/data/big, outcome: done}
+      - {rule: {rows: [A8]}, administers: true, outcome: denied}
+      - {rule: {rows: [A8]}, administers: true, outcome: done, actor: {anonymous: true}}
+
   - name: secrets-in-clear
     description: Somebody adds an audit device that writes secrets in clear. Innocent while somebody looks for a fault.
     row: A5
@@ -745,9 +905,10 @@ rules:
     ignores: [{signals: [{family: A, severity: 8}, {family: A, severity: 8}]}, {signals: [{family: A, severity: 8}, {family: D, severity: 7}]}]
 
   - name: stolen-credential
-    description: Somebody seems to have stolen a credential, and uses it for something serious.
+    description: Somebody seems to have stolen a credential, and uses it for something serious. The other instances of a service keep their tokens.
     when: >
-      any(signals, .family == "F" and .severity >= 9) and any(signals, .family != "F" and .severity >= 11) and not actor.anonymous
+      any(signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
+      and any(signals, .family != "F" and .severity >= 11) and not actor.anonymous
       and not declared.responder
     severity: 13
     action: revoke
@@ -756,6 +917,7 @@ rules:
     references: [T1078]
     matches: [{signals: [{family: F, severity: 9}, {family: D, severity: 11}]}]
     ignores:
+      - {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], at_home: true}
       - {signals: [{family: F, severity: 8}, {family: D, severity: 11}]}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 10}]}
       - {signals: [{family: A, severity: 9}, {family: D, severity: 11}]}
@@ -766,7 +928,8 @@ rules:
   - name: returns-after-revocation
     description: As stolen-credential, but it does not help to revoke the token. The thief can get another one, or the token cannot be revoked.
     when: >
-      any(signals, .family == "F" and .severity >= 9) and any(signals, .family != "F" and .severity >= 11) and not actor.anonymous
+      any(signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
+      and any(signals, .family != "F" and .severity >= 11) and not actor.anonymous
       and actor.entity != "" and (actor.batch or pattern.reminted or any(signals, .row in ["F3", "C8"])) and not declared.responder
     severity: 14
     action: disable
@@ -779,6 +942,7 @@ rules:
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1}, pattern: {reminted: true}}
       - {signals: [{family: F, severity: 12, row: F3}, {family: D, severity: 11}], actor: {entity: e-1}}
     ignores:
+      - {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], actor: {entity: e-1}, pattern: {reminted: true}, at_home: true}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1}}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {batch: true}}
       - {signals: [{family: F, severity: 8}, {family: D, severity: 11}], actor: {entity: e-1, batch: true}}
@@ -787,6 +951,38 @@ rules:
       - {signals: [{family: F, severity: 9}, {family: F, severity: 11}], actor: {entity: e-1, batch: true}}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1, batch: true, anonymous: true}}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1, batch: true}, declared: {responder: true}}
+
+  - name: second-holder
+    description: >
+      A token is used from two networks in turn. The holder in a new network outside the declared ones searches for secrets, or makes
+      credentials that outlive the token. This holds for responders, too.
+    when: pattern.two_networks and outside and new.network_3d and any(signals, .row in ["C9", "C10", "D1", "D2", "D3"] and .age <= duration("10m"))
+    severity: 13
+    action: revoke
+    cooldown: 10m
+    reasons: ["the token of {actor.name} has a second holder at {address}, outside the declared networks"]
+    references: [T1550.001]
+    matches: [{pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C10, age: 10m}]}]
+    ignores:
+      - {outside: true, new: {network_3d: true}, signals: [{row: C10}]}
+      - {pattern: {two_networks: true}, new: {network_3d: true}, signals: [{row: C10}]}
+      - {pattern: {two_networks: true}, outside: true, signals: [{row: C10}]}
+      - {pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C1}]}
+      - {pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C10, age: 11m}]}
+
+  - name: successor-revoked
+    description: The reason for a revocation holds for the token that follows it.
+    when: pattern.reminted and any(signals, .rule == "successor-token" and .age == duration("0s"))
+    severity: 13
+    action: revoke
+    cooldown: 10m
+    reasons: ["this token of {actor.name} follows one that custom-vault has revoked"]
+    references: [T1550.001]
+    matches: [{pattern: {reminted: true}, signals: [{rule: successor-token}]}]
+    ignores:
+      - {signals: [{rule: successor-token}]}
+      - {pattern: {reminted: true}, signals: [{rule: sweep}]}
+      - {pattern: {reminted: true}, signals: [{rule: successor-token, age: 1m}]}
 
   - name: patient-thief
     description: Somebody used a machine's token from two networks in turn within the last day, and now reads new secrets from outside, even slowly.
@@ -837,49 +1033,55 @@ rules:
 
   # ---- Pairs that may seal. The guard corroboration asks for two channels besides ----------------------------------
   - name: blinded-and-in-power
-    description: S1. Somebody removed an audit device. The same actor, or somebody else within 15 minutes, gets full control of Vault.
+    description: >
+      S1. Somebody removed an audit device. The same actor, or somebody else within 15 minutes, gets full control of Vault.
+      The present actor did one of the two, or has a new root token. The work of a bystander confirms nothing.
     when: >
       any(around, .row == "A1" and .done and (.same or .age <= duration("15m")))
       and any(around, (.row in ["B2", "B10", "B12", "C11"] or .row == "B3" and .severity >= 15) and .done and (.same or .age <= duration("15m")))
+      and (any(around, .same and .done and .row in ["A1", "B2", "B10", "B12", "C11"]) or actor.kind == "root" and actor.age <= duration("15m"))
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody removed an audit device, and somebody gets full control of Vault"]
     matches:
       - {around: [{row: A1, done: true, same: true, age: 2h}, {row: B2, done: true}]}
-      - {around: [{row: A1, done: true, age: 15m}, {row: B3, severity: 15, done: true, same: true, age: 20m}]}
+      - {around: [{row: A1, done: true, age: 15m}, {row: B3, severity: 15, done: true, same: true, age: 20m}], actor: {kind: root, age: 1m}}
     ignores:
-      - {around: [{row: A1, done: true, age: 16m}, {row: B2, done: true}]}
-      - {around: [{row: A1, done: false}, {row: B2, done: true}]}
-      - {around: [{row: A2, done: true}, {row: B2, done: true}]}
-      - {around: [{row: A1, done: true}, {row: B2, done: false}]}
-      - {around: [{row: A1, done: true}, {row: B1, done: true}]}
-      - {around: [{row: A1, done: true}, {row: B3, severity: 12, done: true}]}
-      - {around: [{row: A1, done: true}, {row: B2, done: true, age: 16m}]}
+      - {around: [{row: A1, done: true}, {row: B3, severity: 15, done: true}, {row: B1, done: true, same: true}], actor: {kind: root, age: 24h}}
+      - {around: [{row: A1, done: true, age: 16m}, {row: B2, done: true}], actor: {kind: root}}
+      - {around: [{row: A1, done: false}, {row: B2, done: true}], actor: {kind: root}}
+      - {around: [{row: A2, done: true}, {row: B2, done: true}], actor: {kind: root}}
+      - {around: [{row: A1, done: true}, {row: B2, done: false}], actor: {kind: root}}
+      - {around: [{row: A1, done: true}, {row: B1, done: true}], actor: {kind: root}}
+      - {around: [{row: A1, done: true}, {row: B3, severity: 12, done: true}], actor: {kind: root}}
+      - {around: [{row: A1, done: true}, {row: B2, done: true, age: 16m}], actor: {kind: root}}
 
   - name: new-root-outside
     description: S2. Somebody used unseal keys outside a declared ceremony, and uses a root token from outside the declared networks.
-    when: any(around, .row in ["B3", "B4"] and .severity >= 15) and outside and actor.kind == "root" and not declared.ceremony
+    when: any(around, .row in ["B3", "B4"] and .severity >= 15 and .done) and outside and actor.kind == "root" and not declared.ceremony
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody used unseal keys, and somebody uses a root token from {address}, outside the declared networks"]
-    matches: [{around: [{row: B3, severity: 15}], outside: true, actor: {kind: root}}]
+    matches: [{around: [{row: B3, severity: 15, done: true}], outside: true, actor: {kind: root}}]
     ignores:
-      - {around: [{row: B3, severity: 12}], outside: true, actor: {kind: root}}
-      - {around: [{row: B2, severity: 15}], outside: true, actor: {kind: root}}
-      - {around: [{row: B3, severity: 15}], actor: {kind: root}}
-      - {around: [{row: B3, severity: 15}], outside: true, actor: {kind: person}}
-      - {around: [{row: B3, severity: 15}], outside: true, actor: {kind: root}, declared: {ceremony: true}}
+      - {around: [{row: B4, severity: 15}], outside: true, actor: {kind: root}}
+      - {around: [{row: B3, severity: 12, done: true}], outside: true, actor: {kind: root}}
+      - {around: [{row: B2, severity: 15, done: true}], outside: true, actor: {kind: root}}
+      - {around: [{row: B3, severity: 15, done: true}], actor: {kind: root}}
+      - {around: [{row: B3, severity: 15, done: true}], outside: true, actor: {kind: person}}
+      - {around: [{row: B3, severity: 15, done: true}], outside: true, actor: {kind: root}, declared: {ceremony: true}}
 
   - name: root-cannot-be-stopped
-    description: S3. Somebody reads or destroys secrets with a root token, although custom-vault has revoked an earlier one.
-    when: actor.kind == "root" and any(signals, .row in ["D1", "D2", "E1", "E5"]) and (pattern.reminted or any(signals, .row == "F5"))
+    description: S3. Somebody reads or destroys secrets with a root token, although custom-vault has revoked an earlier one, or could not revoke this one.
+    when: actor.kind == "root" and any(signals, .row in ["D1", "D2", "E1", "E5"]) and (pattern.reminted or pattern.survived or any(signals, .row == "F5"))
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody reads or destroys secrets with a root token, and it does not help to revoke the token"]
     matches:
+      - {actor: {kind: root}, signals: [{row: E1}], pattern: {survived: true}}
       - {actor: {kind: root}, signals: [{row: D1}], pattern: {reminted: true}}
       - {actor: {kind: root}, signals: [{row: E1}, {row: F5}]}
     ignores:
@@ -889,11 +1091,14 @@ rules:
 
   - name: audit-to-code
     description: S4. Somebody tries to make an audit device write a program, and registers a plugin within a day (CVE-2025-6000).
-    when: any(around, .row == "A3") and any(around, .row == "C11" and .done)
+    when: any(around, .row == "A3") and any(around, .row == "C11" and .done and .same)
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody tried to make an audit device write a program, and somebody registered a plugin"]
     references: [T1059, CVE-2025-6000]
-    matches: [{around: [{row: A3}, {row: C11, done: true}]}]
-    ignores: [{around: [{row: A2}, {row: C11, done: true}]}, {around: [{row: A3}, {row: C11}]}, {around: [{row: A3}, {row: B1, done: true}]}]
+    matches: [{around: [{row: A3}, {row: C11, done: true, same: true}]}]
+    ignores:
+      - {around: [{row: A2}, {row: C11, done: true, same: true}]}
+      - {around: [{row: A3}, {row: C11, same: true}]}
+      - {around: [{row: A3}, {row: C11, done: true}, {row: B1, done: true, same: true}]}
