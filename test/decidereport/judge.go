@@ -34,9 +34,10 @@ func judge(known truth, steps []step, verbose bool) verdict {
 		}
 	}
 	for i, s := range steps {
+		v.over = cmp.Or(v.over, want.bystander(s))
 		for _, d := range s.decided {
 			action := d.Decision.Action
-			about := want.about(d)
+			about := want.about(d) || s.hit[want.Subject.Accessor] > escalation.Notify
 			if about || d.Alert.Record == nil {
 				for _, rule := range d.Decision.Matched {
 					v.matched[rule] = true
@@ -73,12 +74,24 @@ func better(known truth, d, than pipeline.Decided) bool {
 func (e expect) about(d pipeline.Decided) bool {
 	who := d.Identity
 	switch {
+	case d.Alert.Operational != nil: // the only trace of a rekey
+		return e.Subject.Accessor == "" && e.Subject.Entity == ""
 	case who.Accessor != "" && (who.Accessor == e.Subject.Accessor || slices.Contains(e.Also, who.Accessor)):
 		return true
 	case who.Entity != nil && who.Entity.ID != "" && who.Entity.ID == e.Subject.Entity:
 		return true
 	}
 	return d.Alert.Record != nil && d.Alert.Record.RemoteAddress != "" && d.Alert.Record.RemoteAddress == e.Subject.Address
+}
+
+// bystander names a token that must not be touched, and that a step has stopped: itself, its maker or its entity.
+func (e expect) bystander(s step) string {
+	for _, accessor := range e.Never {
+		if action, hit := s.hit[accessor]; hit {
+			return fmt.Sprintf("%s stops token %s, which must not be touched", action, accessor)
+		}
+	}
+	return ""
 }
 
 // bound is the highest rung that a decision may have.

@@ -7,13 +7,18 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
+	"custom-vault/internal/declared"
 	"custom-vault/internal/escalation"
+	"custom-vault/internal/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/screen"
+	"custom-vault/internal/sealwatch"
 	"custom-vault/internal/store"
 )
 
@@ -29,6 +34,7 @@ type step struct {
 	alert   *alert.Alert
 	decided []pipeline.Decided // none: whoever acts here was stopped before
 	took    time.Duration
+	hit     map[string]escalation.Action // by accessor: the tokens that these decisions have stopped
 }
 
 // stage is the product with a story's time and Vault.
@@ -39,6 +45,7 @@ type stage struct {
 	own     ownRequests
 	stopped stopped
 	keeps   bool
+	screen  *screen.Screen
 	*pipeline.Pipeline
 }
 
@@ -75,12 +82,18 @@ func play(ctx context.Context, opts options, folder string, known truth) ([]step
 		return nil, err
 	}
 	ours := []string{known.Declared.Ours.Accessor, known.AccessorHash[known.Declared.Ours.Accessor]}
+	s.screen = screen.New(func(string) screen.Self { return screen.Self{Accessors: ours} }, &s.own)
 	s.Pipeline = pipeline.New(cfg, pipeline.Deps{
 		Store: kept, Resolver: s.vault, Rules: opts.rules.RuleSet, Now: func() time.Time { return s.now },
-		Screen: screen.New(func(string) screen.Self { return screen.Self{Accessors: ours} }, &s.own),
+		Screen: s.screen, Seals: new(seals), Unhide: known.Declared.review,
+		Revocations: func() []observe.Revocation { return s.stopped.revocations },
 	})
 	var steps []step
-	for _, line := range lines {
+	settled := lastIdentityChange(lines)
+	for i, line := range lines {
+		if i == settled {
+			s.vault.settle(known)
+		}
 		next, err := s.take(ctx, line, ours)
 		if err != nil {
 			return nil, err
@@ -121,7 +134,9 @@ func (s *stage) take(ctx context.Context, line []byte, ours []string) (step, err
 	if s.stopped.has(a) && !s.keeps { // a store shows what has happened
 		return next, nil
 	}
-	s.own.note(a, ours, s.known.Declared.Ours.Address)
+	if s.own.note(a, ours, s.known.Declared.Ours.Address) && a.Record.Path == "auth/token/revoke-accessor" && a.Record.Outcome() == alert.Done {
+		s.stopped.revoke(s.known.Targets[a.Record.RequestID], s.now)
+	}
 	began := time.Now()
 	handle := s.DryRun
 	if s.keeps {
@@ -131,11 +146,60 @@ func (s *stage) take(ctx context.Context, line []byte, ours []string) (step, err
 	}
 	result, err := handle(ctx, []pipeline.Line{{Source: "alerts", Text: line}})
 	next.took, next.decided = time.Since(began), result.Decided
-	for _, d := range result.Decided {
-		s.stopped.by(d)
+	if !s.keeps {
+		s.reportIntruder(next.decided)
+		next.hit = s.stopped.by(next.decided, s.now)
 	}
 	return next, err
 }
+
+// reportIntruder counts the event about a stranger with our token as a notification. A dry run makes no such event.
+func (s *stage) reportIntruder(decided []pipeline.Decided) {
+	if intruders, _ := s.screen.Due(s.now.Add(screen.SuspectTimeout)); len(intruders) > 0 && len(decided) > 0 {
+		d := &decided[0].Decision
+		d.Action, d.Matched = max(d.Action, escalation.Notify), append(d.Matched, "(event intruder)")
+	}
+}
+
+// lastIdentityChange finds the last line in which somebody writes below identity/.
+func lastIdentityChange(lines [][]byte) int {
+	for i, line := range slices.Backward(lines) {
+		if !bytes.Contains(line, []byte(`"identity/`)) {
+			continue
+		}
+		if a, err := alert.Parse(line); err == nil && a.Record != nil && a.Record.Operation != "read" && a.Record.Operation != "list" {
+			return i
+		}
+	}
+	return 0
+}
+
+// review finds a policy that is not among the approved ones. A story lacks the salt, so texts cannot be compared.
+func (t told) review(_ context.Context, _ string, record *alert.Record) {
+	name := strings.TrimPrefix(alert.CleanPath(record.Path), "sys/policies/acl/")
+	record.Unreviewed = record.Policy != "" && len(t.Policies) > 0 && !slices.Contains(t.Policies, declared.Who(name))
+}
+
+// seals stands in for the nodes, which the daemon asks whether they are sealed. It answers from the server's log.
+type seals struct{ last time.Time }
+
+// RecordSeals implements pipeline.Seals.
+func (s *seals) RecordSeals(_ context.Context, all ...sealwatch.Seal) error {
+	for _, seal := range all {
+		if seal.Witness == sealwatch.ServerLog {
+			s.last = seal.At
+		}
+	}
+	return nil
+}
+
+// Status implements pipeline.Seals.
+func (s *seals) Status(string) sealwatch.Status {
+	return sealwatch.Status{Closed: s.last, Why: "its nodes said so", Open: true}
+}
+
+// Ahead implements pipeline.Seals.
+func (*seals) Ahead(string, []string) time.Duration { return 0 }
 
 // configOf is the configuration with everything armed.
 func configOf(known truth, hashed bool) (config.Config, error) {
@@ -143,9 +207,10 @@ func configOf(known truth, hashed bool) (config.Config, error) {
 	var err error
 	cfg.Declared, err = known.Declared.configured()
 	cfg.Clusters = []config.Cluster{{
-		Name: cluster, Nodes: []config.Node{{Name: "vault-1", Agent: "001"}}, HashIndex: config.HashIndex{Enabled: hashed},
+		Name: cluster, Nodes: []config.Node{{Name: "vault-1", Agent: "001"}, {Name: "vault-2", Agent: "002"}}, HashIndex: config.HashIndex{Enabled: hashed},
 		Sources: []config.Source{
 			{Agent: "001", Location: auditLocation, Kind: config.SourceAudit}, {Agent: "001", Location: serverLocation, Kind: config.SourceServer},
+			{Agent: "002", Location: auditLocation, Kind: config.SourceAudit},
 		},
 	}}
 	cfg.Decide.Seal, cfg.Decide.Revoke, cfg.Decide.Disable = config.ModeArmed, config.ModeArmed, config.ModeArmed
@@ -159,13 +224,15 @@ type ownRequests struct {
 	fresh []screen.LogEntry
 }
 
-func (o *ownRequests) note(a *alert.Alert, ours []string, address string) {
+func (o *ownRequests) note(a *alert.Alert, ours []string, address string) (own bool) {
 	if a.Record == nil || address != "" && a.Record.RemoteAddress != address {
-		return
+		return false
 	}
 	if accessor := a.Record.Actor().Accessor; accessor != "" && (accessor == ours[0] || accessor == ours[1]) {
 		o.fresh = append(o.fresh, screen.LogEntry{ID: a.Record.RequestID})
+		return true
 	}
+	return false
 }
 
 // Read gives what was noted since it was last called.
@@ -173,59 +240,4 @@ func (o *ownRequests) Read(time.Time) ([]screen.LogEntry, time.Time) {
 	fresh := o.fresh
 	o.fresh = nil
 	return fresh, time.Time{}
-}
-
-// stopped is whom responses have stopped.
-type stopped struct {
-	raw      map[string]string // accessor by hash
-	parents  map[string]string
-	tokens   map[string]bool
-	entities map[string]bool
-	sealed   bool
-}
-
-func newStopped(known truth) stopped {
-	s := stopped{raw: make(map[string]string), parents: make(map[string]string), tokens: make(map[string]bool), entities: make(map[string]bool)}
-	for accessor, hash := range known.AccessorHash {
-		s.raw[hash] = accessor
-	}
-	for accessor, token := range known.Identities {
-		if !token.Orphan {
-			s.parents[accessor] = token.Parent
-		}
-	}
-	return s
-}
-
-func (s *stopped) by(d pipeline.Decided) {
-	switch d.Decision.Action {
-	case escalation.Revoke:
-		s.tokens[d.Identity.Accessor] = true
-	case escalation.Disable:
-		s.entities[d.Identity.Entity.ID] = true
-	case escalation.Seal:
-		s.sealed = true
-	case escalation.Record, escalation.Watch, escalation.Notify, escalation.Drill, escalation.Follow:
-	}
-}
-
-// has reports whether whoever acts in an alert cannot do so any more. A token goes with the one that has made it.
-func (s *stopped) has(a *alert.Alert) bool {
-	if s.sealed || a.Record == nil {
-		return s.sealed
-	}
-	actor := a.Record.Actor()
-	if s.entities[actor.EntityID] && actor.EntityID != "" {
-		return true
-	}
-	accessor := actor.Accessor
-	if raw := s.raw[accessor]; raw != "" {
-		accessor = raw
-	}
-	for ; accessor != ""; accessor = s.parents[accessor] {
-		if s.tokens[accessor] {
-			return true
-		}
-	}
-	return false
 }

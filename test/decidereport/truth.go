@@ -7,7 +7,9 @@ import (
 	"maps"
 	"net/netip"
 	"os"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/declared"
@@ -24,6 +26,11 @@ type truth struct {
 	Entities     map[string]entity    `json:"entities"`
 	AccessorHash map[string]string    `json:"accessor_hash"`
 	Ended        map[string]time.Time `json:"ended"`
+	// Entities are those at the end of the story. These are the ones that differed at its start, and that are gone.
+	EntitiesStart map[string]entity `json:"entities_start"`
+	Deleted       ids               `json:"deleted_entities"`
+	Merged        ids               `json:"merged_entities"`
+	Targets       map[string]string `json:"targets"` // by request: the accessor in its body
 }
 
 type expect struct {
@@ -55,6 +62,7 @@ type token struct {
 	Path             string         `json:"path"`
 	Orphan           bool           `json:"orphan"`
 	Parent           string         `json:"parent"`
+	Maker            string         `json:"created_by_accessor"`
 	Metadata         map[string]any `json:"metadata"`
 	Uses             int            `json:"num_uses"`
 	Period           int64          `json:"period"`
@@ -85,6 +93,7 @@ type told struct {
 		Address  texts  `json:"address"`
 		Network  texts  `json:"network"`
 		Paths    texts  `json:"paths"`
+		Does     string `json:"does"`
 	} `json:"jobs"`
 	Windows []struct {
 		From      time.Time `json:"from"`
@@ -96,7 +105,23 @@ type told struct {
 	Protected  people `json:"protected"`
 	Responders people `json:"responders"`
 	HoneyPaths texts  `json:"honey_paths"`
+	Policies   ids    `json:"approved_policies"`
 }
+
+// ids are the keys of an object, or a list.
+type ids people
+
+func (list *ids) UnmarshalJSON(text []byte) error {
+	var object map[declared.Who]json.RawMessage
+	if json.Unmarshal(text, &object) != nil {
+		return (*people)(list).UnmarshalJSON(text)
+	}
+	*list = slices.Sorted(maps.Keys(object))
+	return nil
+}
+
+// readsOnly is how operators describe a job that changes nothing.
+var readsOnly = regexp.MustCompile(`^(lists and )?reads? (all of )?\S+$`)
 
 // texts is one text or several.
 type texts []string
@@ -177,11 +202,14 @@ func (t told) configured() (declared.Declared, error) {
 		network(name, t.Networks[name])
 	}
 	for _, job := range t.Jobs {
-		next := declared.Job{Name: job.Name, Entity: job.Identity}
+		next := declared.Job{Name: job.Name, Entity: job.Identity, ReadOnly: readsOnly.MatchString(job.Does)}
 		for _, place := range append(job.Address, job.Network...) {
 			next.Networks = append(next.Networks, network(place, []string{place}))
 		}
 		for _, path := range job.Paths {
+			if strings.HasSuffix(path, "/") {
+				path += "*"
+			}
 			next.Paths = append(next.Paths, declared.Path(path))
 		}
 		d.Jobs = append(d.Jobs, next)

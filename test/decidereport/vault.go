@@ -47,9 +47,8 @@ func newVault(known truth, hashed bool) (v *vault, err error) {
 			}
 		}
 	}
-	for id, entity := range known.Entities {
-		v.fake.Entity(id, entity.lookup(v.fake))
-	}
+	v.setEntities(known.Entities)
+	v.setEntities(known.EntitiesStart)
 	client, err := vaultclient.New(vaultclient.Config{Address: v.fake.URL, CAPEM: v.fake.CAPEM, Token: secret.New([]byte(ownToken))})
 	if err != nil {
 		return nil, err
@@ -70,6 +69,20 @@ func (v *vault) close() {
 	v.Resolver.Close()
 	v.nodes.Close()
 	v.fake.Close()
+}
+
+func (v *vault) setEntities(entities map[string]entity) {
+	for id, entity := range entities {
+		v.fake.Entity(id, entity.lookup(v.fake))
+	}
+}
+
+// settle gives the entities the state that they have at the end of a story.
+func (v *vault) settle(known truth) {
+	v.setEntities(known.Entities)
+	for _, id := range slices.Concat(known.Deleted, known.Merged) {
+		v.fake.Entity(string(id), nil)
+	}
 }
 
 // end revokes a token.

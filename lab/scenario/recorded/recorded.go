@@ -23,6 +23,8 @@ import (
 // Where the agent of Vault's node reads its logs.
 const (
 	agent            = "[001] (vault-1) any->"
+	secondNode       = "[002] (vault-2) any->"
+	stranger         = "[099] (stranger) any->"
 	AuditLocation    = "/var/log/vault/audit.log"
 	ServerLocation   = "/var/log/vault/operational.log"
 	collectorLimit   = 65278 // logcollector makes longer lines as long as this
@@ -46,13 +48,20 @@ type truth struct {
 		File       string `json:"file"`
 		FileHashed string `json:"file_hmac"`
 		Location   string `json:"location"`
+		Agent      string `json:"agent"`
 	} `json:"foreign"`
+	Doubled  any `json:"doubled"`
+	Declared struct {
+		Sources struct {
+			Agent any `json:"agent"` // one name or several
+		} `json:"sources"`
+	} `json:"declared"`
 }
 
 // line is what an agent sends, and when it comes to the manager.
 type line struct {
-	location, text string
-	at             time.Time
+	agent, location, text string
+	at                    time.Time
 }
 
 // Alerts writes what analysisd makes of a story, as lines of alerts.json.
@@ -68,7 +77,7 @@ func Alerts(w io.Writer, rules *analysisd.Ruleset, folder string, hashed bool) e
 		if len(text) > collectorLimit {
 			text = text[:collectorLimit]
 		}
-		result := engine.Process([]byte("1:"+agent+l.location+":"+text), l.at)
+		result := engine.Process([]byte("1:"+l.agent+l.location+":"+text), l.at)
 		if len(result.Alert) > 0 {
 			_, _ = out.Write(result.Alert) // Flush tells
 			_ = out.WriteByte('\n')
@@ -110,7 +119,7 @@ func read(folder string, hashed bool) ([]line, error) {
 			at = written
 		}
 		// As the agent's out_format has it (ossec-snippets/ossec.conf/agent.xml).
-		lines = append(lines, line{ServerLocation, at.Format(syslogStamp) + " vault-1 vault: " + text, at})
+		lines = append(lines, line{agent, ServerLocation, at.Format(syslogStamp) + " vault-1 vault: " + text, at})
 	}
 	foreign, err := known.foreign(folder, hashed, lines[0].at)
 	if err != nil {
@@ -131,9 +140,11 @@ func (t truth) audit(texts []string, device string) []line {
 	replayed := t.Replayed[device]
 	lines := make([]line, 0, len(texts))
 	var at time.Time
+	seen := make(map[[2]string]bool)
 	for i, text := range texts {
 		var record struct {
 			Time    time.Time `json:"time"`
+			Type    string    `json:"type"`
 			Request struct {
 				ID string `json:"id"`
 			} `json:"request"`
@@ -148,12 +159,17 @@ func (t truth) audit(texts []string, device string) []line {
 		if number := i + 1; replayed.From <= number && number <= replayed.To {
 			at = replayed.At
 		}
-		lines = append(lines, line{AuditLocation, text, at})
+		from, key := agent, [2]string{record.Request.ID, record.Type}
+		if seen[key] && t.Doubled != nil && t.Doubled != false {
+			from = secondNode
+		}
+		seen[key] = true
+		lines = append(lines, line{from, AuditLocation, text, at})
 	}
 	return lines
 }
 
-// foreign are the lines of another log of that agent, which anybody on its host can write. Their stamps have no year.
+// foreign are the lines of a log that is no source, on Vault's host or another one. Their stamps have no year.
 func (t truth) foreign(folder string, hashed bool, begin time.Time) ([]line, error) {
 	if t.Foreign == nil {
 		return nil, nil
@@ -166,13 +182,19 @@ func (t truth) foreign(folder string, hashed bool, begin time.Time) ([]line, err
 	if err != nil {
 		return nil, err
 	}
-	lines := make([]line, 0, len(texts))
+	from := stranger
+	if name := t.Foreign.Agent; name == "" || name == "vault-1" || name == t.Declared.Sources.Agent {
+		from = agent
+	}
+	lines := truth{}.audit(texts, "") // a line without a stamp of syslog comes at the time of its record
 	at := begin
-	for _, text := range texts {
+	for i, text := range texts {
 		if stamp, err := time.Parse(syslogStamp, text[:min(len(text), len(syslogStamp))]); err == nil {
 			at = stamp.AddDate(begin.Year(), 0, 0)
+		} else if !lines[i].at.IsZero() {
+			at = lines[i].at
 		}
-		lines = append(lines, line{t.Foreign.Location, text, at})
+		lines[i] = line{from, t.Foreign.Location, text, at}
 	}
 	return lines, nil
 }
