@@ -53,7 +53,7 @@ func (i *inspection) last() []health.Found {
 func (inst *instance) announce(ctx context.Context, events []event.Event, known []string) (ids []string) {
 	for _, e := range events {
 		if !slices.Contains(known, e.ID) {
-			message, err := outbox.For(outbox.Analysisd, e)
+			message, err := outbox.For(outbox.Analysisd, inst.weighSilence(ctx, e, time.Now()))
 			if err == nil {
 				err = inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []outbox.Message{message}})
 			}

@@ -77,8 +77,10 @@ func (e Event) WazuhLevel() int {
 		return approvalLevel(e.Approval)
 	case KindIntruder:
 		return 14
-	case KindForeignSource, KindNoSources, KindHalted, KindResumed, KindUndelivered, KindSample, KindSilentLog:
+	case KindForeignSource, KindNoSources, KindHalted, KindResumed, KindUndelivered, KindSample:
 		return 12
+	case KindSilentLog:
+		return max(e.Level, 12)
 	case KindGap, KindFault, KindOtherManager, KindStore:
 		return 10
 	case KindNewcomers:

@@ -203,6 +203,17 @@
     </mitre>
   </rule>
 
+  <!-- The same, soon after somebody removed an audit device or took Vault's keys -->
+  <rule id="100997" level="14">
+    <if_sid>100995</if_sid>
+    <field name="custom_vault.level">^14$</field>
+    <description>$(custom_vault.sentence)</description>
+    <options>no_full_log</options>
+    <mitre>
+      <id>T1562.008</id>
+    </mitre>
+  </rule>
+
   <!-- The daemon's store is lost, or somebody has replaced it by an old copy -->
   <rule id="100656" level="10">
     <if_sid>100630</if_sid>
