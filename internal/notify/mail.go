@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/textproto"
 	"net/url"
@@ -98,10 +99,11 @@ func (d *Destination) mailClient(ctx context.Context) (*mail.Client, *Failure) {
 			return nil, err
 		}
 		context.AfterFunc(ctx, func() { _ = conn.Close() })
+		bounded := boundedConn{conn, io.LimitReader(conn, maxSession)}
 		if !secured {
-			return conn, nil
+			return bounded, nil
 		}
-		secure := tls.Client(conn, trusted)
+		secure := tls.Client(bounded, trusted)
 		return secure, secure.HandshakeContext(dialing)
 	}
 	if address.Port() != "" {
@@ -121,6 +123,17 @@ func (d *Destination) mailClient(ctx context.Context) (*mail.Client, *Failure) {
 	}
 	return client, nil
 }
+
+// maxSession is how much a mail server may send in one session, in bytes. The library keeps an answer of any length.
+const maxSession = 256 << 10
+
+// boundedConn is a connection that ends when the server has sent too much.
+type boundedConn struct {
+	net.Conn
+	limited io.Reader
+}
+
+func (c boundedConn) Read(p []byte) (int, error) { return c.limited.Read(p) }
 
 // mailFailure says what a mail server's answer means (RFC 5321, 4.2). The library's errors hold addresses, so their
 // text is not used.
@@ -144,7 +157,7 @@ func mailFailure(err error) *Failure {
 		return failure(Unauthorized, "%s: user or password is wrong", text)
 	case code >= 500 && (refused == nil || refused.Reason == mail.ErrSMTPMailFrom):
 		return failure(Unauthorized, "%s: it takes no mail from this host or this sender", text)
-	case code >= 500 && refused.Reason == mail.ErrSMTPRcptTo:
+	case (code >= 500 || code == 452) && refused != nil && refused.Reason == mail.ErrSMTPRcptTo: // 452: the mailbox is full
 		return failure(NotFound, "%s: it takes no mail for an address in \"to\"", text)
 	case code >= 500:
 		return failure(Rejected, "%s", text)

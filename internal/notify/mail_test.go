@@ -78,6 +78,9 @@ func (s *mailServer) talk(conn net.Conn) {
 		if verb == "RCPT" && strings.Contains(line, "<gone@") {
 			answer = "550 no such user"
 		}
+		if verb == "RCPT" && strings.Contains(line, "<full@") {
+			answer = "452 mailbox full"
+		}
 		switch answer {
 		case "cut":
 			return
@@ -153,16 +156,17 @@ func TestMailServersThatMisbehave(t *testing.T) {
 		change  func(*config.Notify)
 		outcome Outcome
 	}{
-		"busy":           {map[string]string{"RCPT": "451 try again later"}, nil, ServerError},
-		"no such box":    {map[string]string{"RCPT": "550 no such user"}, nil, NotFound},
-		"wrong sender":   {map[string]string{"MAIL": "550 sender refused"}, nil, Unauthorized},
-		"not this mail":  {map[string]string{"DATA": "554 no"}, nil, Rejected},
-		"no greeting":    {map[string]string{"greeting": "hang"}, func(cfg *config.Notify) { cfg.Timeout = 200 * time.Millisecond }, Timeout},
-		"wrong password": {map[string]string{"AUTH": "535 authentication failed"}, nil, Unauthorized},
-		"no TLS":         {map[string]string{"EHLO": "250 mail.example.com"}, nil, TLSFailed},
-		"another name":   {nil, func(cfg *config.Notify) { cfg.ServerName = "other.example" }, TLSFailed},
-		"cut":            {map[string]string{"MAIL": "cut"}, nil, Unreachable},
-		"slow":           {map[string]string{"MAIL": "hang"}, func(cfg *config.Notify) { cfg.Timeout = 200 * time.Millisecond }, Timeout},
+		"busy":            {map[string]string{"RCPT": "451 try again later"}, nil, ServerError},
+		"no such box":     {map[string]string{"RCPT": "550 no such user"}, nil, NotFound},
+		"wrong sender":    {map[string]string{"MAIL": "550 sender refused"}, nil, Unauthorized},
+		"not this mail":   {map[string]string{"DATA": "554 no"}, nil, Rejected},
+		"no greeting":     {map[string]string{"greeting": "hang"}, func(cfg *config.Notify) { cfg.Timeout = 200 * time.Millisecond }, Timeout},
+		"wrong password":  {map[string]string{"AUTH": "535 authentication failed"}, nil, Unauthorized},
+		"no TLS":          {map[string]string{"EHLO": "250 mail.example.com"}, nil, TLSFailed},
+		"another name":    {nil, func(cfg *config.Notify) { cfg.ServerName = "other.example" }, TLSFailed},
+		"talks on and on": {map[string]string{"MAIL": strings.Repeat("250-"+strings.Repeat("x", 1<<16)+"\r\n", 32) + "250 ok"}, nil, Unreachable},
+		"cut":             {map[string]string{"MAIL": "cut"}, nil, Unreachable},
+		"slow":            {map[string]string{"MAIL": "hang"}, func(cfg *config.Notify) { cfg.Timeout = 200 * time.Millisecond }, Timeout},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -183,7 +187,7 @@ func TestMailServersThatMisbehave(t *testing.T) {
 func TestAMailboxThatIsGoneKeepsTheMailFromNobodyElse(t *testing.T) {
 	t.Parallel()
 	s := serveMail(t, false, map[string]string{"QUIT": "cut"})
-	d, _ := s.destination(t, func(cfg *config.Notify) { cfg.To = []string{"gone@example.com", "soc@example.com"} })
+	d, _ := s.destination(t, func(cfg *config.Notify) { cfg.To = []string{"gone@example.com", "soc@example.com", "full@example.com"} })
 	if err := send(t, d, sample); err != nil {
 		t.Fatal(err)
 	}
