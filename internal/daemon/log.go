@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/sirupsen/logrus"
 	"golang.org/x/sys/unix"
@@ -32,6 +33,16 @@ func newLog(cfg config.Config, stderr io.Writer) (log *logrus.Logger, closeLog f
 	}
 	log.SetOutput(io.MultiWriter(stderr, file))
 	return log, file.Close
+}
+
+// libraryLog takes what Go's libraries log by themselves. net/http quotes what a server sends behind its answer, and a
+// server may repeat our token there.
+type libraryLog struct{ to io.Writer }
+
+func (l libraryLog) Write(line []byte) (int, error) {
+	text, _, _ := strings.Cut(strings.TrimSpace(string(line)), ` starting with "`)
+	_, err := fmt.Fprintln(l.to, text)
+	return len(line), err
 }
 
 // Warnings is the log of a command that does one thing: warnings, for the person at the terminal.

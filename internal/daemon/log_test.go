@@ -28,3 +28,13 @@ func TestLogLinesHideNothing(t *testing.T) {
 		}
 	}
 }
+
+// The line is that of net/http in Go 1.26, for a receiver whose answer is longer than its Content-Length.
+func TestALibraryLogsNothingThatAServerHasSent(t *testing.T) {
+	t.Parallel()
+	const what = "Unsolicited response received on idle HTTP channel"
+	var out strings.Builder
+	if _, err := (libraryLog{&out}).Write([]byte(what + ` starting with "Bearer secret"; err=<nil>` + "\n")); err != nil || out.String() != what+"\n" {
+		t.Errorf("%v: %q", err, out.String())
+	}
+}

@@ -3,11 +3,13 @@ package daemon
 import (
 	"context"
 	"errors"
+	"log"
 	"os"
 )
 
 // Serve runs the daemon until ctx ends. It reads the configuration anew at each signal.
 func Serve(ctx context.Context, reload <-chan os.Signal, o Options) error {
+	log.SetOutput(libraryLog{os.Stderr})
 	d, err := New(ctx, o)
 	if err != nil {
 		return err

@@ -17,8 +17,8 @@ const (
 	blindedWithin = time.Hour
 )
 
-// weighSilence raises the event about a silent audit log if somebody has just removed an audit device of the cluster, or
-// has taken its keys. If the store cannot say, the event leaves as it is.
+// weighSilence raises the event about a silent audit log if somebody has just removed an audit device of the cluster,
+// or has taken its keys. If the store cannot say, the event leaves as it is.
 func (inst *instance) weighSilence(ctx context.Context, e event.Event, now time.Time) event.Event {
 	if e.Kind != event.KindSilentLog || e.Fault.Code != string(health.SilentLog) {
 		return e
