@@ -113,6 +113,17 @@ func (l *review) ask(rule *compiled, in *Input) {
 	}
 }
 
+// Failed names the rules whose conditions could not be evaluated.
+func (d Decision) Failed() (rules []string) {
+	for _, problem := range d.Problems {
+		var rule string
+		if _, err := fmt.Sscanf(problem, "rule %q", &rule); err == nil {
+			rules = append(rules, rule)
+		}
+	}
+	return rules
+}
+
 // rests says whether a rule has asked because of the same subject within its cooldown. An alert that is decided again
 // is looked at as it was the first time.
 func (l *review) rests(a asking, in Input) bool {

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -169,6 +170,8 @@ func (f *file) unpack(opened *os.File) (*source, error) {
 		if decoder, err = zstd.NewReader(s.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow)); err == nil {
 			unpacked = decoder.IOReadCloser()
 		}
+	case bytes.HasPrefix(head, []byte("{\n ")), bytes.HasPrefix(head, []byte("{\r\n ")):
+		unpacked, err = unindented(s.lines)
 	default:
 		return s, nil
 	}
@@ -214,4 +217,14 @@ func (w watched) Read(p []byte) (int, error) {
 	n, err := w.from.Read(p)
 	w.read.Add(int64(n))
 	return n, err
+}
+
+// unindented makes one line of an alert that jq or an editor has indented. Anything else stays as it is.
+func unindented(r io.Reader) (io.ReadCloser, error) {
+	text, err := io.ReadAll(io.LimitReader(r, alert.MaxLine))
+	var line bytes.Buffer
+	if json.Compact(&line, text) == nil {
+		text = line.Bytes()
+	}
+	return io.NopCloser(io.MultiReader(bytes.NewReader(text), r)), err
 }

@@ -71,8 +71,9 @@ type Sight struct {
 
 // RuleCount says how often a rule has matched.
 type RuleCount struct {
-	Rule  string `json:"rule" doc:"Name of the rule."`
-	Times int    `json:"times" doc:"Number of alerts."`
+	Rule   string `json:"rule" doc:"Name of the rule."`
+	Times  int    `json:"times" doc:"Number of alerts."`
+	Failed int    `json:"failed,omitempty" doc:"Number of alerts for which the condition could not be evaluated."`
 }
 
 // Difference is what only one of two sets of rules would have done or asked for, or otherwise than the other.
@@ -167,20 +168,23 @@ type result struct {
 	name            string
 	hash            string
 	outcomes        map[place]*Outcome
-	matched         map[string]int
+	matched, failed map[string]int
 	omitted         int
 	same, otherwise int
 	rules           []escalation.Rule
 }
 
 func newResult(set *escalation.RuleSet) *result {
-	return &result{name: set.Name(), hash: set.Hash(), outcomes: make(map[place]*Outcome), matched: make(map[string]int), rules: set.Rules()}
+	return &result{name: set.Name(), hash: set.Hash(), outcomes: make(map[place]*Outcome), matched: make(map[string]int), failed: make(map[string]int), rules: set.Rules()}
 }
 
 func (r *result) add(d pipeline.Decided) {
 	decision := d.Decision
 	for _, rule := range decision.Matched {
 		r.matched[rule]++
+	}
+	for _, rule := range decision.Failed() {
+		r.failed[rule]++
 	}
 	if decision.Action >= escalation.Notify {
 		r.note(d, Outcome{Action: decision.Action, Rule: cmp.Or(decision.By, decision.Rule), Reasons: decision.Reasons})
@@ -230,7 +234,7 @@ func (r *result) result() Result {
 	slices.SortFunc(out.Done, compare)
 	slices.SortFunc(out.Held, compare)
 	for _, rule := range r.rules {
-		out.Matched = append(out.Matched, RuleCount{rule.Name, r.matched[rule.Name]})
+		out.Matched = append(out.Matched, RuleCount{rule.Name, r.matched[rule.Name], r.failed[rule.Name]})
 	}
 	return out
 }

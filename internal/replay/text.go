@@ -70,6 +70,11 @@ func (p *page) result(r Result) {
 	p.line("")
 	p.line("how many alerts each rule matched: %s", orNone(matched))
 	p.line("rules that matched no alert: %s", orNone(never))
+	for _, count := range r.Matched {
+		if count.Failed > 0 {
+			p.line("rule %s could not be evaluated for %s: enrich explain shows why", count.Rule, display.Count(count.Failed, "alert"))
+		}
+	}
 	if r.Same+r.Otherwise > 0 {
 		p.line("the daemon had decided the same about %s, and something else about %d", display.Count(r.Same, "alert"), r.Otherwise)
 	}
