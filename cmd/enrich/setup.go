@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -33,7 +32,7 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags.StringVar(&s.APIUser, "api-user", s.APIUser, "`name` of an administrator of the Wazuh API, who makes the daemon's user there")
 	flags.StringVar(&s.APIPassword, "api-password-file", "", "`file` with that administrator's password")
 	flags.StringVar(&answers, "answers", "", "YAML `file` with values for these flags; a flag that is given counts more")
-	flags.StringVar(&s.Backups, "backups", "/var/backups/custom-vault", "`folder` for copies of how everything was before")
+	flags.StringVar(&s.Backups, "backups", setup.DefaultBackups, "`folder` for copies of how everything was before")
 	flags.StringVar(&s.Print, "print", "", "`folder` for the new files of each host; change nothing here, nor in Vault, nor at the Wazuh API")
 	flags.BoolVar(&undo, "undo", false, "put everything back as it was before the first enrich setup")
 	command.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -49,14 +48,8 @@ func newSetup(opts *cli.Options) *cobra.Command {
 			}
 			*path = whole
 		}
-		if err := s.ReadEnvironment(cmd.InOrStdin(), os.Getenv); err != nil {
-			return cli.Usage(err)
-		}
 		s.Config, s.In, s.Out = opts.Config, cmd.InOrStdin(), cmd.OutOrStdout()
-		if undo {
-			return cli.Coded(s.Undo(cmd.Context()))
-		}
-		return cli.Coded(s.Do(cmd.Context()))
+		return cli.Coded(s.Run(cmd.Context(), undo, cmd.ErrOrStderr()))
 	}
 	return command
 }

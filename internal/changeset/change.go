@@ -1,6 +1,6 @@
-// Package changeset changes things so that it can be undone: files of this host, and what servers keep for us. What is
-// as it is wanted is not touched. Each thing is changed in one step, and a journal knows before that how it was. So a
-// process that is killed leaves each thing old or new, and another one can go on or undo it all.
+// Package changeset changes things so that it can be undone: files of this host, and what servers keep for us. It
+// changes the servers first, writes the new files without names, and then switches all files at once. A journal has the
+// old state of each thing before it changes, so another process can go on after a crash, or undo it all.
 //
 // It may import display, secret and smallfile. It must never show a secret, and never overwrite what somebody else has
 // changed since it looked.
@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 )
 
 // State is how a thing is. The zero State says that it is not there.
@@ -72,7 +73,7 @@ type Change struct {
 	Thing Thing
 	// Want gives the state that the thing is to have, from the one that it has.
 	Want func(now State) (State, error)
-	// Finish, if set, puts in what only a server can make, such as a token, just before the state is written. It tells
+	// Finish, if set, puts in what only a server can make, such as a token, before any file is written. It tells
 	// made what has come into being by that, so that it can be undone, too.
 	Finish func(ctx context.Context, state State, made func(Thing) error) (State, error)
 
@@ -95,7 +96,7 @@ type Step struct {
 // Plan is what has to be changed, in its order.
 type Plan []Step
 
-// Compare looks at all things, and plans to change those that are not as they are wanted.
+// Compare looks at all things, and plans to change those that are not as they are wanted. Servers come before files.
 func Compare(ctx context.Context, changes []Change) (Plan, error) {
 	var plan Plan
 	var wrong []error
@@ -112,7 +113,9 @@ func Compare(ctx context.Context, changes []Change) (Plan, error) {
 			plan = append(plan, Step{change, now, want})
 		}
 	}
-	return plan, errors.Join(wrong...)
+	local := func(step Step) bool { return isLocal(step.Thing.Name()) }
+	servers := slices.DeleteFunc(slices.Clone(plan), local)
+	return append(servers, slices.DeleteFunc(plan, func(step Step) bool { return !local(step) })...), errors.Join(wrong...)
 }
 
 func (p Plan) names() []string {

@@ -299,6 +299,29 @@ func TestWhatAKilledRunHasLeftIsCheckedToo(t *testing.T) {
 	}
 }
 
+// A run that is told to stop lets its request end, and takes it back. No file has changed at that moment.
+func TestAnInterruptedRunCancelsNoRequest(t *testing.T) {
+	t.Parallel()
+	dir := host(t)
+	before, kept := tree(t, dir), make(map[string]string)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	plan, err := Compare(ctx, append(changesOf(dir), Change{
+		Thing: File(filepath.Join(dir, "token")), Want: Exactly(text("t", 0o400)),
+		Finish: func(ctx context.Context, state State, made func(Thing) error) (State, error) {
+			if stop(); ctx.Err() != nil || !cmp.Equal(before, tree(t, dir)) {
+				t.Errorf("during the request: %v, and the files are %v", ctx.Err(), tree(t, dir))
+			}
+			kept["token"] = "accessor"
+			return state, made(remote{name: "token", kept: kept})
+		},
+	}))
+	must(t, err)
+	if err := open(t, dir).Do(ctx, plan, agreed, func(Step) {}); !errors.Is(err, ErrInterrupted) || len(kept) > 0 || !cmp.Equal(before, tree(t, dir)) {
+		t.Errorf("error %v, server %v, files %v", err, kept, tree(t, dir))
+	}
+}
+
 // What somebody else has changed between two runs, or since, is not overwritten. The copy of before is named.
 func TestUndoKeepsWhatOthersHaveChanged(t *testing.T) {
 	t.Parallel()

@@ -115,7 +115,16 @@ func (j *Journal) read() (err error) {
 			return err
 		}
 	}
-	for number, line := range bytes.Split(bytes.TrimSuffix(whole, []byte("\n")), []byte("\n")) {
+	if err := j.parse(text); err != nil {
+		return err
+	}
+	return errors.Join(j.sweep(), syncFolder(j.dir), syncFolder(filepath.Dir(j.dir)))
+}
+
+// parse takes the whole lines of a journal.
+func (j *Journal) parse(text []byte) error {
+	path, lines := filepath.Join(j.dir, journalFile), bytes.Split(text, []byte("\n"))
+	for number, line := range lines[:len(lines)-1] {
 		if len(line) == 0 {
 			continue
 		}
@@ -124,7 +133,7 @@ func (j *Journal) read() (err error) {
 			return fmt.Errorf("%s is damaged in line %d: what was changed is not known any more; the files of before are in %s", path, number+1, filepath.Join(j.dir, backups))
 		}
 	}
-	return j.sweep()
+	return nil
 }
 
 // take adds an entry to what is known, and says whether it can stand there.
@@ -175,7 +184,7 @@ func (j *Journal) sweep() error {
 // local is the file or folder that a note is about, or nil.
 func (n note) local() Thing {
 	switch {
-	case !filepath.IsAbs(n.Thing):
+	case !isLocal(n.Thing):
 		return nil
 	case (n.Before.Mode | n.After.Mode).IsDir():
 		return Folder(n.Thing)
@@ -286,6 +295,24 @@ type Interrupted struct {
 	Done, Not []string
 }
 
+// Files counts the files and folders that the run has switched, and those that it has not.
+func (i Interrupted) Files() (done, not int) {
+	count := func(names []string) int {
+		return len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !isLocal(name) }))
+	}
+	return count(i.Done), count(i.Not)
+}
+
+// Peek is Interrupted for a process that only reads, and reaches no server. The run may still be going on.
+func Peek(ctx context.Context, dir string) (Interrupted, bool) {
+	j := &Journal{dir: dir}
+	text, err := os.ReadFile(filepath.Join(dir, journalFile))
+	if err != nil || guarded(dir) != nil || j.parse(text) != nil {
+		return Interrupted{}, false
+	}
+	return j.Interrupted(ctx, func(string) (Thing, error) { return nil, errors.ErrUnsupported })
+}
+
 // Interrupted tells of the last run, if it did not come to its end.
 func (j *Journal) Interrupted(ctx context.Context, open Opener) (Interrupted, bool) {
 	last := j.unfinished()
@@ -303,35 +330,40 @@ func (j *Journal) Interrupted(ctx context.Context, open Opener) (Interrupted, bo
 	return told, true
 }
 
-// done reports whether a run has changed a thing. Of what cannot be read now, it goes by the notes: whatever follows a
-// note was done after the change.
+// done reports whether a run has changed a thing. Of what cannot be read now, it goes by the notes: whatever follows the
+// note of a server's thing was done after the change.
 func (j *Journal) done(ctx context.Context, r run, name string, open Opener) bool {
 	if r.undo {
-		return j.restored(ctx, name)
+		return j.restored(ctx, name, open)
 	}
 	for at, n := range slices.Backward(r.notes) {
 		if n.Thing != name {
 			continue
 		}
-		thing, err := n.open(open)
-		var now State
-		if err == nil {
-			now, err = thing.Read(ctx)
-		}
-		return err == nil && now.trace() == n.After || err != nil && at < len(r.notes)-1
+		now, err := n.read(ctx, open)
+		return err == nil && now.trace() == n.After || err != nil && !isLocal(name) && at < len(r.notes)-1
 	}
 	return false
 }
 
-// restored reports whether a file is as it was before everything.
-func (j *Journal) restored(ctx context.Context, name string) bool {
+// restored reports whether a thing is known to be as it was before everything.
+func (j *Journal) restored(ctx context.Context, name string, open Opener) bool {
 	for _, r := range j.runs {
 		for _, n := range r.notes {
-			if local := n.local(); n.Thing == name && local != nil {
-				now, err := local.Read(ctx)
+			if n.Thing == name {
+				now, err := n.read(ctx, open)
 				return err == nil && now.trace() == n.Before
 			}
 		}
 	}
 	return false
+}
+
+// read returns the present state of a note's thing.
+func (n note) read(ctx context.Context, open Opener) (State, error) {
+	thing, err := n.open(open)
+	if err != nil {
+		return State{}, err
+	}
+	return thing.Read(ctx)
 }

@@ -15,6 +15,9 @@ import (
 // maxFile is the largest file that is changed, in bytes.
 const maxFile = 16 << 20
 
+// isLocal reports whether a name is that of a file or folder.
+func isLocal(name string) bool { return filepath.IsAbs(name) }
+
 // File is a file of this host, by its absolute path. It is no symbolic link: where others than root may change the
 // folder, it could lead anywhere.
 type File string
@@ -46,10 +49,12 @@ func (f File) Write(_ context.Context, state State) error {
 	if !state.There {
 		return errors.Join(f.sweep(), remove(string(f)))
 	}
-	return smallfile.ReplaceVia(string(f), f.next(), func(fresh *os.File) error {
-		_, err := fresh.Write(state.Text)
-		return errors.Join(err, state.Look.giveTo(fresh))
-	})
+	return smallfile.ReplaceVia(string(f), f.next(), state.fill)
+}
+
+func (s State) fill(fresh *os.File) error {
+	_, err := fresh.Write(s.Text)
+	return errors.Join(err, s.giveTo(fresh))
 }
 
 // next is what the new file is called until it takes the place of the old one.
@@ -101,7 +106,7 @@ func (f Folder) Write(_ context.Context, state State) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(state.Look.giveTo(folder), folder.Close(), syncFolder(filepath.Dir(string(f))))
+	return errors.Join(state.Look.giveTo(folder), folder.Close())
 }
 
 func remove(path string) error {
@@ -112,11 +117,14 @@ func remove(path string) error {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return err
 	}
-	return syncFolder(filepath.Dir(path))
+	return nil
 }
 
 func syncFolder(path string) error {
 	folder, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) { // it was removed with its files
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -4,14 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 )
 
-// undoTime bounds how long changes are taken back when something has failed. Whoever has interrupted the run waits as
-// long.
+// undoTime bounds the requests that take changes back. Nothing else interrupts them.
 const undoTime = time.Minute
 
 // Left is a thing that could not be given back the state that it had.
@@ -54,9 +54,12 @@ func Tell(left []Left) string {
 	return strings.Join(lines, "\n")
 }
 
-// Do makes all changes of a plan, or none: if one fails, if check refuses the result, or if ctx ends, it takes the
-// others back, and the error is a *FailedError. What an interrupted run has changed belongs to this one: it is checked
-// and taken back with the rest. told hears of each step that was done.
+// Do makes all changes of a plan, or none: if one fails, if check refuses the result, or if ctx ends before the files
+// are switched, it takes the others back, and the error is a *FailedError. What an interrupted run has changed belongs
+// to this one: it is checked and taken back with the rest. told hears of each step that was done.
+//
+// The end of ctx cancels no request, because nobody would know its result. So things and check need deadlines of their
+// own.
 func (j *Journal) Do(ctx context.Context, plan Plan, check func(context.Context) error, told func(Step)) error {
 	if len(plan) == 0 && j.unfinished().ended {
 		return nil
@@ -67,29 +70,74 @@ func (j *Journal) Do(ctx context.Context, plan Plan, check func(context.Context)
 		}
 	}
 	things := make(map[string]Thing)
-	for _, step := range plan {
-		if err := j.do(ctx, step, things); err != nil {
-			return j.giveUp(ctx, step.Thing.Name(), err, things)
-		}
-		told(step)
+	if at, err := j.apply(ctx, plan, things, told); err != nil {
+		return j.giveUp(ctx, at, err, things)
 	}
-	if err := check(ctx); err != nil {
+	if err := check(context.WithoutCancel(ctx)); err != nil {
 		return j.giveUp(ctx, "", err, things)
 	}
 	return j.write(entry{End: true})
 }
 
-// do makes one change. It adds the things that it touches to those that are known.
-func (j *Journal) do(ctx context.Context, step Step, things map[string]Thing) error {
-	if err := ctx.Err(); err != nil {
-		return errors.New("interrupted")
+// ErrInterrupted says that a run was told to stop before it had switched the files.
+var ErrInterrupted = errors.New("interrupted")
+
+// apply changes the servers, and then switches the files. It returns the name of the thing that failed.
+func (j *Journal) apply(ctx context.Context, plan Plan, things map[string]Thing, told func(Step)) (string, error) {
+	steady := context.WithoutCancel(ctx)
+	var files batch
+	defer files.close()
+	var local Plan
+	for _, step := range plan {
+		if ctx.Err() != nil {
+			return "", ErrInterrupted
+		}
+		after, err := j.prepare(steady, step, things)
+		switch {
+		case err != nil:
+		case isLocal(step.Thing.Name()):
+			local, err = append(local, step), files.add(step.Thing, after)
+		default:
+			if err = step.Thing.Write(steady, after); err == nil {
+				told(step)
+			}
+		}
+		if err != nil {
+			return step.Thing.Name(), err
+		}
 	}
-	now, err := step.Thing.Read(ctx)
-	if err != nil {
-		return err
+	for _, step := range local { // a server may have taken long since prepare looked
+		if err := step.unchanged(steady); err != nil {
+			return step.Thing.Name(), err
+		}
 	}
-	if !now.same(step.Before) {
+	if ctx.Err() != nil {
+		return "", ErrInterrupted
+	}
+	failed := files.commit(steady)
+	for _, step := range local {
+		if err := failed[step.Thing.Name()]; err != nil {
+			return step.Thing.Name(), err
+		}
+		told(step)
+	}
+	return "", nil
+}
+
+// unchanged refuses a thing that is no longer as the plan has shown it.
+func (s Step) unchanged(ctx context.Context) error {
+	now, err := s.Thing.Read(ctx)
+	if err == nil && !now.same(s.Before) {
 		return errors.New("somebody has changed it meanwhile: run this again")
+	}
+	return err
+}
+
+// prepare notes a change in the journal, and returns the state to write. It adds what it touches to things.
+func (j *Journal) prepare(ctx context.Context, step Step, things map[string]Thing) (State, error) {
+	err := step.unchanged(ctx)
+	if err != nil {
+		return State{}, err
 	}
 	after := step.After
 	if step.Finish != nil {
@@ -99,20 +147,15 @@ func (j *Journal) do(ctx context.Context, step Step, things map[string]Thing) er
 			return errors.Join(err, j.note(made.Name(), State{}, state))
 		})
 		if err != nil {
-			return err
+			return State{}, err
 		}
 	}
 	things[step.Thing.Name()] = step.Thing
-	if err := j.note(step.Thing.Name(), now, after); err != nil {
-		return err
-	}
-	return step.Thing.Write(ctx, after)
+	return after, j.note(step.Thing.Name(), step.Before, after)
 }
 
 // giveUp takes back what the run has changed, and the interrupted one before it.
 func (j *Journal) giveUp(ctx context.Context, at string, why error, things map[string]Thing) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
-	defer cancel()
 	notes := j.unfinished().notes
 	err := &FailedError{Thing: at, Err: why, Left: j.restore(ctx, notes, func(name string) (Thing, error) {
 		if thing, known := things[name]; known {
@@ -145,8 +188,10 @@ func (j *Journal) Undo(ctx context.Context, open Opener) ([]Left, error) {
 	return nil, j.forget()
 }
 
-// restore gives each thing the state that its first note has kept, in the reverse order of these notes.
+// restore gives each thing the state that its first note has kept, in the reverse order of these notes. It switches the files together, at the end.
 func (j *Journal) restore(ctx context.Context, notes []note, open Opener) []Left {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
+	defer cancel()
 	var names []string
 	history := make(map[string][]note)
 	for _, n := range notes {
@@ -155,9 +200,23 @@ func (j *Journal) restore(ctx context.Context, notes []note, open Opener) []Left
 		}
 		history[n.Thing] = append(history[n.Thing], n)
 	}
+	var files batch
+	defer files.close()
+	failed := make(map[string]error)
+	for _, name := range slices.Backward(names) {
+		if !isLocal(name) {
+			failed[name] = j.putBack(ctx, history[name], open, func(thing Thing, state State) error { return thing.Write(ctx, state) })
+		}
+	}
+	for _, name := range slices.Backward(names) {
+		if isLocal(name) {
+			failed[name] = j.putBack(ctx, history[name], open, files.add)
+		}
+	}
+	maps.Copy(failed, files.commit(ctx))
 	var left []Left
 	for _, name := range slices.Backward(names) {
-		if why := j.putBack(ctx, history[name], open); why != nil {
+		if why := failed[name]; why != nil {
 			l := Left{Thing: name, Why: why.Error()}
 			if backup := history[name][0].Backup; backup != "" {
 				l.Copy = filepath.Join(j.dir, backups, backup)
@@ -172,10 +231,7 @@ func (j *Journal) restore(ctx context.Context, notes []note, open Opener) []Left
 var errForeign = errors.New("somebody else has changed it since, so it stays")
 
 // putBack takes back the changes of one thing, as far as nobody else has changed it in between.
-func (j *Journal) putBack(ctx context.Context, history []note, open Opener) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
+func (j *Journal) putBack(ctx context.Context, history []note, open Opener, write func(Thing, State) error) error {
 	first := history[0]
 	thing, err := first.open(open)
 	if err != nil {
@@ -186,7 +242,7 @@ func (j *Journal) putBack(ctx context.Context, history []note, open Opener) erro
 		return err
 	}
 	if _, is := thing.(Piecemeal); is && !first.Before.There {
-		return thing.Write(ctx, State{})
+		return write(thing, State{})
 	}
 	back := now
 	for _, n := range slices.Backward(history) {
@@ -198,7 +254,7 @@ func (j *Journal) putBack(ctx context.Context, history []note, open Opener) erro
 		}
 	}
 	if !back.same(now) {
-		err = thing.Write(ctx, back)
+		err = write(thing, back)
 	}
 	if err == nil && back.trace() != first.Before {
 		return errForeign

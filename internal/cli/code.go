@@ -33,7 +33,12 @@ func Interrupted(ctx context.Context) error {
 }
 
 // Coded gives an error the exit code that says most of it.
-func Coded(err error) error { return exit.With(codeOf(err), err) }
+func Coded(err error) error {
+	if end, is := errors.AsType[*exit.Error](err); is && end.Err == nil && end.Error() == err.Error() { // only a code, nothing to print
+		return end
+	}
+	return exit.With(codeOf(err), err)
+}
 
 func codeOf(err error) int {
 	var coded exit.Coder

@@ -175,12 +175,14 @@ func (s *Setup) apiChanges(ctx context.Context, m wazuhmanager.Manager, clusters
 	for i := range calls {
 		calls[i] = "Wazuh API: " + calls[i]
 	}
-	if !password.There && user.There && m.Cluster.Role != "" {
+	if !password.There && user.There && m.Cluster.Role != "" && !slices.Contains(slices.Concat(s.earlier.Done, s.earlier.Not), accountName) {
 		return nil, fmt.Errorf("the Wazuh cluster has the user %s already, and a new password would lock out the daemon that uses it: copy %s from that manager, or delete the user", apiUser, file)
 	}
 	if !password.There {
 		password = secrets.state([]byte("Aa1!"+rand.Text()+"\n"), 0o400) // the API wants one of each
 	}
+	// The API gets the password before the file does.
+	planned := account{a, func(context.Context) ([]byte, error) { return bytes.Clone(bytes.TrimSpace(password.Text)), nil }}
 	var rights []string
 	for _, cluster := range clusters {
 		for _, node := range cluster.Nodes {
@@ -196,7 +198,7 @@ func (s *Setup) apiChanges(ctx context.Context, m wazuhmanager.Manager, clusters
 		own.certificateFile("wazuh-api.pem", a.trusted, 0o640),
 		{Thing: file, Want: changeset.Exactly(password), Hide: hidden},
 		{
-			Thing: s.account(a), Calls: calls, Want: changeset.Exactly(changeset.State{There: true, Text: []byte(strings.Join(slices.Compact(rights), "") + fits)}),
+			Thing: planned, Calls: calls, Want: changeset.Exactly(changeset.State{There: true, Text: []byte(strings.Join(slices.Compact(rights), "") + fits)}),
 			About: "custom-vault tells agents to seal Vault as this user. It may command these agents and see whether they are connected, and nothing else.",
 		},
 	}, err

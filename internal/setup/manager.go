@@ -155,7 +155,9 @@ func run(ctx context.Context, most time.Duration, command ...string) error {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	// Wazuh's daemons would keep the administrator's token in their environment, and hand it to each integration.
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { return strings.HasPrefix(variable, "VAULT_") })
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		return strings.HasPrefix(variable, "VAULT_") || strings.HasPrefix(variable, workerMark)
+	})
 	cmd.WaitDelay = time.Second // a daemon that it has started may keep its output open
 	said, err := cmd.CombinedOutput()
 	if err == nil || errors.Is(err, exec.ErrWaitDelay) {

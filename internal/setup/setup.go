@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -35,6 +34,9 @@ type Setup struct {
 	token       secret.Text // of an administrator of Vault; empty: nobody has given one
 	address, ca string      // VAULT_ADDR and VAULT_CACERT
 
+	worker  bool                  // this process is the worker of Run
+	earlier changeset.Interrupted // what a killed worker has left
+
 	api     *api                     // nil: nobody has named an administrator
 	vault   *vaultclient.Client      // the same
 	device  []changeset.Change       // an audit device that Vault lacks
@@ -57,13 +59,14 @@ func (s *Setup) Do(ctx context.Context) (err error) {
 	if s.Print != "" {
 		return s.print(ctx, manager)
 	}
-	journal, err := changeset.Open(s.Backups)
+	journal, err := s.openJournal(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, journal.Close()) }()
+	s.earlier, _ = changeset.Peek(ctx, s.Backups)
 	changes, clusters, err := s.changes(ctx, manager)
-	interrupted := s.printInterrupted(ctx, journal)
+	interrupted := s.printEarlier(ctx, journal)
 	var plan changeset.Plan
 	if err == nil {
 		plan, err = changeset.Compare(ctx, changes)
@@ -76,11 +79,9 @@ func (s *Setup) Do(ctx context.Context) (err error) {
 		if err := s.carryOut(ctx, journal, plan, manager); err != nil {
 			return err
 		}
-	case exists(s.unfinished()):
-		s.say("An earlier run of enrich setup made all changes, and did not get through the restart.")
-	default:
+	case !s.marked(restartDue):
 		s.say("Nothing has to be changed.")
-		return nil
+		return s.unmark(takenBack)
 	}
 	commands := [][]string{restarts(manager)}
 	if len(clusters) > 0 && s.vaultCommands(clusters) == "" {
@@ -91,11 +92,8 @@ func (s *Setup) Do(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return os.Remove(s.unfinished())
+	return s.unmark(restartDue)
 }
-
-// unfinished is a file that exists from the first change until the restart is done or declined.
-func (s *Setup) unfinished() string { return filepath.Join(s.Backups, "unfinished") }
 
 func exists(path string) bool {
 	_, err := os.Stat(path)
@@ -107,18 +105,25 @@ func (s *Setup) carryOut(ctx context.Context, journal *changeset.Journal, plan c
 	if err := s.agree(ctx, plan); err != nil {
 		return err
 	}
-	if err := os.WriteFile(s.unfinished(), nil, 0o600); err != nil {
+	s.detach()
+	if err := s.unmark(takenBack); err != nil {
 		return err
 	}
 	err := journal.Do(ctx, plan, func(ctx context.Context) error {
 		s.say("wazuh-analysisd -t checks the result.")
-		return accepts(ctx, manager)
+		if err := accepts(ctx, manager); err != nil {
+			return err
+		}
+		return s.mark(restartDue)
 	}, func(step changeset.Step) { s.say("done: %s", step.Thing.Name()) })
-	if ctx.Err() != nil {
-		err = exit.With(exit.Interrupted, err)
+	if failed, is := errors.AsType[*changeset.FailedError](err); is && errors.Is(err, changeset.ErrInterrupted) {
+		if len(failed.Left) == 0 {
+			err = errors.Join(err, s.mark(takenBack))
+		}
+		return exit.With(exit.Interrupted, err)
 	}
 	if err != nil {
-		return errors.Join(err, os.Remove(s.unfinished()))
+		return err
 	}
 	s.say("All changes are made. To undo them: enrich setup --undo")
 	return nil
@@ -140,26 +145,6 @@ func (s *Setup) changes(ctx context.Context, manager wazuhmanager.Manager) ([]ch
 	}
 	more, err := s.clusterFiles(ctx, cfg, manager, clusters)
 	return append(changes, more...), clusters, err
-}
-
-// printInterrupted says how an earlier run has left things, if it was killed.
-func (s *Setup) printInterrupted(ctx context.Context, journal *changeset.Journal) bool {
-	told, interrupted := journal.Interrupted(ctx, s.open)
-	if !interrupted {
-		return false
-	}
-	what, done, not := "enrich setup", "changed", "as before"
-	if told.Undo {
-		what, done, not = "enrich setup --undo", "as before", "still changed"
-	}
-	s.say("An earlier run of %s was interrupted. It has left:", what)
-	for _, name := range told.Done {
-		s.say("  %s: %s", name, done)
-	}
-	for _, name := range told.Not {
-		s.say("  %s: %s", name, not)
-	}
-	return true
 }
 
 // agree shows a plan, and returns when somebody has agreed.
@@ -217,6 +202,9 @@ func (s *Setup) restart(ctx context.Context, commands [][]string) error {
 	for _, command := range commands {
 		s.say("  %s", strings.Join(command, " "))
 	}
+	if ctx.Err() != nil {
+		return exit.With(exit.Interrupted, errors.New("interrupted: only the restart is missing"))
+	}
 	yes := s.Restart
 	if !yes && !s.Yes {
 		var err error
@@ -227,8 +215,9 @@ func (s *Setup) restart(ctx context.Context, commands [][]string) error {
 	if !yes {
 		return nil
 	}
+	s.detach() // half of a restart would leave Wazuh stopped
 	for _, command := range commands {
-		if err := run(ctx, restartTime, command...); err != nil {
+		if err := run(context.WithoutCancel(ctx), restartTime, command...); err != nil {
 			return fmt.Errorf("the changes are made, but the restart failed: %w", err)
 		}
 		s.say("done: %s", strings.Join(command, " "))
@@ -265,24 +254,28 @@ func (s *Setup) reach(ctx context.Context, names []string) error {
 
 // Undo gives everything that setup has changed the state that it had before the first run.
 func (s *Setup) Undo(ctx context.Context) (err error) {
-	journal, err := changeset.Open(s.Backups)
+	journal, err := s.openJournal(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, journal.Close()) }()
-	s.printInterrupted(ctx, journal)
 	names := journal.Changed()
-	if len(names) == 0 {
-		s.say("There is nothing to undo.")
-		return nil
+	err = s.reach(ctx, names)
+	s.printEarlier(ctx, journal)
+	if err = ended(ctx, err); err != nil {
+		return fmt.Errorf("%w\nThis run has changed nothing", err)
 	}
-	if err := s.reach(ctx, names); err != nil {
+	s.detach()
+	if err := errors.Join(s.unmark(restartDue), s.unmark(takenBack)); err != nil {
 		return err
 	}
 	left, err := journal.Undo(ctx, s.open)
 	switch {
 	case err != nil:
 		return err
+	case len(names) == 0:
+		s.say("There is nothing to undo.")
+		return nil
 	case len(left) > 0:
 		return fmt.Errorf("everything is as it was before enrich setup, but for this:\n%s", changeset.Tell(left))
 	}

@@ -273,7 +273,7 @@ func TestWazuhIsRestartedOnlyWhereSomebodySaysSo(t *testing.T) {
 	}
 }
 
-// Wherever setup is killed, each file is old or new, and the next run says which. That one does the rest.
+// Wherever the worker itself is killed, all files are old or all are new, and the next run says which. That one does the rest.
 func TestAKilledSetup(t *testing.T) {
 	t.Parallel()
 	whole := manager(t, stock(t))
@@ -295,23 +295,18 @@ func TestAKilledSetup(t *testing.T) {
 			}
 			return
 		}
-		left, changed := tree(t, dir), 0
-		for name := range before {
-			switch left[name] {
-			case before[name]:
-			case after[name]:
-				changed++
-			default:
-				t.Errorf("killed at %d: %s is\n%s", at, name, left[name])
-			}
+		left, state := tree(t, dir), "the files are in the new state"
+		if cmp.Equal(left, before) {
+			state = "No earlier run of enrich setup has left a change"
+		} else if d := cmp.Diff(after, left); d != "" {
+			t.Errorf("killed at %d, the files are neither old nor new:\n%s", at, d)
 		}
 		said, err := setUp(t, dir, connecting(dir), (*Setup).Do)
 		if !strings.Contains(said, "wazuh-control restart") {
 			t.Errorf("killed at %d, the next run does not offer the restart:\n%s", at, said)
 		}
-		ended := strings.Contains(said, "made all changes")
-		if err != nil || !ended && (strings.Count(said, ": changed\n") < changed || changed > 0 && !strings.Contains(said, "was interrupted")) {
-			t.Errorf("killed at %d, when %d files were changed: %v\n%s", at, changed, err, said)
+		if err != nil || !strings.Contains(said, state) {
+			t.Errorf("killed at %d, it does not say %q: %v\n%s", at, state, err, said)
 		}
 		if d := cmp.Diff(after, tree(t, dir)); d != "" {
 			t.Errorf("killed at %d and run again (-whole +again):\n%s", at, d)

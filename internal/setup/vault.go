@@ -75,9 +75,9 @@ func (s *Setup) enter(ctx context.Context, cluster config.Cluster) error {
 	return advised(last)
 }
 
-// ReadEnvironment notes where Vault's own command would find Vault, and takes an administrator's token: from the file
+// readEnvironment notes where Vault's own command would find Vault, and takes an administrator's token: from the file
 // that the answers name, from stdin, or from VAULT_TOKEN. The token is never kept.
-func (s *Setup) ReadEnvironment(stdin io.Reader, getenv func(string) string) error {
+func (s *Setup) readEnvironment(stdin io.Reader, getenv func(string) string) error {
 	s.address, s.ca = getenv("VAULT_ADDR"), getenv("VAULT_CACERT")
 	var err error
 	switch s.VaultToken {
@@ -193,8 +193,6 @@ func (d device) Read(ctx context.Context) (changeset.State, error) {
 
 // Write implements changeset.Thing.
 func (d device) Write(ctx context.Context, state changeset.State) error {
-	// If a client hangs up during this request, Vault 1.21 can keep a device that it neither lists nor disables.
-	ctx = context.WithoutCancel(ctx) // the client has its own deadline
 	if !state.There {
 		return d.Remove(ctx, "sys/audit/"+d.name)
 	}
@@ -204,6 +202,8 @@ func (d device) Write(ctx context.Context, state changeset.State) error {
 		options[name] = value
 	}
 	_, err := d.Tell(ctx, "sys/audit/"+d.name, map[string]any{"type": "file", "options": options})
+	// If a client hangs up during this request, Vault 1.21 can keep a device that it neither lists nor disables. That one
+	// still writes the file. A device at another path would double each record, and Wazuh's rules count records.
 	if err != nil && strings.Contains(err.Error(), "backend already registered") {
 		return fmt.Errorf("%w\nAn interrupted request has left this device in Vault's memory. Let another node lead (vault operator step-down), or restart Vault, and run this again", err)
 	}

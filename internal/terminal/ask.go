@@ -19,12 +19,14 @@ func Ask(ctx context.Context, in io.Reader, question string) (string, error) {
 	if !isTerminal(in) {
 		return "", ErrNobody
 	}
-	screen, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0)
-	if err != nil {
+	screen, _ := in.(*os.File) // for a process that has left the terminal's session
+	if own, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
+		defer own.Close()
+		screen = own
+	}
+	if _, err := fmt.Fprint(screen, question+" "); err != nil {
 		return "", ErrNobody
 	}
-	defer screen.Close()
-	fmt.Fprint(screen, question+" ")
 	type typed struct {
 		line string
 		err  error

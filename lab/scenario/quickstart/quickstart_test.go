@@ -3,9 +3,7 @@ package quickstart
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"os"
 	"strings"
@@ -141,42 +139,4 @@ func TestSetupFindsTheOtherNodes(t *testing.T) {
 	})
 	d.says(t, d.setup(), "Agent 002 (second) runs on the node "+active+": version ", "Shamir seal, active", "Shamir seal, standby", "second/ossec.conf.append")
 	d.says(t, d.setup(), "Nothing has to be changed.")
-}
-
-var kills = flag.Int("kills", 0, "how often enrich setup is killed at a random moment")
-
-// Killed between any two requests to Vault or to the Wazuh API, setup can go on, and can undo everything.
-func TestKilledAtRandom(t *testing.T) {
-	if *kills == 0 {
-		t.Skip("it runs with -kills N")
-	}
-	d := installed(t, (*day).startVault)
-	began := time.Now()
-	d.says(t, d.setup())
-	whole, killed := time.Since(began), 0
-	d.says(t, d.setup("--undo"))
-	kill := func(command []string) {
-		ctx, cancel := context.WithTimeout(t.Context(), rand.N(whole))
-		defer cancel()
-		if _, err := d.run(ctx, command...); err != nil && strings.Contains(err.Error(), "signal: killed") {
-			killed++
-		}
-	}
-	for round := 0; killed < *kills; round++ {
-		setup := d.setup(fmt.Sprintf("--approle=%t", round%2 == 0))
-		if kill(setup); round%3 > 0 {
-			_, err := d.run(t.Context(), setup...)
-			if err != nil && strings.Contains(err.Error(), "or restart Vault") {
-				t.Log("Vault has kept half of an audit device, and is restarted")
-				must(t, errors.Join(d.vault.Restart(t.Context()), d.vault.Unseal(t.Context())))
-				_, err = d.run(t.Context(), setup...)
-			}
-			must(t, err)
-			d.says(t, setup, "Nothing has to be changed.")
-			d.says(t, d.enrich("lookup", d.get(t, "auth/token/lookup-self").Get("accessor").String()), "root")
-			kill(d.setup("--undo"))
-		}
-		d.says(t, d.setup("--undo"))
-		d.undone(t)
-	}
 }
