@@ -40,7 +40,8 @@ func logsOf(agent wazuhmanager.Agent, clusters ...config.Cluster) (logs []ossecc
 // knows the groups of an agent. The default group comes last, because a change restarts all agents of the group.
 func (s *Setup) groupOf(ctx context.Context, shared string, agent wazuhmanager.Agent) (string, error) {
 	groups := []string{cmp.Or(s.Group, defaultGroup)}
-	if s.api != nil {
+	known := s.api != nil && s.api.admin != nil
+	if known {
 		found, err := s.api.admin.Agents(ctx, []wazuh.AgentID{agent.ID})
 		if err != nil {
 			return "", err
@@ -53,7 +54,7 @@ func (s *Setup) groupOf(ctx context.Context, shared string, agent wazuhmanager.A
 	for _, file := range files {                                        // the choice of an earlier run holds
 		group := filepath.Base(filepath.Dir(file))
 		text, _ := os.ReadFile(file) // one that cannot be read names no agent
-		if bytes.Contains(text, []byte(`"^`+agent.Name+`$"`)) && bytes.Contains(text, []byte(ossecconf.Begin)) && s.Group == "" && (s.api == nil || slices.Contains(groups, group)) {
+		if bytes.Contains(text, []byte(`"^`+agent.Name+`$"`)) && bytes.Contains(text, []byte(ossecconf.Begin)) && s.Group == "" && (!known || slices.Contains(groups, group)) {
 			return group, nil
 		}
 	}

@@ -30,9 +30,9 @@ const (
 // api is the manager's server API. An administrator of it makes the daemon's user.
 type api struct {
 	address    string
-	serverName string // that its certificate has; empty: that of the address
-	trusted    []byte // its certificate
-	admin      *wazuhapi.Client
+	serverName string           // that its certificate has; empty: that of the address
+	trusted    []byte           // its certificate
+	admin      *wazuhapi.Client // nil with --print
 }
 
 // apiOf makes the administrator's client.
@@ -51,6 +51,9 @@ func (s *Setup) apiOf(m wazuhmanager.Manager) (*api, error) {
 		if own.VerifyHostname(hostOf(a.address)) != nil {
 			a.serverName = strings.Replace(own.DNSNames[0], "*", "wazuh", 1)
 		}
+	}
+	if s.Print != "" {
+		return a, nil
 	}
 	a.admin, err = a.as(s.APIUser, func() ([]byte, error) {
 		text, err := secret.ReadFile(s.APIPassword)
@@ -95,6 +98,9 @@ const fits = "the password is the one in the daemon's file\n"
 
 // Read implements changeset.Thing.
 func (u account) Read(ctx context.Context) (changeset.State, error) {
+	if u.admin == nil {
+		return changeset.State{}, nil
+	}
 	rights, there, err := u.admin.Granted(ctx, apiUser, apiRole)
 	if err != nil || !there {
 		return changeset.State{}, err
@@ -119,19 +125,24 @@ func (u account) Write(ctx context.Context, state changeset.State) error {
 	if !state.There {
 		return u.admin.Withdraw(ctx, apiUser, apiRole)
 	}
-	var actions, resources []string
+	password, err := u.password(ctx)
+	if err != nil {
+		return err
+	}
+	actions, resources := rightsIn(state)
+	return u.admin.Grant(ctx, apiUser, apiRole, password, actions, resources)
+}
+
+// rightsIn reads the state of an account.
+func rightsIn(state changeset.State) (actions, resources []string) {
 	for line := range strings.Lines(string(state.Text)) {
 		if action, resource, found := strings.Cut(strings.TrimSpace(line), " on "); found {
 			actions, resources = append(actions, action), append(resources, resource)
 		}
 	}
-	password, err := u.password(ctx)
-	if err != nil {
-		return err
-	}
 	slices.Sort(actions)
 	slices.Sort(resources)
-	return u.admin.Grant(ctx, apiUser, apiRole, password, slices.Compact(actions), slices.Compact(resources))
+	return slices.Compact(actions), slices.Compact(resources)
 }
 
 // open finds what a run has changed besides files.

@@ -2,6 +2,8 @@ package setup
 
 import (
 	"context"
+	_ "embed" // the script for the Wazuh API
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -133,6 +135,9 @@ func (s *Setup) print(ctx context.Context, m wazuhmanager.Manager) (err error) {
 	if there, _ := os.ReadDir(s.Print); len(there) > 0 { // if it cannot be read, writing fails
 		return fmt.Errorf("%s is not empty, and may hold a key that is in use: name a new folder", s.Print)
 	}
+	if s.api, err = s.apiOf(m); err != nil {
+		s.say("WARNING: the user of the Wazuh API is left out, so custom-vault cannot seal Vault: %v", err)
+	}
 	changes, clusters, err := s.changes(ctx, m)
 	if err != nil {
 		return err
@@ -149,8 +154,34 @@ func (s *Setup) print(ctx context.Context, m wazuhmanager.Manager) (err error) {
 		}
 		s.say("An administrator of Vault prepares it, and adds the tokens to these files: bash %s", script)
 	}
-	s.say("Nothing else has changed. docs/install.md says how to make the user of the Wazuh API, without which custom-vault cannot seal Vault.")
+	s.say("Nothing else has changed.")
 	return nil
+}
+
+//go:embed wazuh-api.sh
+var apiScript string
+
+// printAccount writes the script that makes the daemon's user at the Wazuh API.
+func (s *Setup) printAccount(want changeset.State) error {
+	actions, resources := rightsIn(want)
+	policy, err := json.Marshal(map[string]any{"actions": actions, "resources": resources, "effect": "allow"})
+	if err != nil {
+		return err
+	}
+	host, address := hostOf(s.api.address), strings.TrimSuffix(s.api.address, "/")
+	if s.api.serverName != "" {
+		address = strings.Replace(address, strings.TrimSuffix(net.JoinHostPort(host, ""), ":"), s.api.serverName, 1)
+	}
+	var text []byte
+	for _, v := range [][2]string{
+		{"address", address}, {"via", "::" + net.JoinHostPort(host, "")}, {"admin", s.APIUser}, {"user", apiUser}, {"role", apiRole},
+		{"policy", string(policy)}, {"files", filepath.Join("manager", filepath.Dir(s.Config))},
+	} {
+		text = fmt.Appendf(text, "%s='%s'\n", v[0], strings.ReplaceAll(v[1], "'", `'\''`))
+	}
+	script := filepath.Join(s.Print, "wazuh-api.sh")
+	s.say("An administrator of the Wazuh API makes the daemon's role and user: bash %s FILE-WITH-PASSWORD", script)
+	return os.WriteFile(script, append(text, apiScript...), 0o600)
 }
 
 // printFile writes one file, also if this manager has it already, and prints the mode and owner that it needs.
@@ -165,6 +196,9 @@ func (s *Setup) printFile(ctx context.Context, change changeset.Change) error {
 	}
 	if err != nil || !want.There || want.Mode.IsDir() {
 		return err
+	}
+	if change.Thing.Name() == accountName {
+		return s.printAccount(want)
 	}
 	path, owner := s.placed(change.Thing.Name()), ownerOf(want.Look)
 	if strings.HasPrefix(change.Thing.Name(), s.nodesDir()+"/") {

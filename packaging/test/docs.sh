@@ -54,7 +54,15 @@ must enrich setup --undo --vault-token-file admin-token --api-password-file api-
 
 say "the commands that setup prints for an administrator"
 must enrich setup --print hosts --approle --node https://vault-1.example.com:8200 --vault-ca vault-ca.pem
-shell 'bash hosts/vault.sh; test -s hosts/vault-1/etc/vault-seal/token; test -s hosts/manager/etc/custom-vault/secrets/vault-secret-id'
+deploy=$(sed -nE 's|^(0[0-7]{3}) (.*):(.*) (/root/hosts/manager(/.*))|install -m \1 -o \2 -g \3 \4 \5|p' "$work/out")
+shell 'bash hosts/vault.sh; bash hosts/wazuh-api.sh api-password; test -s hosts/vault-1/etc/vault-seal/token'
+shell "$deploy; cp -p {hosts/manager,}/etc/custom-vault/secrets/vault-secret-id; systemctl restart wazuh-manager; systemctl restart custom-vault"
+soon in_root enrich check
+shell 'api() { curl -fsS --cacert /etc/custom-vault/wazuh-api.pem "https://localhost:55000/security/$@"; }
+  login="Authorization: Bearer $(api "user/authenticate?raw=true" -X POST -u "wazuh:$(<api-password)")"
+  for what in users:user roles:role policies:policy; do
+    api "${what/:/?}_ids=$(api "${what%:*}?search=vault" -H "$login" | grep -oP "\"id\": ?\K\d+")" -X DELETE -H "$login"
+  done'
 shell 'vault audit disable wazuh; vault auth disable wazuh'
 must dpkg -P custom-vault
 must dpkg -i "custom-vault_${version}_$arch.deb"
