@@ -99,8 +99,15 @@ The next release reads /etc/vault-seal only. To move the files there, as root:
 END
 }
 
+# version_of PROGRAM is empty if it is missing, or was built without a version.
+version_of() { "$1" --version 2>/dev/null </dev/null | sed -n '1s/^[a-z-]* \([0-9][^ +]*\).*/\1/p' || true; }
+
 if [ -z "$root" ]; then
-  (was='' version='' && . packaging/scripts/before.sh) # it makes the user that some of the files belong to
+  case $role in manager) program=/usr/bin/enrich ;; *) program=$ossec/active-response/bin/vault-seal ;; esac
+  was='' version=$(version_of "$bin/${program##*/}")
+  # Only a program of ours is asked: a script of the same name would seal Vault, whatever its arguments are.
+  if [ -n "$version" ] && grep -qsaF "custom-vault/cmd/${program##*/}" "$program"; then was=$(version_of "$program"); fi
+  (. packaging/scripts/before.sh) # it refuses a downgrade, and makes the user that some of the files belong to
 fi
 echo "installing the $role's side below ${root:-/}:"
 "$role"

@@ -160,9 +160,16 @@ for role in manager agent; do
   must bash "/root/custom-vault_${version}_linux_$arch/packaging/install.sh" $role
   as_listed $role
 done
+for newer in manager:/usr/bin/enrich agent:/var/ossec/active-response/bin/vault-seal; do
+  again=(bash "/root/custom-vault_${version}_linux_$arch/packaging/install.sh" "${newer%:*}")
+  must "${again[@]}"
+  printf '#!/bin/sh\necho %s 999.0.0 # custom-vault/cmd/%s\n' "${newer##*/}" "${newer##*/}" >"$root${newer#*:}"
+  refused "${again[@]}"
+  said "is older than 999.0.0"
+done
 mkdir "$work/without-go"
 ln -s /usr/bin/* "$work/without-go/"
 rm -f "$work/without-go/go"
 PATH=$work/without-go make -s install DESTDIR="$work/made" BIN="build/programs/$arch" >"$work/out" 2>&1 || fail "make install without Go"
-say "tar.gz and make install: installed without Go"
+say "tar.gz and make install: installed without Go; a downgrade is refused"
 say "passed"
