@@ -73,8 +73,8 @@ type Change struct {
 	Thing Thing
 	// Want gives the state that the thing is to have, from the one that it has.
 	Want func(now State) (State, error)
-	// Finish, if set, puts in what only a server can make, such as a token, before any file is written. It tells
-	// made what has come into being by that, so that it can be undone, too.
+	// Finish, if set, puts in what only a server can make, such as a token, before any file is written. It tells made
+	// what has come into being by that, so that it can be undone, too.
 	Finish func(ctx context.Context, state State, made func(Thing) error) (State, error)
 
 	About string              // what people have to know of it besides; may be empty

@@ -330,8 +330,8 @@ func (j *Journal) Interrupted(ctx context.Context, open Opener) (Interrupted, bo
 	return told, true
 }
 
-// done reports whether a run has changed a thing. Of what cannot be read now, it goes by the notes: whatever follows the
-// note of a server's thing was done after the change.
+// done reports whether a run has changed a thing. Of what cannot be read now, it goes by the notes: whatever follows
+// the note of a server's thing was done after the change.
 func (j *Journal) done(ctx context.Context, r run, name string, open Opener) bool {
 	if r.undo {
 		return j.restored(ctx, name, open)

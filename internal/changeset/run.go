@@ -188,7 +188,8 @@ func (j *Journal) Undo(ctx context.Context, open Opener) ([]Left, error) {
 	return nil, j.forget()
 }
 
-// restore gives each thing the state that its first note has kept, in the reverse order of these notes. It switches the files together, at the end.
+// restore gives each thing the state that its first note has kept, in the reverse order of these notes. It switches the
+// files together, at the end.
 func (j *Journal) restore(ctx context.Context, notes []note, open Opener) []Left {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
 	defer cancel()

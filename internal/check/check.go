@@ -89,7 +89,11 @@ func Manager(ctx context.Context, cfg config.Config) []health.Found {
 func relevant(found []health.Found) []health.Found {
 	apiFails := has(found, health.APIUnreachable, health.APILoginRefused)
 	deviceMissing := has(found, health.AuditDeviceNone, health.AuditDeviceUnknown)
+	unexplained := slices.ContainsFunc(found, func(f health.Found) bool { return f.Code == health.SilentLog && health.DeadLink(f.Of, found) == "" })
 	return slices.DeleteFunc(found, func(f health.Found) bool {
+		if f.Code == health.DecodersChanged || f.Code == health.AuditElsewhere { // both can be right, such as in a container
+			return !unexplained
+		}
 		return f.Code == health.ManagerDaemonDown && f.Of == wazuhAPI && !apiFails || f.Code == health.AuditPrefixRefused && !deviceMissing
 	})
 }

@@ -242,3 +242,28 @@ func TestTheDocumentationListsEachHoleWithItsSource(t *testing.T) {
 		}
 	}
 }
+
+func TestWhichPolicyMaySeal(t *testing.T) {
+	t.Parallel()
+	for policy, want := range map[string]bool{
+		`path "sys/seal" { capabilities = ["sudo", "update"] }`:                              true,
+		`{"path": {"sys/*": {"capabilities": ["update", "sudo"]}}}`:                          true,
+		`# path "sys/seal" { capabilities = ["sudo", "update"] }`:                            false,
+		`path "sys/seal" { capabilities = ["update"] } path "x" { capabilities = ["sudo"] }`: false,
+	} {
+		if maySeal(policy) != want {
+			t.Errorf("%s: want %t", policy, want)
+		}
+	}
+}
+
+// A changed decoder can be right. It is a fault only if the log is silent and nothing else explains that.
+func TestSuspectsCountOnlyForASilentLog(t *testing.T) {
+	t.Parallel()
+	all := []health.Found{{Code: health.DecodersChanged}, {Code: health.SilentLog}, {Code: health.AgentAway}}
+	for n, want := range []string{"", "audit-log-silent decoders-changed", "agent-away audit-log-silent"} {
+		if got := codes(relevant(slices.Clone(all[:n+1]))); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

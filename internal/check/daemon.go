@@ -75,8 +75,29 @@ func (i *Installation) atBoot(context.Context) ([]health.Found, error) {
 	if _, err := os.Stat(systemdRuns); err != nil || i.ConfigPath != config.DefaultPath { // the unit knows no other file
 		return nil, nil
 	}
+	for _, unit := range []string{"/etc/systemd/system/custom-vault.service", systemdRuns + "/custom-vault.service"} {
+		if target, _ := os.Readlink(unit); target == os.DevNull { // most machines have no such link
+			return fault(health.DaemonMasked, "", nil, "custom-vault.service is masked: %s is a link to %s", unit, target), nil
+		}
+	}
 	if links, _ := filepath.Glob(wanted); len(links) == 0 { // the pattern is valid
 		return fault(health.DaemonNotAtBoot, "", nil, "systemd does not start custom-vault.service with this machine"), nil
 	}
 	return nil, nil
+}
+
+// packaged looks at the program that the unit starts, and at the folder of its configuration.
+func (i *Installation) packaged(context.Context) (found []health.Found, err error) {
+	if i.ConfigPath != config.DefaultPath {
+		return nil, nil
+	}
+	const program = "/usr/bin/enrich"
+	if info, err := os.Stat(program); err == nil && (!i.daemon.may(info, mayRun) || exposed(program)) {
+		found = fault(health.ProgramAccess, "", i.with(program), "%s belongs to %s and has mode %04o", program, ownerOf(program).user, info.Mode().Perm())
+	}
+	dir := filepath.Dir(i.ConfigPath)
+	if info, err := os.Stat(dir); err == nil && exposed(dir) && info.Mode()&0o002 == 0 { // worldWritable names that
+		found = append(found, fault(health.FileExposed, dir, i.with(dir), "somebody else than root can exchange the files in %s", dir)...)
+	}
+	return found, nil
 }

@@ -77,11 +77,28 @@ func judgeDevices(cluster config.Cluster, listed vaultcluster.Fields) (found []h
 		about, _ := listed[path].(map[string]any)
 		options := vaultcluster.Fields(about).Pairs("options")
 		_, named := hashed[path]
-		if named || slices.ContainsFunc(cluster.Sources, func(s config.Source) bool { return s.Location == options["file_path"] }) {
+		source := slices.ContainsFunc(cluster.Sources, func(s config.Source) bool { return s.Location == options["file_path"] })
+		if named && !source && len(cluster.AuditDevices) == 1 {
+			found = append(found, elsewhere(cluster, path, options["file_path"])...)
+		}
+		if named || source {
 			found = append(found, judgeOptions(cluster, path, options, hashed[path])...)
 		}
 	}
 	return found
+}
+
+// elsewhere compares a device's file with the source. Only the name counts: a container sees it in another folder.
+func elsewhere(cluster config.Cluster, device, file string) []health.Found {
+	with := firstDevice(cluster)
+	log := with["log"]
+	if log == "" || filepath.Base(log) == filepath.Base(file) {
+		return nil
+	}
+	if file == "stdout" { // the command needs stdout for the device that stands in meanwhile
+		with = nil
+	}
+	return fault(health.AuditElsewhere, cluster.Name, with, "audit device %s of cluster %s does not write to %s", device, cluster.Name, log)
 }
 
 func judgeOptions(cluster config.Cluster, path string, options map[string]string, hashed bool) (found []health.Found) {
@@ -94,6 +111,7 @@ func judgeOptions(cluster config.Cluster, path string, options map[string]string
 		set, err := strconv.ParseBool(options[name])
 		return set || err != nil && otherwise
 	}
+	mode, _ := strconv.ParseUint(options["mode"], 8, 32) // without one it is 0600
 	for _, option := range []struct {
 		wrong bool
 		code  health.Code
@@ -103,6 +121,7 @@ func judgeOptions(cluster config.Cluster, path string, options map[string]string
 		{options["format"] == "jsonx", health.AuditUnreadable, "has format=jsonx"},
 		{strings.Contains(options["prefix"], `{"`), health.AuditUnreadable, "has JSON in its prefix"},
 		{options["filter"] != "" || options["exclude"] != "" || on("fallback", false), health.AuditFiltered, "has filter, exclude or fallback"},
+		{mode&0o002 != 0, health.AuditExposed, fmt.Sprintf("has mode=%04o", mode)},
 		{on("log_raw", false), health.SecretsInAlerts, "has log_raw=true"},
 		{on("hmac_accessor", true) && !on("log_raw", false) && !hashed, health.AccessorsHashed, "hashes accessors, and audit_devices does not say hashed: true"},
 		{!on("elide_list_responses", false), health.ListsWhole, "does not have elide_list_responses=true"},

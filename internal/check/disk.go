@@ -54,3 +54,17 @@ func judgeDisk(dir string, r room) []health.Found {
 	}
 	return nil
 }
+
+// mounts look at the options of file systems. The daemon cannot: its unit mounts most of them read-only.
+func (i *Installation) mounts(context.Context) (found []health.Found, err error) {
+	need := func(dir string, flag int64, has, option string) {
+		var disk unix.Statfs_t
+		if unix.Statfs(dir, &disk) == nil && disk.Flags&flag != 0 {
+			found = append(found, fault(health.MountWrong, dir, health.With{"file": dir, "option": option}, "the file system of %s is mounted %s", dir, has)...)
+		}
+	}
+	need(i.Config.Store.Dir, unix.ST_RDONLY, "read-only", "rw")
+	need(i.Config.Wazuh.JournalDir(), unix.ST_RDONLY, "read-only", "rw")
+	need(i.home("integrations"), unix.ST_NOEXEC, "with noexec", "exec")
+	return found, nil
+}

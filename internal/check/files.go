@@ -30,6 +30,7 @@ func (i *Installation) files() []probe {
 	probes := []probe{
 		{i.ConfigPath, i.configuration},
 		{i.Config.Store.Dir, i.store},
+		{"the kinds of the files", i.kinds},
 	}
 	for _, s := range i.secrets() {
 		probes = append(probes, probe{s.path, func(context.Context) ([]health.Found, error) { return i.secret(s), nil }})
@@ -61,7 +62,53 @@ func (i *Installation) configuration(context.Context) ([]health.Found, error) {
 	if err != nil {
 		return fault(health.ConfigRefused, "", nil, "the daemon does not take its configuration: %s", strictyaml.WithoutExcerpts(err.Error())), nil
 	}
-	return nil, nil
+	return judgeClusters(i.Config.Clusters), nil
+}
+
+// judgeClusters finds a valid configuration with which the daemon watches nothing.
+func judgeClusters(clusters []config.Cluster) (found []health.Found) {
+	if len(clusters) == 0 {
+		return fault(health.NoCluster, "", nil, "the configuration names no Vault cluster")
+	}
+	for _, c := range clusters {
+		if len(c.Sources) > 0 && !slices.ContainsFunc(c.Sources, func(s config.Source) bool { return s.Kind == config.SourceAudit }) {
+			found = append(found, fault(health.NoAuditSource, c.Name, nil, "cluster %s has no source of the kind audit", c.Name)...)
+		}
+	}
+	return found
+}
+
+// kinds finds folders in the place of files, and files in the place of folders.
+func (i *Installation) kinds(context.Context) (found []health.Found, err error) {
+	folders := []string{i.Config.Store.Dir, i.Config.Wazuh.JournalDir()}
+	paths := append(slices.Sorted(maps.Keys(i.authorities())), folders...)
+	for _, s := range i.secrets() {
+		paths = append(paths, s.path)
+	}
+	for _, path := range paths {
+		if info, err := os.Stat(path); err == nil && info.IsDir() != slices.Contains(folders, path) {
+			found = append(found, fault(health.InTheWay, path, i.with(path), "%s is %s", path, map[bool]string{true: "a folder", false: "no folder"}[info.IsDir()])...)
+		}
+	}
+	return found, nil
+}
+
+// openStore looks at the database of a running daemon, which works from its cache and notices damage late.
+func (i *Installation) openStore() []health.Found {
+	const magic = "SQLite format 3\x00"
+	path := filepath.Join(i.Config.Store.Dir, "state.db")
+	file, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) && i.statusErr == nil {
+		return fault(health.StoreGone, "", nil, "the daemon runs, and %s is not there", path)
+	} else if err != nil {
+		return nil
+	}
+	defer file.Close()
+	head := make([]byte, len(magic))
+	if n, _ := file.Read(head); string(head[:n]) != magic && i.statusErr == nil { // a daemon that starts is still making it
+		return fault(health.StoreDamaged, "", nil, "%s does not begin like a database", path)
+	}
+	return nil
 }
 
 // named looks at what the configuration names and no other probe looks at: rules, users and groups.
@@ -108,8 +155,11 @@ func (i *Installation) unreadable(path string) []health.Found {
 }
 
 func (i *Installation) store(context.Context) ([]health.Found, error) {
-	if found := i.storeAccess(); len(found) > 0 || store.InUse(i.Config.Store.Dir) { // a daemon reports the rest itself
+	if found := i.storeAccess(); len(found) > 0 {
 		return found, nil
+	}
+	if store.InUse(i.Config.Store.Dir) {
+		return i.openStore(), nil
 	}
 	kept, err := store.Look(i.Config.Store.Dir)
 	switch {
@@ -212,6 +262,10 @@ func (i *Installation) secret(s secretFile) []health.Found {
 		return nil
 	case errors.Is(missing, fs.ErrPermission):
 		return i.unreadable(s.path)
+	case !exists(filepath.Dir(s.path)):
+		with := i.with(s.path)
+		with["dir"] = filepath.Dir(s.path)
+		return fault(health.SecretMissing, s.of, with, "secret file %s is not there, and neither is its folder", s.path)
 	case missing != nil:
 		return fault(health.SecretMissing, s.of, i.with(s.path), "secret file %s is not there", s.path)
 	case badAccess(s.path):

@@ -32,6 +32,8 @@ func (i *Installation) program(context.Context) ([]health.Found, error) {
 		return fault(health.HookMissing, "", with, "%s is no program", path), nil
 	case i.wazuh.may(info, mayWrite): // integratord refuses it (exec_op.c:232)
 		return fault(health.HookRefused, "", with, "user %s, as whom integratord runs, can change %s", i.wazuh.user, path), nil
+	case info.Mode()&fs.ModeSetuid != 0:
+		return fault(health.HookRefused, "", with, "%s has the setuid bit, so it does not run as %s", path, i.wazuh.user), nil
 	case !i.wazuh.may(info, mayRead|mayRun):
 		return fault(health.HookRefused, "", with, "user %s, as whom integratord runs, may not run %s", i.wazuh.user, path), nil
 	}
@@ -74,6 +76,7 @@ func (i *Installation) integration() (found []health.Found) {
 		found = fault(health.HookTwice, "", i.place(blocks[1].Line), "ossec.conf has %d <integration> blocks for custom-vault, the second in line %d", len(blocks), blocks[1].Line)
 	}
 	for _, block := range blocks {
+		found = append(found, i.unknownElements(block)...)
 		if format := block.Value("alert_format"); !strings.HasPrefix(format, "json") {
 			with := i.place(cmp.Or(block.Child("alert_format"), block).Line)
 			if name := block.Child("name"); i.element(name)["element"] != "" {
@@ -112,4 +115,15 @@ func filterOf(block *ossecconf.Element) (element, why string) {
 		return "group", "<group>" + display.Word(group, 100) + "</group>, and alerts about Vault are in the group vault"
 	}
 	return "", ""
+}
+
+// unknownElements finds what integratord refuses in its block (error 1230).
+func (i *Installation) unknownElements(block *ossecconf.Element) []health.Found {
+	known := []string{"name", "hook_url", "api_key", "rule_id", "level", "group", "event_location", "alert_format", "max_log", "options", "timeout", "retries"}
+	for _, child := range block.Children {
+		if !slices.Contains(known, child.Name) {
+			return fault(health.OssecConfBroken, "", i.place(child.Line), "ossec.conf, line %d: Wazuh knows no <%s> in <integration>", child.Line, display.Word(child.Name, 40))
+		}
+	}
+	return nil
 }

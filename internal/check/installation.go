@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/display"
 	"custom-vault/internal/ossecconf"
 	"custom-vault/internal/runas"
+	"custom-vault/internal/setup"
 	"custom-vault/internal/smallfile"
 	"custom-vault/internal/store"
 	"custom-vault/internal/strictyaml"
@@ -39,7 +40,9 @@ type Installation struct {
 	rulesErr   error
 	status     control.Status // of the running daemon
 	statusErr  error
-	agentsSeen atomic.Bool // the Wazuh API has answered all questions
+	unfinished string                    // the state that an interrupted enrich setup has left
+	prepared   map[string]setup.Prepared // by the name of the node
+	agentsSeen atomic.Bool               // the Wazuh API has answered all questions
 }
 
 // account is a user as the kernel knows it, with the names for commands.
@@ -58,6 +61,7 @@ func Open(ctx context.Context, configPath, version string) (*Installation, error
 	if err == nil {
 		i.Config, _ = config.File{Name: configPath, Text: text}.Check(nil) // what is wrong with it is a fault of its own
 	}
+	i.readSetup(ctx)
 	if err := i.becomeDaemon(errors.Is(err, fs.ErrPermission)); err != nil {
 		return nil, err
 	}
@@ -121,6 +125,10 @@ func (i *Installation) probes() []probe {
 		{"the groups of the daemon's user", i.inGroup},
 		{"the daemon", i.daemonRuns},
 		{"systemd", i.atBoot},
+		{"what the package has installed", i.packaged},
+		{"what enrich setup has made", i.setUp},
+		{"the mounts", i.mounts},
+		{i.Config.Wazuh.API.OrderKeyFile, i.orderKey},
 		{"the responses", i.responding},
 	}, i.managerProbes(), []probe{{"the Wazuh API", i.api}})
 }

@@ -121,3 +121,51 @@ func TestWazuhsFilesStayInItsGroup(t *testing.T) {
 		}
 	}
 }
+
+// Each of these once left the check green, or had it name only what follows.
+func TestQuietFaultsOfAManager(t *testing.T) {
+	t.Parallel()
+	stock, err := os.ReadFile("../ossecconf/testdata/manager/stock-two-blocks.conf")
+	if err == nil {
+		stock, err = ossecconf.ForManager(stock, "")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ old, fresh, rule, want string }{
+		{old: string(stock), want: "ossec-conf-broken"},
+		{old: "<integration>", fresh: "<integration><levle>3</levle>", want: "ossec-conf-broken"},
+		{old: "<rule_dir>etc", fresh: `<rule_dir pattern="^local">etc`, want: "ruleset-elsewhere"},
+		{old: "<rule_dir>etc", fresh: `<rule_dir pattern=".xml$">etc`},
+		{rule: `<rule id="100001" level="0"><if_group>vault</if_group></rule>`, want: "rule-cannot-fire"},
+		{rule: `<rule id="100001" level="0"><if_group>vault</if_group><match>ci</match></rule>`},
+		{rule: `<rule id="100001" level="5" frequency="10000"></rule>`, want: "rule-beyond-limits"},
+	} {
+		i := emptyManager(t)
+		put(t, i.home("etc", "ossec.conf"), strings.ReplaceAll(string(stock), c.old, c.fresh))
+		put(t, i.home("etc", "rules", "zz.xml"), `<group name="local,">`+c.rule+"</group>")
+		if err := wazuhrules.Published.Write(i.home("etc"), wazuhrules.Quiet, false); err != nil {
+			t.Fatal(err)
+		}
+		i.readManager()
+		found, _ := runProbes(t.Context(), []probe{{"", i.settings}, {"", i.ruleset}})
+		if got := codes(found); got != c.want {
+			t.Errorf("%s%s: %q, want %q", c.fresh, c.rule, got, c.want)
+		}
+	}
+}
+
+func TestWhetherAnAgentCollectsTheLog(t *testing.T) {
+	t.Parallel()
+	const conf = `<agent_config name="^vault-1$"><localfile><log_format>syslog</log_format><location>/a.log</location></localfile></agent_config>`
+	for _, c := range [][3]string{
+		{"", "", ""}, {` name="^vault-1$"`, "", ""}, {"^vault-1$", "web|Vault", ""}, {"</localfile>", "", "agent-conf-broken"},
+		{"vault-1", "vault-10", "audit-log-uncollected"}, {"syslog", "multi-line:3", "audit-log-uncollected"}, {"a.log", "a.log.1", "audit-log-uncollected"},
+	} {
+		i := emptyManager(t)
+		put(t, i.home("etc", "shared", "default", "agent.conf"), strings.Replace(conf, c[0], c[1], 1))
+		if got := codes(i.collected("prod/vault-1", "vault-1", "/a.log")); got != c[2] {
+			t.Errorf("%q: %q", c, got)
+		}
+	}
+}

@@ -29,6 +29,8 @@ func (i *Installation) settings(context.Context) ([]health.Found, error) {
 		return fault(health.OssecConfBroken, "", i.place(broken.Line), "%s, %s", path, broken), nil
 	case i.ossec == nil:
 		return nil, i.managerErr
+	case strings.TrimSpace(string(i.ossec.Text())) == "":
+		return fault(health.OssecConfBroken, "", i.place(1), "%s is empty", path), nil
 	}
 	return slices.Concat(i.integration(), i.alertSettings(), i.rulesetBlocks(), i.responses()), nil
 }
@@ -42,6 +44,13 @@ func (i *Installation) alertSettings() (found []health.Found) {
 	}
 	if level := i.manager.LowestLevel(); level > 3 {
 		found = append(found, fault(health.AlertLevelHigh, "", with, "ossec.conf has <log_alert_level>%d</log_alert_level>", level)...)
+	}
+	for _, global := range i.ossec.Blocks("global") {
+		if limits := global.Child("limits"); limits != nil && limits.Child("eps") != nil {
+			if most := limits.Child("eps").Child("maximum"); most != nil && strings.TrimSpace(most.Text) != "0" {
+				found = append(found, fault(health.EventsLimited, "", i.element(most), "line %d of ossec.conf limits the events per second to %.10s", most.Line, most.Text)...)
+			}
+		}
 	}
 	for _, name := range []string{"logall", "logall_json"} {
 		if i.ossec.Value("global", name) == "yes" {
@@ -65,7 +74,7 @@ func (i *Installation) rulesetBlocks() (found []health.Found) {
 	for _, needed := range [][2]string{{"decoder_dir", "ruleset/decoders"}, {"rule_dir", "ruleset/rules"}, {"decoder_dir", "etc/decoders"}, {"rule_dir", "etc/rules"}} {
 		name, dir := needed[0], needed[1]
 		names := func(e *ossecconf.Element) bool {
-			return e.Name == name && filepath.Clean(strings.TrimPrefix(strings.TrimSpace(e.Text), i.home()+"/")) == dir
+			return e.Name == name && !skipsOurs(e) && filepath.Clean(strings.TrimPrefix(strings.TrimSpace(e.Text), i.home()+"/")) == dir
 		}
 		if slices.ContainsFunc(last.Children, names) || strings.HasPrefix(dir, "ruleset") && last.Child(name) == nil { // Wazuh's default
 			continue
@@ -84,6 +93,17 @@ func (i *Installation) rulesetBlocks() (found []health.Found) {
 		}
 	}
 	return found
+}
+
+// skipsOurs reports whether the pattern of a local folder leaves out our files. Wazuh's patterns are not Go's, so it
+// judges only plain ones.
+func skipsOurs(dir *ossecconf.Element) bool {
+	pattern, name := attribute(dir, "pattern"), "vault_rules.xml"
+	if dir.Name == "decoder_dir" {
+		name = ourDecoders
+	}
+	fits, err := regexp.MatchString("(?i)"+pattern, name)
+	return err == nil && !fits && !strings.Contains(pattern, `\`) && !strings.Contains(dir.Text, "ruleset/")
 }
 
 // ourFile is the name of a file of decoders or rules of ours.
@@ -164,19 +184,22 @@ func orphanID(list string, files []ruleFile) string {
 
 // internalOptions look at the settings of wazuh-analysisd that its users rarely know of.
 func (i *Installation) internalOptions(context.Context) ([]health.Found, error) {
-	path := i.home("etc", "local_internal_options.conf")
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
 	const usual = 256 // analysisd.decoder_order_size
-	for line := range strings.Lines(string(text)) {
-		name, value, _ := strings.Cut(line, "=")
-		if size, err := strconv.Atoi(strings.TrimSpace(value)); err == nil && strings.TrimSpace(name) == "analysisd.decoder_order_size" && size < usual {
-			return fault(health.DecoderFieldsFew, "", health.With{"file": path}, "%s has analysisd.decoder_order_size=%d; Wazuh's default is %d", path, size, usual), nil
+	local := i.home("etc", "local_internal_options.conf")
+	for _, path := range []string{local, i.home("etc", "internal_options.conf")} { // the first value counts
+		text, err := os.ReadFile(path)
+		if noFault(err) != nil {
+			return nil, err
+		}
+		for line := range strings.Lines(string(text)) {
+			name, value, _ := strings.Cut(line, "=")
+			switch size, err := strconv.Atoi(strings.TrimSpace(value)); {
+			case err != nil || strings.TrimSpace(name) != "analysisd.decoder_order_size":
+			case size < usual:
+				return fault(health.DecoderFieldsFew, "", health.With{"file": path}, "%s has analysisd.decoder_order_size=%d; Wazuh's default is %d", path, size, usual), nil
+			default:
+				return nil, nil
+			}
 		}
 	}
 	return nil, nil

@@ -86,6 +86,9 @@ func (i *Installation) changedSince(since time.Time) (newest string) {
 
 // queue looks whether wazuh-analysisd would take an event. It sends none.
 func (i *Installation) queue(context.Context) ([]health.Found, error) {
+	if path := i.Config.Wazuh.QueueSocket(); blocked(path) != path { // no restart mends a folder
+		return i.unreadable(path), nil
+	}
 	socket := queuesocket.New(i.Config.Wazuh.QueueSocket(), queuesocket.DialectOf(i.Config.Wazuh.Version), 0)
 	defer func() { _ = socket.Close() }() // nothing was sent
 	refused := new(queuesocket.SendError)

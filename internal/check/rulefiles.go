@@ -185,6 +185,10 @@ func judgeRules(files []ruleFile, base wazuhrules.Base) (found []health.Found) {
 			switch {
 			case len(number.FindString(id)) > maxIDDigits || level < 0 || level > maxLevel:
 				add(health.RuleBeyondLimits, "has the id %.20s and the level %d", id, level)
+			case badFrequency(rule):
+				add(health.RuleBeyondLimits, "has the frequency %.20s", attribute(rule, "frequency"))
+			case ours[id] == nil && silencesGroup(rule) && filepath.Base(file.path) > "vault_rules.xml":
+				add(health.RuleCannotFire, "takes every match of the group vault, and raises no alert")
 			case overwrites && !loaded(id), len(parents) > 0 && !slices.ContainsFunc(parents, loaded) && !ourFile.MatchString(file.path):
 				add(health.RuleTooEarly, "needs a rule of custom-vault that Wazuh loads later")
 			case overwrites && alerts(ours[id]) && !alerts(rule):
@@ -203,10 +207,47 @@ func judgeRules(files []ruleFile, base wazuhrules.Base) (found []health.Found) {
 	return found
 }
 
+// badFrequency reports whether Wazuh refuses the frequency of a rule (rules.c:2295). It may be a variable.
+func badFrequency(rule *ossecconf.Element) bool {
+	n, err := strconv.Atoi(attribute(rule, "frequency"))
+	return err == nil && (n < 2 || n > 9999)
+}
+
+// silencesGroup reports whether a rule follows all rules about Vault, and raises no alert.
+func silencesGroup(rule *ossecconf.Element) bool {
+	return !alerts(rule) && attribute(rule, "noalert") != "1" && unconditional(rule) && rule.Child("if_sid") == nil &&
+		slices.Contains(strings.Split(strings.Trim(rule.Value("if_group"), " ,"), "|"), "vault")
+}
+
+// inVaultGroup reports whether a file has rules of the group by which hook and daemon know alerts about Vault.
+func inVaultGroup(roots []*ossecconf.Element) bool {
+	return slices.ContainsFunc(roots, func(group *ossecconf.Element) bool {
+		return slices.Contains(strings.Split(attribute(group, "name"), ","), "vault")
+	})
+}
+
+// copies finds other files that have nothing but rules of one of our files.
+func copies(ours string, files []ruleFile) (found []health.Found) {
+	at := slices.IndexFunc(files, func(f ruleFile) bool { return f.path == ours })
+	if at < 0 {
+		return nil
+	}
+	foreign := func(rule *ossecconf.Element) bool {
+		same := files[at].rule(attribute(rule, "id"))
+		return same == nil || attribute(rule, "overwrite") == "yes" || same.Value("description") != rule.Value("description")
+	}
+	for _, file := range files {
+		if rules := file.rules(); file.path != ours && len(rules) > 0 && !slices.ContainsFunc(rules, foreign) {
+			found = append(found, fault(health.RulesCopied, file.path, health.With{"file": file.path}, "%s is a copy of %s", file.path, ours)...)
+		}
+	}
+	return found
+}
+
 // unconditional reports whether a rule matches whatever its parent matches.
 func unconditional(rule *ossecconf.Element) bool {
 	return !slices.ContainsFunc(rule.Children, func(e *ossecconf.Element) bool {
-		return !slices.Contains([]string{"if_sid", "description", "group", "options", "info", "mitre"}, e.Name)
+		return !slices.Contains([]string{"if_sid", "if_group", "description", "group", "options", "info", "mitre"}, e.Name)
 	})
 }
 
@@ -216,6 +257,9 @@ func changedRules(path string, released []byte, files []ruleFile) []health.Found
 	at := slices.IndexFunc(files, func(f ruleFile) bool { return f.path == path })
 	if at < 0 {
 		return nil
+	}
+	if inVaultGroup(roots) && !inVaultGroup(files[at].roots) {
+		return fault(health.RuleCannotFire, path, health.With{"ours": path}, "the rules in %s are not in the group vault any more", path)
 	}
 	for _, was := range (ruleFile{roots: roots}).rules() {
 		id := attribute(was, "id")

@@ -46,6 +46,7 @@ func (i *Installation) ourFiles(installed wazuhrules.Installed, rules []ruleFile
 	var missing []string
 	for _, file := range files {
 		path := i.home("etc", file.Name)
+		found = append(found, copies(path, rules)...)
 		text, err := os.ReadFile(path)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
@@ -56,6 +57,9 @@ func (i *Installation) ourFiles(installed wazuhrules.Installed, rules []ruleFile
 		case strings.HasPrefix(file.Name, "decoders") && !bytes.Contains(text, []byte(`"vault-audit"`)):
 			found = append(found, fault(health.RulesIncomplete, path, health.With{"file": path}, "%s has no decoder for the audit log", path)...)
 		default:
+			if strings.HasPrefix(file.Name, "decoders") {
+				found = append(found, fault(health.DecodersChanged, path, health.With{"file": path}, "%s is not the file of this release, and the audit log does not arrive", path)...)
+			}
 			found = append(found, changedRules(path, file.Text, rules)...)
 			found = append(found, fault(health.RulesDiffer, path, health.With{"file": path}, "%s is not the file of this release", path)...)
 		}

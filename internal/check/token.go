@@ -67,9 +67,21 @@ func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Clu
 			standing.Stats.Silent = append(standing.Stats.Silent, slices.Repeat(silent[:1], len(seen)-len(standing.Stats.Silent))...)
 		}
 		s.close()
+		if slices.Contains(standing.Stats.Silent, vaultclient.Throttled) {
+			return fault(health.VaultThrottles, cluster.Name, nil, "cluster %s answers the daemon's requests with status 429", cluster.Name), nil
+		}
 		return nil, nil
 	}
 	v.session.Store(s)
+	if self.Text("type") == "batch" {
+		return fault(health.TokenUnfit, cluster.Name, nil, "the daemon's token for cluster %s is a batch token, which nobody can renew", cluster.Name), nil
+	}
+	return v.withToken(ctx, s, self, status)
+}
+
+// withToken looks at what Vault shows to a token that it has accepted.
+func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fields, status vaultclient.SealStatus) ([]health.Found, error) {
+	cluster := v.cluster
 	found := judgeToken(cluster.Name, self, v.knowsPolicy)
 	rights, failure := s.nodes.Write(ctx, vaultcluster.Capabilities, map[string]any{"accessor": self.Text("accessor"), "paths": pathsToAsk(cluster)})
 	if failure != vaultclient.None && failure != vaultclient.NotPermitted {
@@ -80,8 +92,31 @@ func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Clu
 	if !status.OpenBao && !before(status.Version, "2.0.0") && !allows(rights, rekeyStatus, "read") && s.nodes.Knock(ctx, rekeyStatus) == vaultclient.None {
 		found = append(found, fault(health.RekeyOpen, cluster.Name, health.OfNode(s.active), "cluster %s serves %s without checking the token", cluster.Name, rekeyStatus)...)
 	}
+	if len(v.Config.Wazuh.API.Addresses) > 0 && allows(rights, sealPolicy, "read") {
+		policy, failure := s.nodes.Read(ctx, sealPolicy)
+		text, _ := policy["policy"].(string) // Text would shorten it
+		if failure == vaultclient.NotFound || failure == vaultclient.None && !maySeal(text) {
+			found = append(found, fault(health.SealPolicyWeak, cluster.Name, health.With{"policy": "wazuh-seal"}, "cluster %s has no policy wazuh-seal with update and sudo on sys/seal", cluster.Name)...)
+		}
+	}
 	devices, err := auditDevices(ctx, cluster, s.nodes, rights)
 	return append(found, devices...), err
+}
+
+// sealPolicy is the policy of the tokens on the nodes.
+const sealPolicy = "sys/policies/acl/wazuh-seal"
+
+// Parts of a policy, in HCL or JSON.
+var (
+	policyComment = regexp.MustCompile(`(?m)(#|//).*$`)
+	sealBlock     = regexp.MustCompile(`"/?(sys/seal\*?|sys/[*+]|\*)"[^}]*`)
+)
+
+// maySeal reports whether the text of a policy allows a seal. Only a drill proves it.
+func maySeal(policy string) bool {
+	return slices.ContainsFunc(sealBlock.FindAllString(policyComment.ReplaceAllString(policy, ""), -1), func(block string) bool {
+		return strings.Contains(block, `"update"`) && strings.Contains(block, `"sudo"`) && !strings.Contains(block, `"deny"`)
+	})
 }
 
 // rekeyStatus says whether a rekey is under way.
@@ -154,7 +189,7 @@ var dangerous = []string{"sys/seal", "sys/raw/x", "sys/audit/x", "sys/auth/x", "
 
 // pathsToAsk are all paths at which the token's rights matter.
 func pathsToAsk(cluster config.Cluster) []string {
-	paths := append(forbidden(cluster), vaultcluster.AuditDevices, rekeyStatus)
+	paths := append(forbidden(cluster), vaultcluster.AuditDevices, rekeyStatus, sealPolicy)
 	for _, r := range slices.Concat(rightsNeeded(cluster), changing) {
 		paths = append(paths, r.path)
 	}

@@ -3,20 +3,30 @@ package health
 // The codes of what enrich check finds among the files and folders of this machine.
 const (
 	ConfigMissing   Code = "configuration-missing"
+	SetupUnfinished Code = "setup-unfinished"
 	FolderMissing   Code = "folder-missing"
 	FileUnreadable  Code = "file-unreadable"
+	InTheWay        Code = "file-in-the-way"
+	MountWrong      Code = "mount-options"
 	FileExposed     Code = "file-exposed"
 	SecretMissing   Code = "secret-missing"
 	SecretAccess    Code = "secret-access"
 	SecretUnusable  Code = "secret-unusable"
 	CAUnusable      Code = "ca-file-unusable"
+	OrderKeyLost    Code = "order-key-lost"
 	StoreUnusable   Code = "store-unusable"
 	StoreDamaged    Code = "store-damaged"
 	DiskFull        Code = "disk-full"
+	StoreGone       Code = "store-removed"
 	DiskFilling     Code = "disk-filling"
+	NodeKeyOld      Code = "node-key-old"
 	NotInGroup      Code = "not-in-group"
 	DaemonDown      Code = "daemon-down"
+	ProgramAccess   Code = "program-access"
+	DaemonMasked    Code = "daemon-masked"
 	DaemonOld       Code = "daemon-old"
+	NoAuditSource   Code = "no-audit-source"
+	NoCluster       Code = "no-cluster"
 	ConfigNotLoaded Code = "configuration-not-loaded"
 	FileWritable    Code = "file-world-writable"
 	DaemonNotAtBoot Code = "daemon-not-at-boot"
@@ -25,6 +35,13 @@ const (
 // fileKinds are the faults of this machine: the daemon's own files, and whether it runs.
 func fileKinds() []Kind {
 	return []Kind{
+		{
+			Code: SetupUnfinished, Severity: Error,
+			What: "enrich setup was interrupted, or is still running",
+			Why:  "a part of the installation is missing, or is not in effect yet",
+			Do:   "run the same command again, with the same answers: it does the rest",
+			Run:  "enrich setup",
+		},
 		{
 			Code: ConfigMissing, Severity: Error,
 			What: "the daemon has no configuration file",
@@ -38,6 +55,20 @@ func fileKinds() []Kind {
 			Why:  "the daemon does not start without it",
 			Do:   "make the folder, with the owner and mode that it must have",
 			Run:  "install -d -o {user} -g {group} -m {mode} {file}",
+		},
+		{
+			Code: MountWrong, Severity: Error,
+			What: "a file system is mounted read-only or with noexec",
+			Why:  "custom-vault cannot write its files there, or its program does not start",
+			Do:   "look for disk errors in dmesg, mount the file system again, and correct /etc/fstab",
+			Run:  "mount -o remount,{option} \"$(findmnt -n -o TARGET -T {file} | tail -n 1)\"",
+		},
+		{
+			Code: InTheWay, Severity: Error,
+			What: "a file stands where a folder belongs, or a folder where a file belongs",
+			Why:  "custom-vault cannot use the path; Docker makes such a folder when it mounts a missing file",
+			Do:   "move it aside, and run enrich check again",
+			Run:  "mv -T {file} {file}.aside",
 		},
 		{
 			Code: FileUnreadable, Severity: Error,
@@ -58,7 +89,8 @@ func fileKinds() []Kind {
 			What: "a file with a secret is missing",
 			Why:  "the daemon does not start, or cannot log in there",
 			Do:   "write the secret into the file: run the command, paste the secret as one line, and press Ctrl-D",
-			Run:  "install -o {user} -g {group} -m 0400 /dev/stdin {file}",
+			Run:  "install -d -o {user} -g {group} -m 0700 {dir} && install -o {user} -g {group} -m 0400 /dev/stdin {file}",
+			Or:   "install -o {user} -g {group} -m 0400 /dev/stdin {file}",
 		},
 		{
 			Code: SecretAccess, Severity: Error,
@@ -73,6 +105,13 @@ func fileKinds() []Kind {
 			Why:  "the daemon does not start, or cannot log in there",
 			Do:   "write the secret into the file: run the command, paste the secret as one line, and press Ctrl-D",
 			Run:  "install -o {user} -g {group} -m 0400 /dev/stdin {file}",
+		},
+		{
+			Code: OrderKeyLost, Severity: Error,
+			What: "the key that signs orders is missing, damaged, or not the one in order.pub",
+			Why:  "a Vault node refuses an order that another key has signed, and reports or refuses an unsigned one",
+			Do:   "paste the key from your backup; without one, remove order.key and order.pub, run enrich keys init, and copy order.pub to each Vault node",
+			Run:  "install -o {user} -g {group} -m 0400 /dev/stdin {key}",
 		},
 		{
 			Code: CAUnusable, Severity: Error,
@@ -96,6 +135,13 @@ func fileKinds() []Kind {
 			Run:  "mv {store}/state.db* \"$(mktemp -d {store}/damaged.XXXXXX)\" && systemctl restart custom-vault",
 		},
 		{
+			Code: StoreGone, Severity: Error,
+			What: "somebody has removed the database of the running daemon",
+			Why:  "the daemon handles no alert",
+			Do:   "put a backup back; without one, the daemon starts without its incidents and its ledger",
+			Run:  "systemctl restart custom-vault",
+		},
+		{
 			Code: DiskFull, Severity: Error,
 			What: "a disk that custom-vault or Wazuh writes to is full",
 			Why:  "alerts wait or are lost, and nothing is sealed meanwhile",
@@ -110,11 +156,39 @@ func fileKinds() []Kind {
 			Run:  "usermod -aG {group} {user} && systemctl restart custom-vault",
 		},
 		{
+			Code: DaemonMasked, Severity: Error,
+			What: "the daemon's unit is masked",
+			Why:  "systemd refuses to start the daemon",
+			Do:   "find out who masked the unit, then unmask it",
+			Run:  "systemctl unmask custom-vault && systemctl enable --now custom-vault",
+		},
+		{
+			Code: ProgramAccess, Severity: Error,
+			What: "the program enrich has a wrong owner or mode",
+			Why:  "the daemon's user cannot start it, or somebody else can change what root runs",
+			Do:   "give the program its owner and mode back; if others could change it, install the package again",
+			Run:  "chown root:root {file} && chmod 0755 {file} && systemctl start custom-vault",
+		},
+		{
 			Code: DaemonDown, Severity: Error,
 			What: "the daemon does not run",
 			Why:  "nobody finds out who is behind an alert, and nothing is sealed; alerts wait in their files",
 			Do:   "start it; if it ends again, its log says why: journalctl -u custom-vault",
 			Run:  "systemctl restart custom-vault",
+		},
+		{
+			Code: NoCluster, Severity: Warning,
+			What: "the configuration names no Vault cluster",
+			Why:  "custom-vault cannot ask Vault who acted, and cannot respond",
+			Do:   "put the configuration back from your backup, or connect Vault",
+			Run:  "enrich setup",
+		},
+		{
+			Code: NoAuditSource, Severity: Warning,
+			What: "no source of a cluster is an audit log",
+			Why:  "requests to this Vault do not count, and nothing tests its alarm chain",
+			Do:   "add a source with kind: audit for each node",
+			Run:  editConfig,
 		},
 		{
 			Code: DaemonOld, Severity: Warning,
@@ -143,6 +217,13 @@ func fileKinds() []Kind {
 			Why:  "after the next reboot nobody guards Vault",
 			Do:   "enable the unit",
 			Run:  "systemctl enable custom-vault",
+		},
+		{
+			Code: NodeKeyOld, Severity: Note,
+			What: "the files that enrich setup made for a node lack the key that signs orders now",
+			Why:  "a node with these files refuses each order",
+			Do:   "copy the present order.pub there, and to the node",
+			Run:  "cp {public} {file} && scp {file} root@{node}:/etc/vault-seal/",
 		},
 		{
 			Code: DiskFilling, Severity: Warning,

@@ -11,6 +11,7 @@ const (
 	OssecConfBroken    Code = "ossec-conf-broken"
 	IntegratordDown    Code = "integratord-down"
 	HookMissing        Code = "hook-missing"
+	LogUncollected     Code = "audit-log-uncollected"
 	HookDifferent      Code = "hook-different"
 	HookRefused        Code = "hook-refused"
 	HookNotConfigured  Code = "hook-not-configured"
@@ -19,9 +20,11 @@ const (
 	HookFormat         Code = "hook-format"
 	HookTwice          Code = "hook-configured-twice"
 	JournalUnwritable  Code = "journal-unwritable"
+	AgentConfBroken    Code = "agent-conf-broken"
 	JSONAlertsOff      Code = "json-alerts-off"
 	AlertLevelHigh     Code = "alert-level-high"
 	ArchivesOn         Code = "archives-on"
+	EventsLimited      Code = "events-limited"
 	AlertsDetached     Code = "alerts-file-detached"
 	ManagerDaemonDown  Code = "manager-daemon-down"
 	ManagerOldSettings Code = "manager-not-restarted"
@@ -71,6 +74,13 @@ func managerKinds() []Kind {
 			Why:  "the manager does not start again with it",
 			Do:   "correct the line that the message names",
 			Run:  edit,
+		},
+		{
+			Code: AgentConfBroken, Severity: Error,
+			What: "Wazuh cannot read the agent.conf that names Vault's audit log",
+			Why:  "the agents of the group stop reading the log",
+			Do:   "correct the line that the message names",
+			Run:  "${EDITOR:-vi} +{line} {file}",
 		},
 		{
 			Code: JournalUnwritable, Severity: Error,
@@ -130,6 +140,13 @@ func managerKinds() []Kind {
 			Run:  restartManager,
 		},
 		{
+			Code: LogUncollected, Severity: Warning,
+			What: "no agent.conf tells the agent of a node to read the audit log any more",
+			Why:  "requests to this node raise no alert",
+			Do:   "let enrich setup write the block again; add --group NAME if the agent is not in the group default, or --group none if its own ossec.conf has the block",
+			Run:  "enrich setup --config {config} --home {home} --node {address} --yes --restart",
+		},
+		{
 			Code: HookMissing, Severity: Warning,
 			What: "integratord's program custom-vault is not installed",
 			Why:  "there is no second copy of alerts",
@@ -145,7 +162,7 @@ func managerKinds() []Kind {
 		},
 		{
 			Code: HookRefused, Severity: Warning,
-			What: "integratord does not run its program custom-vault",
+			What: "integratord's program custom-vault has a wrong owner or mode",
 			Why:  "there is no second copy of alerts; integratord refuses a program that its own user could change, and one that it may not run",
 			Do:   "give the program its owner and mode back",
 			Run:  "chown root:{group} {file} && chmod 0750 {file}",
@@ -239,6 +256,14 @@ func managerKinds() []Kind {
 			Why:  "the message says which, and which release mends them",
 			Do:   "upgrade the manager when you can",
 			Run:  "apt-get install --only-upgrade wazuh-manager",
+		},
+		{
+			Code: EventsLimited, Severity: Note,
+			What: "ossec.conf limits the events that Wazuh handles in a second",
+			Why:  "above the limit Wazuh delays events and then drops them, so a flood can hide an attack",
+			Do:   "remove the limit, or keep it well above your busiest second",
+			Run:  dropElement,
+			Or:   edit,
 		},
 		{
 			Code: ArchivesOn, Severity: Note,

@@ -18,6 +18,8 @@ const (
 	RuleCannotFire    Code = "rule-cannot-fire"
 	RuleBeyondLimits  Code = "rule-beyond-limits"
 	ArticleInstalled  Code = "article-installed"
+	DecodersChanged   Code = "decoders-changed"
+	RulesCopied       Code = "rules-copied"
 	DecoderInTheWay   Code = "decoder-in-the-way"
 	JobsListOld       Code = "jobs-list-old"
 	RuleMemorySmall   Code = "rule-memory-small"
@@ -71,10 +73,24 @@ func rulesKinds() []Kind {
 		},
 		{
 			Code: RuleBeyondLimits, Severity: Error,
-			What: "a rule has an id or a level that Wazuh refuses",
+			What: "a rule has an id, a level or a frequency that Wazuh refuses",
 			Why:  "wazuh-analysisd does not start again with it",
-			Do:   "give the rule an id of at most six digits, and a level from 0 to 16",
+			Do:   "give the rule an id of at most six digits, a level from 0 to 16, and a frequency from 2 to 9999",
 			Run:  edit,
+		},
+		{
+			Code: RulesCopied, Severity: Error,
+			What: "Wazuh loads a copy of a file of rules of custom-vault",
+			Why:  "of two rules with one id Wazuh uses the first, which may be the old one",
+			Do:   "give the copy a name that does not end in .xml",
+			Run:  "mv {file} {file}.copy && systemctl restart wazuh-manager",
+		},
+		{
+			Code: DecodersChanged, Severity: Error,
+			What: "somebody has changed the decoders of custom-vault, and the audit log does not arrive",
+			Why:  "a line that no decoder takes raises no alert",
+			Do:   "put the decoders of this release back; the command keeps yours beside them",
+			Run:  replaceRules,
 		},
 		{
 			Code: ArticleInstalled, Severity: Error,
@@ -173,8 +189,8 @@ func rulesKinds() []Kind {
 			Code: DecoderFieldsFew, Severity: Warning,
 			What: "wazuh-analysisd takes fewer fields from a line than Wazuh's default",
 			Why:  "long audit records lose their last fields, and then raise no alert",
-			Do:   "remove the line analysisd.decoder_order_size, and restart the manager",
-			Run:  "sed -i '/^analysisd.decoder_order_size/d' {file} && systemctl restart wazuh-manager",
+			Do:   "set analysisd.decoder_order_size to 256, and restart the manager",
+			Run:  "sed -i '/^analysisd.decoder_order_size/s/=.*/=256/' {file} && systemctl restart wazuh-manager",
 		},
 	}
 }

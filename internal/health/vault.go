@@ -106,12 +106,16 @@ const (
 	VaultVersionsMixed  Code = "vault-versions-mixed"
 	OneAddress          Code = "nodes-at-one-address"
 	TokenTooStrong      Code = "vault-token-too-strong"
+	SealPolicyWeak      Code = "seal-policy-too-weak"
 	VaultFailing        Code = "vault-failing"
+	VaultThrottles      Code = "vault-throttles"
 	AuditDeviceNone     Code = "audit-device-none"
 	AuditPrefixRefused  Code = "audit-prefix-refused"
 	AuditUnreadable     Code = "audit-device-unreadable"
+	AuditElsewhere      Code = "audit-device-elsewhere"
 	SourceUnlisted      Code = "source-unlisted"
 	AuditFiltered       Code = "audit-device-filtered"
+	AuditExposed        Code = "audit-log-exposed"
 	AuditDeviceSingle   Code = "audit-device-single"
 	AuditDevicesUnseen  Code = "audit-devices-unseen"
 	IndexOff            Code = "accessor-index-off"
@@ -170,6 +174,13 @@ func vaultKinds() []Kind {
 			Run:  "vault status -address={address}",
 		},
 		{
+			Code: VaultThrottles, Severity: Error,
+			What: "a rate limit of Vault refuses the daemon's requests",
+			Why:  "the daemon cannot ask who acted, or renew its token",
+			Do:   "raise the quota that covers auth/token, or remove it",
+			Run:  "vault list sys/quotas/rate-limit",
+		},
+		{
 			Code: VaultFailing, Severity: Error, After: 10 * time.Second,
 			What: "Vault is unsealed, and answers requests with an internal error",
 			Why:  "most often no audit device can write: then Vault serves nobody, and refuses to be sealed",
@@ -193,6 +204,14 @@ func vaultKinds() []Kind {
 			Or:   "vault audit enable -path=wazuh file file_path=/var/log/vault_audit.log" + deviceOptions,
 		},
 		{
+			Code: AuditElsewhere, Severity: Error,
+			What: "the audit device writes to a place that is no source, and the audit log does not arrive",
+			Why:  "no agent reads what Vault writes",
+			Do:   "enable the device again with the file that the agents read; if Vault runs in a container, the two paths may differ by design, so look at the volume first",
+			Run:  replaceDevice,
+			Or:   "vault audit list -detailed",
+		},
+		{
 			Code: AuditUnreadable, Severity: Error,
 			What: "an audit device writes nothing that the decoders understand",
 			Why:  "Wazuh raises no alerts about requests to Vault",
@@ -206,6 +225,14 @@ func vaultKinds() []Kind {
 			Why:  "the daemon ignores these records",
 			Do:   "add the agent and the location that the message names to the cluster's sources, with kind: audit",
 			Run:  editConfig,
+		},
+		{
+			Code: AuditExposed, Severity: Warning,
+			What: "the audit device lets every user of the node write its file",
+			Why:  "whoever writes there can forge records that lead to a response",
+			Do:   "enable the device again with mode 0600",
+			Run:  replaceDevice,
+			Or:   "vault audit list -detailed",
 		},
 		{
 			Code: AuditFiltered, Severity: Warning,
@@ -252,6 +279,13 @@ func vaultKinds() []Kind {
 			Or:   writePolicy,
 		},
 		{
+			Code: SealPolicyWeak, Severity: Warning,
+			What: "the policy wazuh-seal is missing, or does not allow a seal",
+			Why:  "Vault refuses the token of vault-seal, and stays open",
+			Do:   "write the policy again; the tokens of the nodes stay valid",
+			Run:  writePolicy,
+		},
+		{
 			Code: TokenTooStrong, Severity: Warning,
 			What: "the daemon's Vault token may do more than it needs",
 			Why:  "whoever steals it can do the same; and Wazuh's rules do not recognise the daemon's requests",
@@ -290,7 +324,7 @@ func vaultKinds() []Kind {
 		},
 		{
 			Code: NodeWithoutAgent, Severity: Warning,
-			What: "a Vault node has no agent in the configuration",
+			What: "a Vault node has no agent in the configuration, or one that the manager does not know",
 			Why:  "nobody can tell the node to seal itself",
 			Do:   "install an agent on the node, and write its id into clusters[].nodes[].agent; this command lists the agents",
 			Run:  "{home}/bin/agent_control -l",

@@ -11,6 +11,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"custom-vault/internal/order"
@@ -25,6 +26,16 @@ const maxKey = 4096
 func Look(file string) error {
 	_, err := read(file)
 	return err
+}
+
+// Among reports whether the text of an order.pub has the public part of the key in a file.
+func Among(file string, public []byte) (bool, error) {
+	key, err := read(file)
+	if err != nil {
+		return false, err
+	}
+	known, _ := order.ParsePublic(public) // a damaged text has no keys
+	return slices.ContainsFunc(known, func(k ed25519.PublicKey) bool { return k.Equal(key.Public()) }), nil
 }
 
 func read(file string) (ed25519.PrivateKey, error) {

@@ -3,6 +3,7 @@ package ossecconf
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"strings"
 )
 
@@ -64,4 +65,20 @@ func ForAgents(text []byte, logs []Log) ([]byte, error) {
 		return nil, err
 	}
 	return file.Text(), nil
+}
+
+// Collects reports whether an agent.conf tells an agent to read a file line by line.
+func (f *File) Collects(agent, path string) bool {
+	for _, root := range f.Roots {
+		names, _ := root.Attribute("name")
+		if fits, err := regexp.MatchString("(?i)"+names, agent); err == nil && !fits { // Wazuh knows ^, $ and | here
+			continue
+		}
+		for _, block := range root.Children {
+			if format := block.Value("log_format"); block.Name == "localfile" && block.Value("location") == path && (format == "syslog" || format == "json") {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -166,3 +166,23 @@ func sealConfig(cluster config.Cluster, node config.Node, unit string) []byte {
 	}
 	return append(text, "ca_file: /etc/vault-seal/vault-ca.pem\ntoken_file: /etc/vault-seal/token\norder_keys: /etc/vault-seal/order.pub\n"...)
 }
+
+// Prepared is what setup has left for a node. It holds no secret.
+type Prepared struct {
+	Keys, Token string      // paths
+	Public      []byte      // the text of Keys
+	TokenMode   os.FileMode // 0 if there is no token
+	ByGroup     bool        // an agent.conf names the node's logs
+}
+
+// PreparedFor looks at the folder of a node, which only root can read. It reports whether there is one.
+func PreparedFor(ctx context.Context, configPath, node string) (Prepared, bool) {
+	dir := place{dir: filepath.Join((&Setup{Config: configPath}).nodesDir(), node)}
+	p := Prepared{Keys: dir.path("order.pub"), Token: dir.path("token"), ByGroup: !exists(dir.path(blocksFile))}
+	if info, err := os.Lstat(p.Token); err == nil {
+		p.TokenMode = info.Mode().Perm()
+	}
+	keys, err := changeset.File(p.Keys).Read(ctx)
+	p.Public = keys.Text
+	return p, err == nil && keys.There
+}

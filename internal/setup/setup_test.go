@@ -273,7 +273,8 @@ func TestWazuhIsRestartedOnlyWhereSomebodySaysSo(t *testing.T) {
 	}
 }
 
-// Wherever the worker itself is killed, all files are old or all are new, and the next run says which. That one does the rest.
+// Wherever the worker itself is killed, all files are old or all are new, and the next run says which. That one does
+// the rest.
 func TestAKilledSetup(t *testing.T) {
 	t.Parallel()
 	whole := manager(t, stock(t))

@@ -202,8 +202,8 @@ func (d device) Write(ctx context.Context, state changeset.State) error {
 		options[name] = value
 	}
 	_, err := d.Tell(ctx, "sys/audit/"+d.name, map[string]any{"type": "file", "options": options})
-	// If a client hangs up during this request, Vault 1.21 can keep a device that it neither lists nor disables. That one
-	// still writes the file. A device at another path would double each record, and Wazuh's rules count records.
+	// If a client hangs up during this request, Vault 1.21 can keep a device that it neither lists nor disables. That
+	// one still writes the file. A device at another path would double each record, and Wazuh's rules count records.
 	if err != nil && strings.Contains(err.Error(), "backend already registered") {
 		return fmt.Errorf("%w\nAn interrupted request has left this device in Vault's memory. Let another node lead (vault operator step-down), or restart Vault, and run this again", err)
 	}

@@ -44,6 +44,8 @@ func tokens() []Fault {
 			"hash_index": map[string]any{"enabled": true}, "audit_devices": []any{map[string]any{"name": "second/", "hashed": true}},
 		})},
 		{Code: "vault-token-not-orphan", What: "the daemon's token is the child of an administrator's", Plant: giveToken("-no-default-policy -period=24h -policy=wazuh-lookup"), By: Command},
+		{Code: "seal-policy-too-weak", What: "the policy of the nodes has no sudo", By: Command,
+			Plant: run(`echo 'path "sys/seal" { capabilities = ["update"] }' >policy.hcl && vault policy write wazuh-seal "$PWD/policy.hcl"`)},
 		{Code: "vault-token-expiring", What: "the daemon's token ends in two hours", Plant: giveToken("-orphan -no-default-policy -ttl=2h -renewable=false -policy=wazuh-lookup"), By: Command},
 	}
 }
@@ -60,6 +62,8 @@ func devices() []Fault {
 		{Code: "audit-devices-unseen", What: "the daemon's policy is that of an earlier release", Plant: changePolicy(`/"sys.audit"/d`), By: Command},
 		with("accessors-hashed", "hmac_accessor=true"),
 		with("lists-not-elided", "elide_list_responses=false"),
+		with("audit-log-exposed", "mode=0666"),
+		with("audit-device-elsewhere", "file_path=other.log"),
 		with("secrets-in-alerts", "log_raw=true"),
 		with("audit-device-unreadable", "file_path=discard"),
 	}
