@@ -25,10 +25,10 @@ func renew(ctx context.Context, configFile string, stderr io.Writer) int {
 	r.file = cfg.ReportFile
 	memory, memoryErr := sealing.OpenMemory(cfg.MemoryDir)
 	defer func() { _ = memory.Close() }() // what is written through it is on the disk already
-	life, anew, err := sealing.Renew(ctx, cfg)
-	code := r.reportLife(cfg, life, anew, memory.TokenEnds(), err)
-	if err == nil && !life.Never {
-		memoryErr = errors.Join(memoryErr, memory.NoteTokenEnds(time.Now().Add(life.Left)))
+	lifetime, anew, err := sealing.Renew(ctx, cfg)
+	code := r.reportLifetime(cfg, lifetime, anew, memory.TokenEnds(), err)
+	if err == nil && !lifetime.Never {
+		memoryErr = errors.Join(memoryErr, memory.NoteTokenEnds(time.Now().Add(lifetime.Left)))
 	}
 	if memoryErr != nil {
 		fmt.Fprintf(stderr, "vault-seal: how long the token lasts is not noted: %v\n", memoryErr)
@@ -39,25 +39,25 @@ func renew(ctx context.Context, configFile string, stderr io.Writer) int {
 	return code
 }
 
-func (r *reporter) reportLife(cfg sealing.Config, life sealing.Life, anew bool, known time.Time, err error) int {
+func (r *reporter) reportLifetime(cfg sealing.Config, lifetime sealing.Lifetime, anew bool, known time.Time, err error) int {
 	left := time.Until(known)
 	switch {
-	case err == nil && life.EndsSoon():
-		r.report(sealing.Expiring, sealing.NoNode, fmt.Sprintf("the token ends in %s, although it was renewed: write one with a period into %s", display.Age(life.Left), cfg.TokenFile))
+	case err == nil && lifetime.EndsSoon():
+		r.report(sealing.Expiring, sealing.NoNode, fmt.Sprintf("the token ends in %s, although it was renewed: write one with a period into %s", display.Age(lifetime.Left), cfg.TokenFile))
 		return exit.Failed
-	case err == nil && life.Never:
+	case err == nil && lifetime.Never:
 		r.report(sealing.Renewed, sealing.NoNode, "the token never ends")
 		return exit.Done
 	case err == nil && anew:
-		r.report(sealing.Renewed, sealing.NoNode, "there is a new token, which lasts "+display.Age(life.Left))
+		r.report(sealing.Renewed, sealing.NoNode, "there is a new token, which lasts "+display.Age(lifetime.Left))
 		return exit.Done
 	case err == nil:
-		r.report(sealing.Renewed, sealing.NoNode, "the token lasts "+display.Age(life.Left))
+		r.report(sealing.Renewed, sealing.NoNode, "the token lasts "+display.Age(lifetime.Left))
 		return exit.Done
 	case vaultclient.Classify(err) == vaultclient.OwnTokenInvalid:
 		r.report(sealing.Expiring, sealing.NoNode, "the token is dead, it was revoked, has expired or is another Vault's: write a new one into "+cfg.TokenFile)
 		return exit.Dead
-	case sealing.NoAnswer(err) && !(sealing.Life{Left: left}).IsShort():
+	case sealing.NoAnswer(err) && !(sealing.Lifetime{Left: left}).IsShort():
 		fmt.Fprintf(r.stderr, "vault-seal: the token was not renewed, and lasts %s yet: %v\n", display.Age(left), err)
 		return exit.Unreachable
 	}

@@ -380,7 +380,7 @@ func TestTheLedgerHasEachAnswer(t *testing.T) {
 	}
 	w.now = w.now.Add(time.Hour)
 	w.reviewWaiting(t)
-	reader, err := store.Look(w.dir)
+	reader, err := store.OpenReader(w.dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,8 +56,8 @@ func (a Approval) sheet(now time.Time) display.Sheet {
 		s.Say("", reason)
 	}
 	s.Say("rule", p.Rule)
-	for _, look := range p.Evidence {
-		s.Say("look at", look)
+	for _, line := range p.Evidence {
+		s.Say("look at", line)
 	}
 	s.Say("alert", fmt.Sprintf("%s (this shows it: enrich explain %[1]s)", p.AlertID))
 	if p.Incident != "" {

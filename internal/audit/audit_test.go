@@ -127,7 +127,7 @@ func (b *book) remake(from int64, change func(rows []ledger.Row) []ledger.Row) {
 
 func (b *book) look(f func(*store.Reader)) {
 	b.t.Helper()
-	r, err := store.Look(b.dir)
+	r, err := store.OpenReader(b.dir)
 	if err != nil {
 		b.t.Fatal(err)
 	}

@@ -134,7 +134,7 @@ func TestAKilledProcessLeavesASoundLedgerThatNamesWhatIsInDoubt(t *testing.T) {
 			steps = 1
 		}
 		killSealer(t, dir, steps)
-		kept, err := store.Look(filepath.Join(dir, "state"))
+		kept, err := store.OpenReader(filepath.Join(dir, "state"))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,7 +18,7 @@ import (
 // agents of the Vault nodes report to the armed node only.
 func Expected(cfg config.Config, cluster config.Cluster) bool {
 	if armed := cfg.Decide.ArmedNode; armed != "" {
-		manager, _ := wazuhmanager.Look(cfg.Wazuh.Home) // a manager that cannot be read counts as the only one
+		manager, _ := wazuhmanager.Inspect(cfg.Wazuh.Home) // a manager that cannot be read counts as the only one
 		if node := manager.Cluster.Node; node != "" && node != armed {
 			return false
 		}

@@ -50,7 +50,7 @@ func kept(t *testing.T, alerts []byte) (dir string, from *store.Reader) {
 
 func look(t *testing.T, dir string) *store.Reader {
 	t.Helper()
-	from, err := store.Look(dir)
+	from, err := store.OpenReader(dir)
 	must(t, err)
 	t.Cleanup(func() { _ = from.Close() })
 	return from

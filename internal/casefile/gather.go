@@ -90,13 +90,13 @@ func meaning(text string) string {
 func whyOf(alerts []seen, gravest *seen) Why {
 	d := gravest.decision
 	why := Why{Rule: d.Rule, Decided: d.Action, Because: gravest.because()}
-	asked, told := make(map[string]bool), map[string]bool{meaning(why.Because): true}
+	asked, listed := make(map[string]bool), map[string]bool{meaning(why.Because): true}
 	for i := range alerts {
 		s := &alerts[i]
 		if by := s.decision.Rule + " " + s.RuleID; s.decision.Wanted >= escalation.Watch && !asked[by] && len(why.Signs) < maxSigns {
 			asked[by] = true
-			if text := s.because(); text != "" && !told[meaning(text)] {
-				told[meaning(text)] = true
+			if text := s.because(); text != "" && !listed[meaning(text)] {
+				listed[meaning(text)] = true
 				why.Signs, why.at = append(why.Signs, text), append(why.at, s.at())
 			}
 		}
@@ -122,7 +122,7 @@ func (n *Incident) sentence(gravest *seen) string {
 	case gravest == nil:
 		return display.Word(n.Actor.Name, maxText) + ": its alerts are not kept"
 	case len(n.deeds) == 0 || gravest.in.Alert.Record == nil:
-		return event.Told(gravest.in)
+		return event.Description(gravest.in)
 	}
 	worst := n.deeds[0]
 	text := n.Actor.begins() + " " + worst.text()

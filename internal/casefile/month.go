@@ -134,10 +134,10 @@ func ReadMonth(ctx context.Context, from *store.Reader, begin time.Time, file st
 		all = append(all, p)
 	}
 	forgotten := 0
-	for id, told := range entries {
-		if n := fromLedger(id, told); within(n.Opened) {
+	for id, history := range entries {
+		if n := fromLedger(id, history); within(n.Opened) {
 			forgotten++
-			all = append(all, past{Incident: n, entries: told, forgotten: true})
+			all = append(all, past{Incident: n, entries: history, forgotten: true})
 		}
 	}
 	m := monthOf(begin, all)

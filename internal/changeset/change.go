@@ -21,25 +21,25 @@ import (
 type State struct {
 	There bool
 	Text  []byte // what a file holds; of other things what describes them
-	Look
+	Attributes
 }
 
-// Look is what a file or a folder has besides its text.
-type Look struct {
+// Attributes is what a file or a folder has besides its text.
+type Attributes struct {
 	Mode fs.FileMode `json:"mode,omitempty"`
 	UID  int         `json:"uid,omitempty"`
 	GID  int         `json:"gid,omitempty"`
 }
 
 func (s State) same(other State) bool {
-	return s.There == other.There && s.Look == other.Look && bytes.Equal(s.Text, other.Text)
+	return s.There == other.There && s.Attributes == other.Attributes && bytes.Equal(s.Text, other.Text)
 }
 
 // trace is what the journal keeps of a state. The text lies in a file of its own, if it is needed again.
 type trace struct {
 	There bool   `json:"there"`
 	Sum   string `json:"sum,omitempty"` // SHA-256 of the text
-	Look
+	Attributes
 }
 
 func (s State) trace() trace {
@@ -47,7 +47,7 @@ func (s State) trace() trace {
 		return trace{}
 	}
 	sum := sha256.Sum256(s.Text)
-	return trace{true, hex.EncodeToString(sum[:]), s.Look}
+	return trace{true, hex.EncodeToString(sum[:]), s.Attributes}
 }
 
 // Thing is what can be changed.

@@ -84,10 +84,12 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func look(mode fs.FileMode) Look { return Look{Mode: mode, UID: os.Getuid(), GID: os.Getgid()} }
+func attributes(mode fs.FileMode) Attributes {
+	return Attributes{Mode: mode, UID: os.Getuid(), GID: os.Getgid()}
+}
 
 func text(s string, mode fs.FileMode) State {
-	return State{There: true, Text: []byte(s), Look: look(mode)}
+	return State{There: true, Text: []byte(s), Attributes: attributes(mode)}
 }
 
 // changesOf are what the tests change: a file that is there, one that is new, one that goes, and a folder with a file.
@@ -101,7 +103,7 @@ func changesOf(dir string) []Change {
 		}},
 		{Thing: File(filepath.Join(dir, "new")), Want: Exactly(text("new\n", 0o640))},
 		{Thing: File(filepath.Join(dir, "gone")), Want: Exactly(State{})},
-		{Thing: Folder(filepath.Join(dir, "folder")), Want: Exactly(State{There: true, Look: look(fs.ModeDir | 0o750)})},
+		{Thing: Folder(filepath.Join(dir, "folder")), Want: Exactly(State{There: true, Attributes: attributes(fs.ModeDir | 0o750)})},
 		{Thing: File(filepath.Join(dir, "folder", "file")), Want: Exactly(text("within\n", 0o400))},
 		{Thing: File(filepath.Join(dir, "same")), Want: Exactly(text("same\n", 0o600))},
 	}

@@ -89,12 +89,12 @@ func guarded(dir string) error {
 	if err != nil {
 		return err
 	}
-	look, err := lookOf(info)
+	attributes, err := attributesOf(info)
 	if err != nil {
 		return err
 	}
-	if look.UID != os.Geteuid() || !info.IsDir() || info.Mode().Perm()&0o022 != 0 {
-		return fmt.Errorf("%s has mode %04o and belongs to user id %d: others could change what is restored from there; move it away", dir, info.Mode().Perm(), look.UID)
+	if attributes.UID != os.Geteuid() || !info.IsDir() || info.Mode().Perm()&0o022 != 0 {
+		return fmt.Errorf("%s has mode %04o and belongs to user id %d: others could change what is restored from there; move it away", dir, info.Mode().Perm(), attributes.UID)
 	}
 	return nil
 }
@@ -243,7 +243,7 @@ func (j *Journal) count() int {
 
 // before is the state that a note has kept.
 func (j *Journal) before(n note) (State, error) {
-	state := State{There: n.Before.There, Look: n.Before.Look}
+	state := State{There: n.Before.There, Attributes: n.Before.Attributes}
 	if n.Backup == "" {
 		return state, nil
 	}
@@ -319,15 +319,15 @@ func (j *Journal) Interrupted(ctx context.Context, open Opener) (Interrupted, bo
 	if last.ended {
 		return Interrupted{}, false
 	}
-	told := Interrupted{Undo: last.undo}
+	lastRun := Interrupted{Undo: last.undo}
 	for _, name := range last.plan {
 		if j.done(ctx, last, name, open) {
-			told.Done = append(told.Done, name)
+			lastRun.Done = append(lastRun.Done, name)
 		} else {
-			told.Not = append(told.Not, name)
+			lastRun.Not = append(lastRun.Not, name)
 		}
 	}
-	return told, true
+	return lastRun, true
 }
 
 // done reports whether a run has changed a thing. Of what cannot be read now, it goes by the notes: whatever follows

@@ -40,8 +40,8 @@ func (f File) Read(context.Context) (State, error) {
 	if err != nil {
 		return State{}, err
 	}
-	look, err := lookOf(info)
-	return State{There: true, Text: text, Look: look}, err
+	attributes, err := attributesOf(info)
+	return State{There: true, Text: text, Attributes: attributes}, err
 }
 
 // Write implements Thing. The folder has to be there.
@@ -87,8 +87,8 @@ func (f Folder) Read(context.Context) (State, error) {
 	case !info.IsDir():
 		return State{}, errors.New("this is no folder: move it away")
 	}
-	look, err := lookOf(info)
-	return State{There: true, Look: look}, err
+	attributes, err := attributesOf(info)
+	return State{There: true, Attributes: attributes}, err
 }
 
 // Piecemeal implements Piecemeal: a new folder gets its owner and mode afterwards.
@@ -106,7 +106,7 @@ func (f Folder) Write(_ context.Context, state State) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(state.Look.giveTo(folder), folder.Close())
+	return errors.Join(state.Attributes.giveTo(folder), folder.Close())
 }
 
 func remove(path string) error {
@@ -131,21 +131,21 @@ func syncFolder(path string) error {
 	return errors.Join(folder.Sync(), folder.Close())
 }
 
-func lookOf(info fs.FileInfo) (Look, error) {
+func attributesOf(info fs.FileInfo) (Attributes, error) {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {
-		return Look{}, errors.New("its owner cannot be told on this system")
+		return Attributes{}, errors.New("its owner cannot be told on this system")
 	}
-	return Look{Mode: info.Mode(), UID: int(stat.Uid), GID: int(stat.Gid)}, nil
+	return Attributes{Mode: info.Mode(), UID: int(stat.Uid), GID: int(stat.Gid)}, nil
 }
 
 // giveTo sets owner and mode, in this order: a change of the owner takes bits of the mode away.
-func (l Look) giveTo(file *os.File) error {
+func (l Attributes) giveTo(file *os.File) error {
 	info, err := file.Stat()
 	if err != nil {
 		return err
 	}
-	if now, err := lookOf(info); err != nil || now.UID != l.UID || now.GID != l.GID {
+	if now, err := attributesOf(info); err != nil || now.UID != l.UID || now.GID != l.GID {
 		if err := errors.Join(err, file.Chown(l.UID, l.GID)); err != nil {
 			return fmt.Errorf("%w: run this as root", err)
 		}

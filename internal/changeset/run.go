@@ -36,13 +36,13 @@ func (e *FailedError) Error() string {
 	if len(e.Left) == 0 {
 		return why + "\nNothing is changed: everything is as it was before"
 	}
-	return fmt.Sprintf("%s\nEverything is as it was before, but for this:\n%s", why, Tell(e.Left))
+	return fmt.Sprintf("%s\nEverything is as it was before, but for this:\n%s", why, DescribeLeft(e.Left))
 }
 
 func (e *FailedError) Unwrap() error { return e.Err }
 
-// Tell lists what is left, a line for each.
-func Tell(left []Left) string {
+// DescribeLeft lists what is left, a line for each.
+func DescribeLeft(left []Left) string {
 	var lines []string
 	for _, l := range left {
 		line := fmt.Sprintf("  %s: %s", l.Thing, l.Why)
@@ -60,7 +60,7 @@ func Tell(left []Left) string {
 //
 // The end of ctx cancels no request, because nobody would know its result. So things and check need deadlines of their
 // own.
-func (j *Journal) Do(ctx context.Context, plan Plan, check func(context.Context) error, told func(Step)) error {
+func (j *Journal) Do(ctx context.Context, plan Plan, check func(context.Context) error, onStep func(Step)) error {
 	if len(plan) == 0 && j.unfinished().ended {
 		return nil
 	}
@@ -70,7 +70,7 @@ func (j *Journal) Do(ctx context.Context, plan Plan, check func(context.Context)
 		}
 	}
 	things := make(map[string]Thing)
-	if at, err := j.apply(ctx, plan, things, told); err != nil {
+	if at, err := j.apply(ctx, plan, things, onStep); err != nil {
 		return j.giveUp(ctx, at, err, things)
 	}
 	if err := check(context.WithoutCancel(ctx)); err != nil {
@@ -83,7 +83,7 @@ func (j *Journal) Do(ctx context.Context, plan Plan, check func(context.Context)
 var ErrInterrupted = errors.New("interrupted")
 
 // apply changes the servers, and then switches the files. It returns the name of the thing that failed.
-func (j *Journal) apply(ctx context.Context, plan Plan, things map[string]Thing, told func(Step)) (string, error) {
+func (j *Journal) apply(ctx context.Context, plan Plan, things map[string]Thing, onStep func(Step)) (string, error) {
 	steady := context.WithoutCancel(ctx)
 	var files batch
 	defer files.close()
@@ -99,7 +99,7 @@ func (j *Journal) apply(ctx context.Context, plan Plan, things map[string]Thing,
 			local, err = append(local, step), files.add(step.Thing, after)
 		default:
 			if err = step.Thing.Write(steady, after); err == nil {
-				told(step)
+				onStep(step)
 			}
 		}
 		if err != nil {
@@ -119,7 +119,7 @@ func (j *Journal) apply(ctx context.Context, plan Plan, things map[string]Thing,
 		if err := failed[step.Thing.Name()]; err != nil {
 			return step.Thing.Name(), err
 		}
-		told(step)
+		onStep(step)
 	}
 	return "", nil
 }

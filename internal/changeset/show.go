@@ -41,7 +41,7 @@ func (s Step) title() string {
 		return fmt.Sprintf("%s: new, mode %04o", name, s.After.Mode.Perm())
 	case !s.Before.There:
 		return name + ": new"
-	case s.Before.Look != s.After.Look:
+	case s.Before.Attributes != s.After.Attributes:
 		return fmt.Sprintf("%s: mode %04o, owner %d:%d, was %04o, %d:%d", name, s.After.Mode.Perm(), s.After.UID, s.After.GID, s.Before.Mode.Perm(), s.Before.UID, s.Before.GID)
 	}
 	return name + ": changed"

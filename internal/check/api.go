@@ -29,14 +29,14 @@ func (i *Installation) api(ctx context.Context) (found []health.Found, err error
 	if err != nil {
 		return nil, nil // which is a fault of its own
 	}
-	ways := make([][]health.Found, len(api.Addresses))
+	byAddress := make([][]health.Found, len(api.Addresses))
 	var connecting sync.WaitGroup
 	for at, address := range api.Addresses {
-		connecting.Go(func() { ways[at] = server{wazuhAPI, address, api.ServerName, ca.PEM}.connect(ctx) })
+		connecting.Go(func() { byAddress[at] = server{wazuhAPI, address, api.ServerName, ca.PEM}.connect(ctx) })
 	}
 	defer func() {
 		connecting.Wait()
-		found = append(found, slices.Concat(ways...)...)
+		found = append(found, slices.Concat(byAddress...)...)
 	}()
 	client, err := wazuhapi.New(wazuhapi.Config{
 		Addresses: api.Addresses, CAPEM: ca.PEM, ServerName: api.ServerName, User: api.User,
@@ -124,7 +124,7 @@ func (i *Installation) responding(context.Context) ([]health.Found, error) {
 		standing.Responding.Seal = "off"
 	}
 	if len(i.Config.Wazuh.API.Addresses) > 0 {
-		standing.Responding.OrderKey = orderkey.Look(i.Config.Wazuh.API.OrderKeyFile)
+		standing.Responding.OrderKey = orderkey.Check(i.Config.Wazuh.API.OrderKeyFile)
 	}
 	halted, err := halt.On(i.Config.HaltFiles()...)
 	if standing.Responding.Halted = halted; err != nil {

@@ -161,7 +161,7 @@ func (i *Installation) store(context.Context) ([]health.Found, error) {
 	if store.InUse(i.Config.Store.Dir) {
 		return i.openStore(), nil
 	}
-	kept, err := store.Look(i.Config.Store.Dir)
+	kept, err := store.OpenReader(i.Config.Store.Dir)
 	switch {
 	case err == nil:
 		return nil, kept.Close()

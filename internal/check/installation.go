@@ -100,7 +100,7 @@ func (i *Installation) readManager() {
 	if packaged, ok := lookUp("wazuh"); ok && ownerOf(i.home()).gid == packaged.gid {
 		i.wazuh = packaged
 	}
-	i.manager, i.managerErr = wazuhmanager.Look(i.home())
+	i.manager, i.managerErr = wazuhmanager.Inspect(i.home())
 	i.ossec = i.manager.Conf
 	if i.managerErr != nil { // then it has not come as far as the rules
 		i.manager.Rules, i.rulesErr = wazuhrules.At(i.home())

@@ -158,7 +158,7 @@ func judgeToken(cluster string, self vaultcluster.Fields, renamed func(policy st
 	if len(further) > 0 {
 		found = fault(health.TokenTooStrong, cluster, nil, "the daemon's token for cluster %s has these policies besides wazuh-lookup: %s", cluster, strings.Join(further, ", "))
 	}
-	if orphan, told := self["orphan"].(bool); told && !orphan && !slices.Contains(further, "root") {
+	if orphan, present := self["orphan"].(bool); present && !orphan && !slices.Contains(further, "root") {
 		found = append(found, fault(health.TokenNoOrphan, cluster, nil, "the daemon's token for cluster %s is no orphan", cluster)...)
 	}
 	return found

@@ -54,7 +54,7 @@ func (o *StoreOptions) Reads(do func(cmd *cobra.Command, kept *store.Reader, dir
 			}
 			dir = cfg.Store.Dir
 		}
-		kept, err := store.Look(dir)
+		kept, err := store.OpenReader(dir)
 		if err != nil {
 			return Coded(err)
 		}

@@ -62,8 +62,8 @@ func FromStdin(stdin io.Reader) (File, error) {
 
 // Check tells all that is wrong with a file at once, each mistake with its place, what look finds outside of the file
 // included. look may be nil. Beside an error there is the configuration as far as it could be read.
-func (f File) Check(look func(Config) []Problem) (Config, error) {
-	cfg, err := parse(f.Text, look)
+func (f File) Check(inspect func(Config) []Problem) (Config, error) {
+	cfg, err := parse(f.Text, inspect)
 	sum := sha256.Sum256(f.Text)
 	cfg.Changed, cfg.Sum = f.Changed, hex.EncodeToString(sum[:])
 	if err != nil {
@@ -84,20 +84,20 @@ func ReadGuarded(what, path string) ([]byte, error) {
 
 // parse reads a configuration from YAML: unknown and doubled keys, wrong types and values out of bounds are errors, all
 // told at once, and so is what look finds. An empty document is the default.
-func parse(text []byte, look func(Config) []Problem) (Config, error) {
+func parse(text []byte, inspect func(Config) []Problem) (Config, error) {
 	cfg := Default()
 	document, err := strictyaml.Read(text, &cfg, "yaml")
 	if document == nil { // it is no YAML
 		return cfg, err
 	}
-	told := make(map[string]bool)
+	reported := make(map[string]bool)
 	for _, p := range cfg.problemsBeside(document.Unread) {
 		document.Fail(p.Path, p.Text)
-		told[p.Path] = true
+		reported[p.Path] = true
 	}
-	if look != nil {
-		for _, p := range look(cfg) {
-			if !told[p.Path] { // a path that is wrong leads to no file
+	if inspect != nil {
+		for _, p := range inspect(cfg) {
+			if !reported[p.Path] { // a path that is wrong leads to no file
 				document.Fail(p.Path, p.Text)
 			}
 		}

@@ -101,20 +101,20 @@ const (
 )
 
 // Order has the daemon carry out what a person orders, and returns how that ended. It tells each look before.
-func (f *Finder) Order(ctx context.Context, c response.Command, tell func(Ordered)) (o Ordered, err error) {
+func (f *Finder) Order(ctx context.Context, c response.Command, onProgress func(Ordered)) (o Ordered, err error) {
 	c.Why = display.Clip(c.Why, maxWhy)
-	return f.follow(ctx, pathResponses, c, tell)
+	return f.follow(ctx, pathResponses, c, onProgress)
 }
 
 // follow asks for a response at a path, and looks at it until it has ended.
-func (f *Finder) follow(ctx context.Context, path string, says any, tell func(Ordered)) (o Ordered, err error) {
+func (f *Finder) follow(ctx context.Context, path string, says any, onProgress func(Ordered)) (o Ordered, err error) {
 	if err := f.Ask(ctx, func(ctx context.Context, client *Client) error {
 		return client.ask(ctx, http.MethodPost, path, says, &o.Standing)
 	}); err != nil {
 		return o, err
 	}
 	for heard := time.Now(); !o.Over(); {
-		tell(o)
+		onProgress(o)
 		if !wait.For(ctx, lookAgain) {
 			return o, fmt.Errorf("%s (plan %s): %w", f.whoGoesOn(), o.Plan, ctx.Err())
 		}

@@ -64,9 +64,9 @@ func (f *Finder) Revocable(ctx context.Context, asked Revoking) (said Said, err 
 }
 
 // Revoke takes somebody's access to Vault away, and returns how that ended. It tells each look before.
-func (f *Finder) Revoke(ctx context.Context, asked Revoking, tell func(Ordered)) (Ordered, error) {
+func (f *Finder) Revoke(ctx context.Context, asked Revoking, onProgress func(Ordered)) (Ordered, error) {
 	asked.Why = display.Clip(asked.Why, maxWhy)
-	return f.follow(ctx, pathRevocations, asked, tell)
+	return f.follow(ctx, pathRevocations, asked, onProgress)
 }
 
 // Undo gives access back that was taken because of an incident or a plan, or the entity of an id.

@@ -64,7 +64,7 @@ func answers(node string, sealed bool, err error) control.Condition {
 
 // orderKey is whether orders are signed.
 func (inst *instance) orderKey() control.Condition {
-	switch err := orderkey.Look(inst.cfg.Wazuh.API.OrderKeyFile); {
+	switch err := orderkey.Check(inst.cfg.Wazuh.API.OrderKeyFile); {
 	case errors.Is(err, fs.ErrNotExist):
 		return control.Condition{About: "orders", Met: true, Found: "they are not signed, since there is no key"}
 	case err != nil:

@@ -35,7 +35,7 @@ type stopper struct {
 }
 
 // newStopper makes one beside the way in which the cluster is asked otherwise; nil where the configuration has none.
-func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *owntoken.Memory, looks *vault, log logrus.FieldLogger) (*stopper, error) {
+func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *owntoken.Memory, lookups *vault, log logrus.FieldLogger) (*stopper, error) {
 	file := cfg.ResponderToken(cluster)
 	if file == "" {
 		return nil, nil
@@ -53,7 +53,7 @@ func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *
 	s := &stopper{file: file}
 	s.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: namespacesOf(cluster), Trace: requests.Of(cluster.Name), Report: report.Nobody})
 	s.token = owntoken.New(owntoken.Options{
-		Vault: hashing{s.nodes, looks.nodes}, Source: owntoken.Source{File: file}, Name: "the responder's Vault token", Devices: hashedDevices(cluster),
+		Vault: hashing{s.nodes, lookups.nodes}, Source: owntoken.Source{File: file}, Name: "the responder's Vault token", Devices: hashedDevices(cluster),
 		Cluster: cluster.Name, Memory: own, Report: logReport,
 	})
 	return s, nil
@@ -62,11 +62,11 @@ func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *
 // hashing lets the daemon's own token ask how the responder's shows on audit devices that hash: that one may not.
 type hashing struct {
 	*vaultcluster.Cluster
-	looks *vaultcluster.Cluster
+	lookups *vaultcluster.Cluster
 }
 
 func (h hashing) Hash(ctx context.Context, device, value string) (string, vaultclient.Failure) {
-	return h.looks.Hash(ctx, device, value)
+	return h.lookups.Hash(ctx, device, value)
 }
 
 // lookForToken is how often it is looked whether somebody has made the token.
@@ -146,7 +146,7 @@ func (inst *instance) newDesk() *lockout.Desk {
 			continue
 		}
 		clusters[cluster.Name] = lockout.Cluster{
-			Looks: v.nodes, Stops: v.stops.nodes, Namespaces: namespacesOf(cluster), Who: inst.whoOf(v), Ready: v.stops.ready, Changed: v.ForgetEntity,
+			Lookups: v.nodes, Stops: v.stops.nodes, Namespaces: namespacesOf(cluster), Who: inst.whoOf(v), Ready: v.stops.ready, Changed: v.ForgetEntity,
 			Ours: func(accessor string) bool {
 				return slices.Contains(inst.resolvers.self(cluster.Name).Accessors, accessor)
 			},

@@ -198,14 +198,14 @@ func (m *monitor) run(ctx context.Context, manager systemd.Manager, feed time.Du
 	if feed > 0 {
 		feeding.Go(func() { every(ctx, feed, func(now time.Time) { m.feed(now, manager, log) }) })
 	}
-	var told []string
+	var reported []string
 	every(ctx, refreshEvery, func(time.Time) {
 		if inst := m.current(); inst != nil {
 			inst.inspection.refresh(ctx, inst.cfg, inspectEvery)
 		}
 		standing, faults := m.refresh(ctx, log)
 		if inst := m.current(); inst != nil {
-			told = inst.announce(ctx, standing.Events(faults), told)
+			reported = inst.announce(ctx, standing.Events(faults), reported)
 		}
 	})
 	feeding.Wait()

@@ -70,7 +70,7 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 		f.Responding.Untried = inst.trial.missing()
 	}
 	f.Responding.Overdue = inst.lockouts.Overdue()
-	f.Responding.OrderKey = orderkey.Look(inst.cfg.Wazuh.API.OrderKeyFile)
+	f.Responding.OrderKey = orderkey.Check(inst.cfg.Wazuh.API.OrderKeyFile)
 	halted, err := halt.On(inst.cfg.HaltFiles()...)
 	if f.Responding.Halted = halted; err != nil {
 		f.Responding.HaltUnknown = err.Error()

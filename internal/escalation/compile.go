@@ -90,11 +90,11 @@ type wrong struct {
 }
 
 func wrongOf(err error) *wrong {
-	var told *file.Error
-	if !errors.As(err, &told) {
+	var located *file.Error
+	if !errors.As(err, &located) {
 		return &wrong{text: err.Error()}
 	}
-	return &wrong{at: told.From, text: strings.ReplaceAll(strings.ReplaceAll(told.Message, "escalation.", ""), "observe.", "")}
+	return &wrong{at: located.From, text: strings.ReplaceAll(strings.ReplaceAll(located.Message, "escalation.", ""), "observe.", "")}
 }
 
 func compileCondition(text string) (*vm.Program, *wrong) {

@@ -60,9 +60,9 @@ func Note(windows *observe.Windows, cluster string, a *alert.Alert, accepted obs
 	if !ok || a.Record == nil {
 		return ""
 	}
-	told, ok := a.Record.Counted()
+	request, ok := a.Record.Counted()
 	if common = claim.common(cluster, a); common != "" && ok {
-		windows.Note(common, told, accepted)
+		windows.Note(common, request, accepted)
 	}
 	return common
 }
@@ -73,8 +73,8 @@ func Disown(windows *observe.Windows, a *alert.Alert) {
 	if a.Record == nil {
 		return
 	}
-	if told, ok := a.Record.Counted(); ok {
-		windows.Disown(told)
+	if request, ok := a.Record.Counted(); ok {
+		windows.Disown(request)
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 	"custom-vault/internal/observe"
 )
 
-// Look is how a rule has seen an alert.
-type Look struct {
+// Evaluation is how a rule has seen an alert.
+type Evaluation struct {
 	Rule    string   `json:"rule"`
 	Action  Action   `json:"action"` // that it asks for when it matches
 	Matched bool     `json:"matched"`
@@ -37,21 +37,21 @@ type Value struct {
 
 // Explain lets every rule look, and tells why it did or did not match. It has to be asked before the decision is
 // remembered.
-func Explain(rules *RuleSet, in Input) []Look {
+func Explain(rules *RuleSet, in Input) []Evaluation {
 	l := rules.review(in)
-	looks := make([]Look, len(rules.rules))
+	evaluations := make([]Evaluation, len(rules.rules))
 	for i := range rules.rules {
 		rule := &rules.rules[i]
-		look := Look{Rule: rule.Name, Action: rule.Action, Skipped: rule.later && len(l.found) == 0}
+		evaluation := Evaluation{Rule: rule.Name, Action: rule.Action, Skipped: rule.later && len(l.found) == 0}
 		if m := slices.IndexFunc(l.matched, func(a asking) bool { return a.compiled == rule }); m >= 0 {
-			look.Matched, look.Rested = true, l.matched[m].rests
+			evaluation.Matched, evaluation.Rested = true, l.matched[m].rests
 		}
-		if tree, err := parser.Parse(rule.When); err == nil && !look.Skipped {
-			look.Why = l.because(tree.Node, look.Matched)
+		if tree, err := parser.Parse(rule.When); err == nil && !evaluation.Skipped {
+			evaluation.Why = l.because(tree.Node, evaluation.Matched)
 		}
-		looks[i] = look
+		evaluations[i] = evaluation
 	}
-	return looks
+	return evaluations
 }
 
 // Against are the guards that hold an act back, or would if a rule asked for it.

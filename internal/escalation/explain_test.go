@@ -13,7 +13,7 @@ import (
 func TestARuleSaysWhyItDidOrDidNotMatch(t *testing.T) {
 	t.Parallel()
 	in := Input{Alert: &alert.Alert{Rule: alert.Rule{ID: "100611", Level: 3}, Kind: alert.KindAudit, Timestamp: time.Unix(1, 0), Record: &alert.Record{Path: "secret/a", Operation: "read"}}}
-	for condition, want := range map[string]Look{
+	for condition, want := range map[string]Evaluation{
 		`rule.level >= 8 and path startsWith "secret/"`:           {Why: []Clause{{Text: "rule.level >= 8", Values: []Value{{"rule.level", "3"}}}}},
 		`rule.level >= 8 or operation == "read"`:                  {Matched: true, Why: []Clause{{Text: `operation == "read"`, Holds: true, Values: []Value{{"operation", "read"}}}}},
 		`not (operation == "read")`:                               {Why: []Clause{{Text: `operation == "read"`, Holds: true, Values: []Value{{"operation", "read"}}}}},
@@ -26,7 +26,7 @@ func TestARuleSaysWhyItDidOrDidNotMatch(t *testing.T) {
 			t.Fatal(err)
 		}
 		want.Rule, want.Action = "r", Watch
-		if d := cmp.Diff([]Look{want}, Explain(set, in)); d != "" {
+		if d := cmp.Diff([]Evaluation{want}, Explain(set, in)); d != "" {
 			t.Errorf("%s (-want +got):\n%s", condition, d)
 		}
 	}

@@ -243,8 +243,8 @@ func messageText(a *alert.Alert) string {
 	return "A line from " + on + " raised an alert"
 }
 
-// Told is what an alert tells, in a sentence: who did what, or what a line of a log says.
-func Told(in escalation.Input) string {
+// Description is what an alert tells, in a sentence: who did what, or what a line of a log says.
+func Description(in escalation.Input) string {
 	if in.Alert.Record == nil {
 		return messageText(in.Alert)
 	}

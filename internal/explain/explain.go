@@ -20,7 +20,7 @@ type Alert struct {
 	Identity identity.Identity            `json:"identity"`
 	Decision escalation.Decision          `json:"decision"`
 	Event    json.RawMessage              `json:"event,omitempty"`   // as it is published, where it is
-	Rules    []escalation.Look            `json:"rules,omitempty"`   // how each has seen the alert
+	Rules    []escalation.Evaluation      `json:"rules,omitempty"`   // how each has seen the alert
 	Against  map[string][]escalation.Held `json:"against,omitempty"` // guards that hold an action back, or would
 	Notes    []string                     `json:"notes,omitempty"`   // what is another today than when the daemon decided
 }

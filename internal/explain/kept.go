@@ -37,7 +37,7 @@ type Kept struct {
 // FromStore reads what the store has kept of an alert, by its id or its key: who acted, what was counted, and the rules
 // and the configuration of then. The daemon may run.
 func FromStore(ctx context.Context, cfg config.Config, id string) (kept Kept, err error) {
-	reader, err := store.Look(cfg.Store.Dir)
+	reader, err := store.OpenReader(cfg.Store.Dir)
 	if err != nil {
 		return kept, err
 	}

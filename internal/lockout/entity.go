@@ -26,7 +26,7 @@ func (c Cluster) find(ctx context.Context, seen, id string) (found entity, failu
 			continue
 		}
 		var data vaultcluster.Fields
-		if data, failure = c.Looks.ReadIn(ctx, place, vaultcluster.EntityByID+"/"+id); failure != vaultclient.NotFound {
+		if data, failure = c.Lookups.ReadIn(ctx, place, vaultcluster.EntityByID+"/"+id); failure != vaultclient.NotFound {
 			return entity{place, data.Yes("disabled"), data.Text("last_update_time")}, failure
 		}
 	}
@@ -35,12 +35,12 @@ func (c Cluster) find(ctx context.Context, seen, id string) (found entity, failu
 
 func (c Cluster) setDisabled(ctx context.Context, namespace, id string, disabled bool) vaultclient.Failure {
 	defer c.Changed(id)
-	return c.Stops.Tell(ctx, namespace, vaultcluster.EntityByID+"/"+id, map[string]any{"disabled": disabled})
+	return c.Stops.Submit(ctx, namespace, vaultcluster.EntityByID+"/"+id, map[string]any{"disabled": disabled})
 }
 
 // refuses looks whether Vault refuses a token. Of one whose entity is disabled it says that it is invalid, and of one
 // that is gone that there is none.
 func (c Cluster) refuses(ctx context.Context, accessor string) bool {
-	_, failure := c.Looks.Write(ctx, vaultcluster.Capabilities, map[string]any{"accessor": accessor, "paths": []string{vaultcluster.LookupSelf}})
+	_, failure := c.Lookups.Write(ctx, vaultcluster.Capabilities, map[string]any{"accessor": accessor, "paths": []string{vaultcluster.LookupSelf}})
 	return slices.Contains([]vaultclient.Failure{vaultclient.Rejected, vaultclient.Gone}, failure)
 }

@@ -62,13 +62,13 @@ type Store interface {
 type Vault interface {
 	ReadIn(ctx context.Context, namespace, path string) (vaultcluster.Fields, vaultclient.Failure)
 	Write(ctx context.Context, path string, body map[string]any) (vaultcluster.Fields, vaultclient.Failure)
-	Tell(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure
+	Submit(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure
 }
 
 // Cluster is how a Vault cluster is asked.
 type Cluster struct {
-	Looks Vault // with the daemon's token, which can change nothing
-	Stops Vault // with the responder's token, which can see nobody
+	Lookups Vault // with the daemon's token, which can change nothing
+	Stops   Vault // with the responder's token, which can see nobody
 	// Namespaces are those that entities can be in besides the root one, as the audit log has them: team1/.
 	Namespaces []string
 	// Who asks Vault anew whose an accessor, a hashed accessor or an entity is.

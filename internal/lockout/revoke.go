@@ -170,7 +170,7 @@ func (r *revoking) revoke(ctx context.Context, accessor, name string) (why strin
 		return ""
 	}
 	thing.Tried = true
-	failure := r.cluster.Stops.Tell(ctx, "", vaultcluster.RevokeAccessor, map[string]any{"accessor": accessor})
+	failure := r.cluster.Stops.Submit(ctx, "", vaultcluster.RevokeAccessor, map[string]any{"accessor": accessor})
 	if final(failure) {
 		thing.Tried = false
 		return refused(failure)
@@ -181,7 +181,7 @@ func (r *revoking) revoke(ctx context.Context, accessor, name string) (why strin
 
 // gone looks whether Vault still knows a token.
 func (r *revoking) gone(ctx context.Context, thing *response.Thing, accessor string) bool {
-	_, failure := r.cluster.Looks.Write(ctx, vaultcluster.LookupAccessor, map[string]any{"accessor": accessor})
+	_, failure := r.cluster.Lookups.Write(ctx, vaultcluster.LookupAccessor, map[string]any{"accessor": accessor})
 	if failure != vaultclient.Gone {
 		return false
 	}

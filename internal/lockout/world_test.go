@@ -79,7 +79,7 @@ func (w *world) desk() *Desk {
 		Store: mortalStore{w}, Now: func() time.Time { return w.now }, ObserveOnly: w.closed, Took: func(r observe.Revocation) { w.took = append(w.took, r) },
 		Again: func(_ context.Context, p response.Plan) error { w.again = append(w.again, p.ID); return nil },
 		Clusters: map[string]Cluster{"prod": {
-			Looks: mortalVault{w, w.looks}, Stops: mortalVault{w, w.stops}, Ready: func() error { return w.ready }, Changed: w.who.ForgetEntity,
+			Lookups: mortalVault{w, w.looks}, Stops: mortalVault{w, w.stops}, Ready: func() error { return w.ready }, Changed: w.who.ForgetEntity,
 			Who: func(ctx context.Context, key string) (identity.Identity, error) {
 				if !w.lives() {
 					return identity.Identity{}, errDead
@@ -127,11 +127,11 @@ func (v mortalVault) Write(ctx context.Context, path string, body map[string]any
 	return v.Cluster.Write(ctx, path, body)
 }
 
-func (v mortalVault) Tell(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure {
+func (v mortalVault) Submit(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure {
 	if !v.w.lives() {
 		return vaultclient.Canceled
 	}
-	failure := v.Cluster.Tell(ctx, namespace, path, body)
+	failure := v.Cluster.Submit(ctx, namespace, path, body)
 	if !v.w.lives() {
 		return vaultclient.Canceled
 	}

@@ -135,10 +135,10 @@ type (
 // (https://learn.microsoft.com/en-us/microsoftteams/platform/webhooks-and-connectors/how-to/connectors-using).
 func Teams(n Notice) (Message, error) {
 	s := n.story()
-	block := func(look teamsRun, all ...piece) teamsBlock {
+	block := func(style teamsRun, all ...piece) teamsBlock {
 		b := teamsBlock{Type: "RichTextBlock"}
 		for _, p := range all {
-			run := look
+			run := style
 			run.Type, run.Text = "TextRun", plain.write(2500, p)
 			if p.command {
 				run.Font = "Monospace"

@@ -35,16 +35,16 @@ func (r *requests) add(next request) {
 }
 
 // Note remembers a request that a frequency rule counts, by what it has in common with others.
-func (w *Windows) Note(common string, told alert.Counted, accepted Times) {
-	if accepted.Hold(told.Time) {
-		w.requests.add(request{common: sumOf(common), id: sumOf(told.RequestID), operation: sumOf(told.Operation), at: told.Time.UnixMicro()})
+func (w *Windows) Note(common string, record alert.Counted, accepted Times) {
+	if accepted.Hold(record.Time) {
+		w.requests.add(request{common: sumOf(common), id: sumOf(record.RequestID), operation: sumOf(record.Operation), at: record.Time.UnixMicro()})
 	}
 }
 
 // Disown remembers requests that a line has told of which did not come from Vault's logs. A frequency rule may have
 // counted them beside true ones.
-func (w *Windows) Disown(told alert.Counted) {
-	w.foreign.add(request{id: sumOf(told.RequestID), at: told.Time.UnixMicro()})
+func (w *Windows) Disown(record alert.Counted) {
+	w.foreign.add(request{id: sumOf(record.RequestID), at: record.Time.UnixMicro()})
 }
 
 // moment is when a request was.

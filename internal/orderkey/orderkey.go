@@ -22,8 +22,8 @@ import (
 // maxKey is the longest file with a key, in bytes.
 const maxKey = 4096
 
-// Look says why orders are not signed with the key in a file. The error wraps fs.ErrNotExist where there is none.
-func Look(file string) error {
+// Check says why orders are not signed with the key in a file. The error wraps fs.ErrNotExist where there is none.
+func Check(file string) error {
 	_, err := read(file)
 	return err
 }

@@ -101,12 +101,12 @@ func TestAKeyThatCannotBeUsedIsToldAndTheOrderLeaves(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "order.key")
 	told := 0
 	signer := Signer{File: path, Report: func(any) { told++ }}
-	if text := signer.Sign(order.Order{}); text != "" || told != 0 || !errors.Is(Look(path), fs.ErrNotExist) {
+	if text := signer.Sign(order.Order{}); text != "" || told != 0 || !errors.Is(Check(path), fs.ErrNotExist) {
 		t.Errorf("without a key: %q, told %d times", text, told)
 	}
 	must(t, Beside(path).Init(io.Discard))
 	must(t, os.Chmod(path, 0o644))
-	if text := signer.Sign(order.Order{}); text != "" || told != 1 || Look(path) == nil {
+	if text := signer.Sign(order.Order{}); text != "" || told != 1 || Check(path) == nil {
 		t.Errorf("with a key that others can read: %q, told %d times", text, told)
 	}
 }

@@ -44,12 +44,12 @@ type Route struct {
 
 // Takes reports whether a message is for the route's destination. told says that the destination was told of the same
 // incident before: then it also gets to know what became of it, at any level.
-func (r Route) Takes(m Message, told bool) bool {
+func (r Route) Takes(m Message, notified bool) bool {
 	if m.About.Undelivered != "" && m.About.Undelivered == r.To { // it would wait with the others, and be given up with them
 		return false
 	}
-	grave := m.About.Level >= r.Level || told && m.Follows()
-	action := has(r.Actions, m.About.Action) || told && m.About.Kind == event.KindClosed // a verdict has no action
+	grave := m.About.Level >= r.Level || notified && m.Follows()
+	action := has(r.Actions, m.About.Action) || notified && m.About.Kind == event.KindClosed // a verdict has no action
 	return grave && action && has(r.Kinds, m.About.Kind) && (m.Cluster == "" || has(r.Clusters, m.Cluster))
 }
 

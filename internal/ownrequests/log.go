@@ -80,8 +80,8 @@ func readSince(path string) (begin time.Time, err error) {
 	}
 	defer file.Close()
 	text, err := io.ReadAll(io.LimitReader(file, 1000))
-	birth, notTold := fileBirth(file)
-	if err = errors.Join(err, notTold); err != nil {
+	birth, noBirth := fileBirth(file)
+	if err = errors.Join(err, noBirth); err != nil {
 		return time.Time{}, err
 	}
 	stamp, born, _ := strings.Cut(string(text), " ")

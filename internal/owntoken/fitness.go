@@ -15,12 +15,12 @@ const shortLife = 10 * time.Minute
 // unfitFor says what makes the token of an AppRole role, or one from a file, unfit for a daemon, and which setting to
 // change. It is empty for a good one. data is what auth/token/lookup-self answers.
 func unfitFor(data vaultcluster.Fields, role bool) string {
-	life := data.Seconds("creation_ttl")
+	lifetime := data.Seconds("creation_ttl")
 	if period := data.Seconds("period"); period > 0 {
-		life = period
+		lifetime = period
 	}
 	if most := data.Seconds("explicit_max_ttl"); most > 0 {
-		life = min(life, most)
+		lifetime = min(lifetime, most)
 	}
 	switch {
 	// While its last use is under way, Vault answers -1 (vault/token_store.go, tokenRevocationPending).
@@ -32,9 +32,9 @@ func unfitFor(data vaultcluster.Fields, role bool) string {
 		return "" // that it ends is told by its own fault
 	case data.Text("type") == "batch":
 		return "the AppRole role makes batch tokens, which cannot be renewed: set token_type=service and token_period=24h on the role"
-	case life > 0 && life < shortLife:
-		return fmt.Sprintf("the AppRole role makes tokens that live for %v: set token_period=24h, token_max_ttl=0 and token_explicit_max_ttl=0 on the role", life)
-	case life > 0 && !data.Yes("renewable"):
+	case lifetime > 0 && lifetime < shortLife:
+		return fmt.Sprintf("the AppRole role makes tokens that live for %v: set token_period=24h, token_max_ttl=0 and token_explicit_max_ttl=0 on the role", lifetime)
+	case lifetime > 0 && !data.Yes("renewable"):
 		return "the AppRole role makes tokens that cannot be renewed: set token_period=24h on the role"
 	}
 	return ""

@@ -58,7 +58,7 @@ type Vault interface {
 	SetToken(secret.Text) error
 	// Hold keeps all others from asking.
 	Hold(held bool)
-	OnInvalidToken(tell func())
+	OnInvalidToken(callback func())
 }
 
 // Options say which token to keep. Vault and Source are required.

@@ -27,12 +27,12 @@ type waits map[alert.Key]waiting
 
 // keptWait is what the store keeps of an alert that waits.
 type keptWait struct {
-	Alert    *alert.Alert        `json:"alert"`
-	Verdict  screen.Verdict      `json:"verdict"`
-	Identity identity.Identity   `json:"identity"`
-	Decision escalation.Decision `json:"decision"`
-	Subject  string              `json:"subject,omitempty"` // of its incident; empty: it has none
-	Told     bool                `json:"told"`              // by an event
+	Alert     *alert.Alert        `json:"alert"`
+	Verdict   screen.Verdict      `json:"verdict"`
+	Identity  identity.Identity   `json:"identity"`
+	Decision  escalation.Decision `json:"decision"`
+	Subject   string              `json:"subject,omitempty"` // of its incident; empty: it has none
+	Published bool                `json:"told"`              // by an event
 
 	Seen   observe.Observations `json:"seen"`
 	Recent [4]observe.Span      `json:"recent"` // what Seen's own JSON leaves out, and rules go by
@@ -43,7 +43,7 @@ type keptWait struct {
 
 func kept(d *Decided) keptWait {
 	k := keptWait{
-		Alert: d.Alert, Verdict: d.Verdict, Identity: d.Identity, Decision: d.Decision, Told: d.Event != nil, Seen: d.Seen,
+		Alert: d.Alert, Verdict: d.Verdict, Identity: d.Identity, Decision: d.Decision, Published: d.Event != nil, Seen: d.Seen,
 		Recent: [4]observe.Span{d.Seen.Last1m, d.Seen.Last5m, d.Seen.Last10m, d.Seen.Last1h}, Usual: d.Seen.Usual, New: d.Seen.New, Shape: d.Seen.Pattern,
 	}
 	if d.Incident != nil {
@@ -63,7 +63,7 @@ func (p *Pipeline) takeUp(k *keptWait, now time.Time) Decided {
 	if k.Subject != "" {
 		d.Incident = &incident.Incident{Cluster: d.Cluster, Subject: k.Subject}
 	}
-	if k.Told {
+	if k.Published {
 		d.Event = new(event.Event)
 	}
 	return d

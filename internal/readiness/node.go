@@ -19,26 +19,26 @@ func Nodes(ctx context.Context, cfg sealing.Config) []Finding {
 	var nodes sync.WaitGroup
 	for i, node := range cfg.Nodes {
 		nodes.Go(func() {
-			look := look{node: node.Name}
-			look.at(ctx, cfg, node)
-			found[i] = look.found
+			inspection := inspection{node: node.Name}
+			inspection.at(ctx, cfg, node)
+			found[i] = inspection.found
 		})
 	}
 	nodes.Wait()
 	return slices.Concat(found...)
 }
 
-// look is what was found about one node so far.
-type look struct {
+// inspection is what was found about one node so far.
+type inspection struct {
 	node  string
 	found []Finding
 }
 
-func (l *look) say(about string, verdict Verdict, found, remedy string) {
+func (l *inspection) say(about string, verdict Verdict, found, remedy string) {
 	l.found = append(l.found, Finding{Node: l.node, About: about, Verdict: verdict, Found: found, Remedy: remedy})
 }
 
-func (l *look) at(ctx context.Context, cfg sealing.Config, node sealing.Node) {
+func (l *inspection) at(ctx context.Context, cfg sealing.Config, node sealing.Node) {
 	token, tokenErr := secret.ReadFile(cfg.TokenFile)
 	client, err := vaultclient.New(cfg.ClientOf(node, token))
 	if err != nil {
@@ -74,7 +74,7 @@ func (l *look) at(ctx context.Context, cfg sealing.Config, node sealing.Node) {
 }
 
 // atRole looks whether the node leads its cluster: Vault seals no other.
-func (l *look) atRole(ctx context.Context, client *vaultclient.Client, node sealing.Node) {
+func (l *inspection) atRole(ctx context.Context, client *vaultclient.Client, node sealing.Node) {
 	leader, err := client.Leader(ctx)
 	switch {
 	case err != nil:
@@ -90,7 +90,7 @@ func (l *look) atRole(ctx context.Context, client *vaultclient.Client, node seal
 }
 
 // atService looks whether the service is the right one: Vault answers, so it should run.
-func (l *look) atService(ctx context.Context, node sealing.Node) {
+func (l *inspection) atService(ctx context.Context, node sealing.Node) {
 	if node.Service == nil {
 		return
 	}
@@ -106,8 +106,8 @@ func (l *look) atService(ctx context.Context, node sealing.Node) {
 }
 
 // atToken looks whether the token lives, for how long, and whether it may seal.
-func (l *look) atToken(ctx context.Context, client *vaultclient.Client, appRole bool) {
-	life, err := sealing.LifeOfToken(ctx, client)
+func (l *inspection) atToken(ctx context.Context, client *vaultclient.Client, appRole bool) {
+	lifetime, err := sealing.TokenLifetime(ctx, client)
 	switch {
 	case vaultclient.Classify(err) == vaultclient.OwnTokenInvalid && appRole:
 		l.say("token", Doubtful, "it is not valid, so there has to be a login first", "run vault-seal renew")
@@ -115,12 +115,12 @@ func (l *look) atToken(ctx context.Context, client *vaultclient.Client, appRole 
 	case err != nil:
 		l.failed("token", "lookup-self", err)
 		return
-	case life.Never:
+	case lifetime.Never:
 		l.say("token", Doubtful, "it never ends", "use an orphan token with a period and the policy wazuh-seal")
-	case life.IsShort():
-		l.say("token", Doubtful, "it ends in "+display.Age(life.Left), "run vault-seal renew by a timer")
+	case lifetime.IsShort():
+		l.say("token", Doubtful, "it ends in "+display.Age(lifetime.Left), "run vault-seal renew by a timer")
 	default:
-		l.say("token", Good, "it is valid for "+display.Age(life.Left), "")
+		l.say("token", Good, "it is valid for "+display.Age(lifetime.Left), "")
 	}
 	answer, err := client.Write(ctx, "sys/capabilities-self", map[string]any{"paths": []string{"sys/seal"}})
 	if err != nil {
@@ -135,7 +135,7 @@ func (l *look) atToken(ctx context.Context, client *vaultclient.Client, appRole 
 }
 
 // failed explains why a question about the token has no answer.
-func (l *look) failed(about, question string, err error) {
+func (l *inspection) failed(about, question string, err error) {
 	switch vaultclient.Classify(err) {
 	case vaultclient.Standby: // it would have asked the leader
 		l.say(about, Doubtful, "no node leads the cluster, so the token cannot be looked at", "")

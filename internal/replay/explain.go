@@ -17,7 +17,7 @@ import (
 // Explanation is why an alert led to what it did.
 type Explanation struct {
 	Decided pipeline.Decided
-	Rules   []escalation.Look
+	Rules   []escalation.Evaluation
 	Against map[escalation.Action][]escalation.Held // guards that hold each act back, or would
 }
 
@@ -92,9 +92,9 @@ func (e *Explanation) WriteRules(w io.Writer) error {
 	}
 	for _, matched := range []bool{true, false} {
 		p.line("%s", map[bool]string{true: "rules that matched:", false: "rules that did not match:"}[matched])
-		for _, look := range e.Rules {
-			if look.Matched == matched {
-				p.rule(look)
+		for _, evaluation := range e.Rules {
+			if evaluation.Matched == matched {
+				p.rule(evaluation)
 			}
 		}
 	}
@@ -113,16 +113,16 @@ func (p *page) guards(action escalation.Action, held []escalation.Held) {
 	}
 }
 
-func (p *page) rule(look escalation.Look) {
+func (p *page) rule(evaluation escalation.Evaluation) {
 	rested := ""
-	if look.Rested {
+	if evaluation.Rested {
 		rested = ", but its cooldown is not over, so it asks for nothing"
 	}
-	p.line("  %s (%s)%s", look.Rule, look.Action, rested)
-	if look.Skipped {
+	p.line("  %s (%s)%s", evaluation.Rule, evaluation.Action, rested)
+	if evaluation.Skipped {
 		p.line("      not checked: it needs a signal in this alert, and there is none")
 	}
-	for _, clause := range look.Why {
+	for _, clause := range evaluation.Why {
 		values := make([]string, len(clause.Values))
 		for i, value := range clause.Values {
 			values[i] = value.Name + " is " + value.Value
@@ -139,8 +139,8 @@ func (p *page) rule(look escalation.Look) {
 func (e *Explanation) WriteWhyNot(w io.Writer, action escalation.Action) error {
 	var p page
 	asks := false
-	for _, look := range e.Rules {
-		asks = asks || look.Matched && look.Action == action
+	for _, evaluation := range e.Rules {
+		asks = asks || evaluation.Matched && evaluation.Action == action
 	}
 	switch {
 	case e.Decided.Decision.Action == action:
@@ -150,9 +150,9 @@ func (e *Explanation) WriteWhyNot(w io.Writer, action escalation.Action) error {
 	default:
 		p.line("no rule asks for %s. These rules could ask for it:", action)
 	}
-	for _, look := range e.Rules {
-		if look.Action == action {
-			p.rule(look)
+	for _, evaluation := range e.Rules {
+		if evaluation.Action == action {
+			p.rule(evaluation)
 		}
 	}
 	if held := e.Against[action]; len(held) > 0 {

@@ -203,7 +203,7 @@ func TestAReplayDecidesAsTheDaemonThatServedTheDay(t *testing.T) {
 			for again := 0; again == 0; again = decidedAgain(t, kept, lines) { // another day, if the daemon learnt nothing late on this one
 				lines = randomDay(t, random, dayAlerts(t))
 				var err error
-				kept, err = store.Look(serve(t, cfg, set, lines, random))
+				kept, err = store.OpenReader(serve(t, cfg, set, lines, random))
 				must(t, err)
 				defer kept.Close()
 			}

@@ -72,7 +72,7 @@ type Authority struct {
 // ByArmedDecision gives the authority of a decision that rules asked for, the configuration armed and no guard held
 // back.
 func ByArmedDecision(intent Intent) (Authority, error) {
-	trigger, err := groundOf(intent)
+	trigger, err := checkedTrigger(intent)
 	if err != nil {
 		return Authority{}, err
 	}
@@ -90,7 +90,7 @@ func ByArmedDecision(intent Intent) (Authority, error) {
 
 // ByApproval gives the authority of people who have approved exactly what would be done now.
 func ByApproval(intent Intent, target Target) (Authority, error) {
-	trigger, err := groundOf(intent)
+	trigger, err := checkedTrigger(intent)
 	if err != nil {
 		return Authority{}, err
 	}
@@ -109,7 +109,7 @@ func ByApproval(intent Intent, target Target) (Authority, error) {
 
 // authorise gives an intent the authority that it has.
 func authorise(intent Intent, target Target) (Authority, error) {
-	trigger, err := groundOf(intent)
+	trigger, err := checkedTrigger(intent)
 	switch {
 	case err != nil:
 		return Authority{}, err
@@ -125,8 +125,8 @@ func authorise(intent Intent, target Target) (Authority, error) {
 	return ByArmedDecision(intent)
 }
 
-// groundOf reads why there is an intent, unless somebody has changed it.
-func groundOf(intent Intent) (trigger Trigger, err error) {
+// checkedTrigger reads why there is an intent, unless somebody has changed it.
+func checkedTrigger(intent Intent) (trigger Trigger, err error) {
 	if intent.Summed().Sum != intent.Sum {
 		return trigger, fmt.Errorf("intent %s is not carried out: %w", intent.ID, errChanged)
 	}

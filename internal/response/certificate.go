@@ -23,8 +23,8 @@ func Certificate(kept Plan, head ledger.Signed) (closure.Certificate, error) {
 	}
 	for _, n := range plan.Work.Nodes {
 		c.Nodes = append(c.Nodes, closure.Node{Name: n.Name, State: string(n.State), At: n.Proved.UTC(), Agent: n.By})
-		told := slices.ContainsFunc(c.Orders, func(o closure.Order) bool { return o.Agent == n.Agent })
-		if !n.OrderedAt.IsZero() && !told {
+		listed := slices.ContainsFunc(c.Orders, func(o closure.Order) bool { return o.Agent == n.Agent })
+		if !n.OrderedAt.IsZero() && !listed {
 			c.Orders = append(c.Orders, closure.Order{Agent: n.Agent, At: n.OrderedAt.UTC(), Answer: cmp.Or(n.Reason, string(n.Delivery), "none yet")})
 		}
 	}

@@ -51,7 +51,7 @@ func ByDrill(intent Intent) (Authority, error) {
 
 // ordered is the authority of an intent that a person's order has led to.
 func ordered(intent Intent) (Authority, error) {
-	trigger, err := groundOf(intent)
+	trigger, err := checkedTrigger(intent)
 	if err != nil {
 		return Authority{}, err
 	}

@@ -151,12 +151,12 @@ func (c *execution) stuck() bool {
 // publishStuck tells people early, and once, what is left to do by hand, while the plan goes on trying.
 func (c *execution) publishStuck(ctx context.Context) error {
 	work, tried := &c.plan.Work, c.Now().Sub(c.plan.Started)
-	if work.Told || c.plan.Action != escalation.Seal || len(c.probed) < len(work.Nodes) || !slices.ContainsFunc(c.plan.open(), func(n *Node) bool {
+	if work.StuckPublished || c.plan.Action != escalation.Seal || len(c.probed) < len(work.Nodes) || !slices.ContainsFunc(c.plan.open(), func(n *Node) bool {
 		return n.stuck() && tried >= troubleAfter || n.inTrouble() && tried >= 2*troubleAfter || tried >= 3*troubleAfter
 	}) {
 		return nil
 	}
-	work.Told = true
+	work.StuckPublished = true
 	event, err := c.planEvent(c.plan, stateStuck, "")
 	if err != nil {
 		return err

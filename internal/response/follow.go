@@ -27,7 +27,7 @@ func NewFollowed(about alert.Key, cluster string, trigger Trigger, at time.Time)
 
 // byReport gives the authority to look, and to do nothing else.
 func byReport(intent Intent) (Authority, error) {
-	trigger, err := groundOf(intent)
+	trigger, err := checkedTrigger(intent)
 	if err != nil {
 		return Authority{}, err
 	}

@@ -15,7 +15,7 @@ import (
 
 // handleIntent makes a plan of an intent, unless a guard that is asked once more says no.
 func (r *Responder) handleIntent(ctx context.Context, intent Intent) error {
-	trigger, err := groundOf(intent)
+	trigger, err := checkedTrigger(intent)
 	if err != nil {
 		return r.drop(ctx, intent, Trigger{}, err.Error())
 	}

@@ -24,15 +24,15 @@ type activePlan struct {
 
 // Work is the part of a plan that changes; it is stored as JSON.
 type Work struct {
-	Trigger   Trigger  `json:"ground"`
-	OrderedBy string   `json:"ordered_by"`
-	Fence     int64    `json:"fence,omitempty"` // the plan's fencing number; 0 in what an earlier release has written
-	Nodes     []Node   `json:"nodes"`
-	Removed   []string `json:"removed,omitempty"` // nodes that left the configuration while the plan ran
-	Ordered   bool     `json:"ordered,omitempty"` // one of those may have had an order
-	Stopped   string   `json:"stopped,omitempty"` // why no more orders are sent, though nodes are not sealed
-	Held      bool     `json:"held,omitempty"`    // a guard has stopped it
-	Told      bool     `json:"trouble,omitempty"` // people know that it does not go as it should
+	Trigger        Trigger  `json:"ground"`
+	OrderedBy      string   `json:"ordered_by"`
+	Fence          int64    `json:"fence,omitempty"` // the plan's fencing number; 0 in what an earlier release has written
+	Nodes          []Node   `json:"nodes"`
+	Removed        []string `json:"removed,omitempty"` // nodes that left the configuration while the plan ran
+	Ordered        bool     `json:"ordered,omitempty"` // one of those may have had an order
+	Stopped        string   `json:"stopped,omitempty"` // why no more orders are sent, though nodes are not sealed
+	Held           bool     `json:"held,omitempty"`    // a guard has stopped it
+	StuckPublished bool     `json:"trouble,omitempty"` // people know that it does not go as it should
 
 	Acted *Progress `json:"acted,omitempty"` // nil: the plan is one for nodes
 }

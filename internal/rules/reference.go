@@ -60,14 +60,14 @@ func typeName(t reflect.Type) string {
 func WriteFacts(w io.Writer) error {
 	var out strings.Builder
 	out.WriteString("| name | type | meaning |\n|---|---|---|\n")
-	told := make(map[string]string) // by what stands behind the group's name
+	listed := make(map[string]string) // by what stands behind the group's name
 	for _, fact := range Facts() {
 		group, name, inner := strings.Cut(fact.Name, ".")
-		if first, known := told[name+fact.Doc]; inner && known && first != group {
+		if first, known := listed[name+fact.Doc]; inner && known && first != group {
 			continue
 		}
 		if inner {
-			told[name+fact.Doc] = group
+			listed[name+fact.Doc] = group
 		}
 		fmt.Fprintf(&out, "| `%s` | %s | %s |\n", fact.Name, fact.Type, fact.Doc)
 	}

@@ -30,7 +30,7 @@ type member interface {
 // cluster is the other nodes of a node's cluster.
 type cluster struct {
 	others []member
-	tell   func(step string)
+	onStep func(step string)
 	begun  time.Time
 	next   time.Time // not before it a leader is told again
 }
@@ -46,7 +46,7 @@ type view struct {
 func (c *cluster) poll(ctx context.Context) view {
 	now := pollMembers(ctx, c.others)
 	if now.leader != nil && time.Since(c.begun) >= headStart && !time.Now().Before(c.next) {
-		c.tell("another node leads the cluster, and is not sealed yet: it is told to seal from here, too")
+		c.onStep("another node leads the cluster, and is not sealed yet: it is told to seal from here, too")
 		_ = now.leader.Seal(ctx) // what it answers proves nothing; it is looked at again
 		c.next = time.Now().Add(effectTime)
 	}
@@ -115,7 +115,7 @@ func SealOthers(ctx context.Context, cfg Config, each func(Outcome)) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, othersTime)
 	defer cancel()
-	c := cluster{begun: time.Now(), tell: func(step string) { each(Outcome{Node: NoNode, State: AtWork, Reason: step}) }}
+	c := cluster{begun: time.Now(), onStep: func(step string) { each(Outcome{Node: NoNode, State: AtWork, Reason: step}) }}
 	for _, other := range others {
 		client, err := vaultclient.NewSealer(cfg.ClientOf(other, token))
 		if err != nil {

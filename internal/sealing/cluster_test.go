@@ -75,7 +75,7 @@ func TestAStandbyKnowsWhenItWillNeverLead(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				begun := time.Now()
 				node := &standbyOf{scripted{start: begun, sealed: func(time.Duration, int) bool { return false }, answer: func(time.Duration, int) error { return standbyAnswer() }}, c.storage}
-				a := &attempt{node: node, cluster: cluster{tell: func(string) {}}}
+				a := &attempt{node: node, cluster: cluster{onStep: func(string) {}}}
 				for _, p := range c.others {
 					p.start = begun
 					a.cluster.others = append(a.cluster.others, p)
@@ -109,7 +109,7 @@ func TestAStandbyTellsTheLeaderToSealIfNobodyElseDoes(t *testing.T) {
 			return nil
 		}
 		var steps []string
-		a := &attempt{node: node, cluster: cluster{others: []member{leader, &peer{sealedAfter: -1}}, tell: func(step string) { steps = append(steps, step) }}}
+		a := &attempt{node: node, cluster: cluster{others: []member{leader, &peer{sealedAfter: -1}}, onStep: func(step string) { steps = append(steps, step) }}}
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 		defer cancel()
 		wantState(t, a.seal(ctx), Sealed, "")
@@ -136,7 +136,7 @@ func TestTheClusterDoesNotGoOnWithoutTheNodesOfThisHost(t *testing.T) {
 				first, second := &peer{sealedAfter: -1, leads: true, storage: c.storage}, &successor{peer: peer{sealedAfter: -1, storage: c.storage}}
 				second.of = first
 				begun := time.Now()
-				others := cluster{others: []member{first, second}, begun: begun, tell: func(string) {}}
+				others := cluster{others: []member{first, second}, begun: begun, onStep: func(string) {}}
 				ctx, cancel := context.WithTimeout(t.Context(), othersTime)
 				defer cancel()
 				others.closeOthers(ctx, 3)

@@ -52,8 +52,8 @@ const (
 
 // Target is a node that is to be sealed.
 type Target struct {
-	Node string `json:"node"`
-	Told bool   `json:"told"` // a request to seal may have reached it
+	Node          string `json:"node"`
+	SealRequested bool   `json:"told"` // a request to seal may have reached it
 	// Since is when the work on it began; zero: it begins now.
 	Since time.Time `json:"since"`
 }
@@ -119,8 +119,8 @@ func onEach(cfg Config, targets []Target, each func(Outcome), do func(*job) (o O
 			continue
 		}
 		running.Go(func() {
-			job := &job{cfg: cfg, node: cfg.Nodes[at], token: token, tokenErr: tokenErr, tell: func(step string) { say(Outcome{State: AtWork, Reason: step}) }}
-			job.last.requested, job.last.cluster.begun = target.Told, target.Since
+			job := &job{cfg: cfg, node: cfg.Nodes[at], token: token, tokenErr: tokenErr, onStep: func(step string) { say(Outcome{State: AtWork, Reason: step}) }}
+			job.last.requested, job.last.cluster.begun = target.SealRequested, target.Since
 			defer job.close()
 			outcome, final := do(job)
 			if final {
@@ -142,7 +142,7 @@ type job struct {
 	node     Node
 	token    secret.Text
 	tokenErr error
-	tell     func(step string)
+	onStep   func(step string)
 
 	clients  []*vaultclient.Sealer // the first is the node's
 	last     attempt
@@ -170,7 +170,7 @@ func (j *job) byVault(ctx context.Context) Outcome {
 	if err != nil {
 		return Outcome{State: NotSealed, Reason: err.Error(), Misconfigured: true}
 	}
-	j.last.node, j.last.resort, j.last.cluster.tell = own, j.node.Service != nil, j.tell
+	j.last.node, j.last.resort, j.last.cluster.onStep = own, j.node.Service != nil, j.onStep
 	if j.tokenErr != nil {
 		if outcome, done := j.last.ask(ctx); done && outcome.Closed() {
 			return outcome
@@ -203,7 +203,7 @@ func (j *job) logIn(ctx context.Context) bool {
 	j.loggedIn = true
 	token, err := login(ctx, j.cfg)
 	if err != nil {
-		j.tell("there is no new token: " + err.Error())
+		j.onStep("there is no new token: " + err.Error())
 		return false
 	}
 	j.token, j.tokenErr = token, nil
@@ -214,7 +214,7 @@ func (j *job) logIn(ctx context.Context) bool {
 
 // byService ends the node's process, which takes the keys along.
 func (j *job) byService(ctx context.Context, why string) Outcome {
-	c := controlled{Node: j.node, tell: j.tell}
+	c := controlled{Node: j.node, onStep: j.onStep}
 	if len(j.clients) > 0 {
 		c.vault = j.clients[0]
 	}

@@ -107,8 +107,8 @@ func find(program string) (string, error) {
 // controlled is a node whose service may be restarted and stopped.
 type controlled struct {
 	Node
-	vault vault
-	tell  func(step string)
+	vault  vault
+	onStep func(step string)
 }
 
 // end ends a Vault that could not be sealed: the process holds the keys in memory, and takes them along. Where people
@@ -119,7 +119,7 @@ func (c controlled) end(ctx context.Context, last attempt, why string) Outcome {
 		return Outcome{State: NotRunning, Reason: "its service did not run any more, and its port refuses connections"}
 	}
 	if last.known && !last.status.RecoverySeal {
-		c.tell("its service is restarted, because it could not be sealed: " + why)
+		c.onStep("its service is restarted, because it could not be sealed: " + why)
 		err := run(ctx, c.Service.Restart)
 		switch {
 		case err != nil:
@@ -130,7 +130,7 @@ func (c controlled) end(ctx context.Context, last attempt, why string) Outcome {
 			why = "it is not sealed after its service was restarted"
 		}
 	}
-	c.tell("its service is stopped, because it could not be sealed: " + why)
+	c.onStep("its service is stopped, because it could not be sealed: " + why)
 	if err := run(ctx, c.Service.Stop); err != nil {
 		return Outcome{State: NotSealed, Reason: "its service could not be stopped either: " + err.Error() + ": end its process"}
 	}

@@ -151,7 +151,7 @@ func TestBeginLeavesWhatNeedsTime(t *testing.T) {
 	h.cfg.Nodes = append(h.cfg.Nodes, Node{Name: "vault-2", Address: quick.URL})
 	var outcomes []Outcome
 	left := Begin(t.Context(), h.cfg, func(o Outcome) { outcomes = append(outcomes, o) })
-	if len(left) != 1 || left[0].Node != "vault-1" || left[0].Told || left[0].Since.IsZero() || len(outcomes) != 1 || outcomes[0].Node != "vault-2" || outcomes[0].State != Sealed {
+	if len(left) != 1 || left[0].Node != "vault-1" || left[0].SealRequested || left[0].Since.IsZero() || len(outcomes) != 1 || outcomes[0].Node != "vault-2" || outcomes[0].State != Sealed {
 		t.Errorf("left %+v, outcomes %+v", left, outcomes)
 	}
 	if len(h.did) > 0 {

@@ -17,8 +17,8 @@ import (
 // shortLife is how long a token should last at least, so that whoever is told of its end has time to act.
 const shortLife = 72 * time.Hour
 
-// Life is how long the sealer's token lasts.
-type Life struct {
+// Lifetime is how long the sealer's token lasts.
+type Lifetime struct {
 	Left  time.Duration
 	Never bool // it ends
 	// Final: it ends then, however often it is renewed.
@@ -26,10 +26,10 @@ type Life struct {
 }
 
 // IsShort reports whether there is little time left.
-func (l Life) IsShort() bool { return !l.Never && l.Left < shortLife }
+func (l Lifetime) IsShort() bool { return !l.Never && l.Left < shortLife }
 
 // EndsSoon reports whether there is little time left, and no renewal gives it more.
-func (l Life) EndsSoon() bool { return l.IsShort() && l.Final }
+func (l Lifetime) EndsSoon() bool { return l.IsShort() && l.Final }
 
 // NoAnswer reports whether a call failed in a way that says nothing about what was asked: the node is sealed, or cannot
 // be reached.
@@ -38,18 +38,18 @@ func NoAnswer(err error) bool {
 	return errors.As(err, &failed) && failed.Failure.AnswersNothing()
 }
 
-// LifeOfToken asks how long the client's own token lasts.
-func LifeOfToken(ctx context.Context, client *vaultclient.Client) (Life, error) {
+// TokenLifetime asks how long the client's own token lasts.
+func TokenLifetime(ctx context.Context, client *vaultclient.Client) (Lifetime, error) {
 	answer, err := client.Read(ctx, "auth/token/lookup-self")
 	if err != nil {
-		return Life{}, err
+		return Lifetime{}, err
 	}
 	var seconds [3]int64
 	for i, name := range []string{"ttl", "period", "explicit_max_ttl"} {
 		number, _ := answer.Data[name].(json.Number)
 		n, err := cmp.Or(number, "0").Int64()
 		if err != nil || n < 0 || i == 0 && number == "" {
-			return Life{}, fmt.Errorf("vault does not say how long the token lasts: its %s is %.40q", name, fmt.Sprint(answer.Data[name]))
+			return Lifetime{}, fmt.Errorf("vault does not say how long the token lasts: its %s is %.40q", name, fmt.Sprint(answer.Data[name]))
 		}
 		seconds[i] = n
 	}
@@ -58,46 +58,46 @@ func LifeOfToken(ctx context.Context, client *vaultclient.Client) (Life, error) 
 	if left > time.Hour {
 		left = left.Round(time.Minute) // the second since the renewal would make 29 days of 30
 	}
-	return Life{Left: left, Never: ttl == 0, Final: period == 0 || most > 0}, nil
+	return Lifetime{Left: left, Never: ttl == 0, Final: period == 0 || most > 0}, nil
 }
 
 // Renew makes the sealer's token last longer. Where it is dead, or ends soon for good, Renew gets a new one by the
 // AppRole of the configuration, if there is one, and puts it into the token's file.
-func Renew(ctx context.Context, cfg Config) (life Life, anew bool, err error) {
+func Renew(ctx context.Context, cfg Config) (lifetime Lifetime, anew bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()
 	token, err := secret.ReadFile(cfg.TokenFile)
 	if err == nil {
-		life, err = renewed(ctx, cfg, token)
+		lifetime, err = renewed(ctx, cfg, token)
 	}
-	good := err == nil && !life.EndsSoon()
+	good := err == nil && !lifetime.EndsSoon()
 	if good || cfg.AppRole == (AppRole{}) || NoAnswer(err) {
-		return life, false, err
+		return lifetime, false, err
 	}
 	token, err = login(ctx, cfg)
 	if err != nil {
-		return life, false, err
+		return lifetime, false, err
 	}
 	if err := smallfile.Replace(cfg.TokenFile, append(token.Reveal(), '\n')); err != nil {
-		return life, false, fmt.Errorf("write the new token: %w", err)
+		return lifetime, false, fmt.Errorf("write the new token: %w", err)
 	}
-	life, err = renewed(ctx, cfg, token)
-	return life, true, err
+	lifetime, err = renewed(ctx, cfg, token)
+	return lifetime, true, err
 }
 
 // renewed renews a token, and says how long it lasts then.
-func renewed(ctx context.Context, cfg Config, token secret.Text) (life Life, err error) {
+func renewed(ctx context.Context, cfg Config, token secret.Text) (lifetime Lifetime, err error) {
 	err = ask(cfg, token, func(client *vaultclient.Client) error {
 		_, refused := client.Write(ctx, "auth/token/renew-self", map[string]any{})
 		if refused != nil && vaultclient.Classify(refused) != vaultclient.Rejected {
 			return refused
 		}
 		// Vault refuses to renew a root token, and one that cannot be renewed. Both have a life all the same.
-		life, err = LifeOfToken(ctx, client)
-		life.Final = life.Final || refused != nil
+		lifetime, err = TokenLifetime(ctx, client)
+		lifetime.Final = lifetime.Final || refused != nil
 		return err
 	})
-	return life, err
+	return lifetime, err
 }
 
 // login gets a new token.

@@ -110,7 +110,7 @@ func (s *Setup) agentConfs(ctx context.Context, m wazuhmanager.Manager, clusters
 // nodeFiles are a folder for each node, with all that belongs into its /etc/vault-seal.
 func (s *Setup) nodeFiles(ctx context.Context, own place, cluster config.Cluster, ca, public []byte) (changes []changeset.Change) {
 	for _, node := range cluster.Nodes {
-		dir := place{own.path("nodes/" + node.Name), own.Look}
+		dir := place{own.path("nodes/" + node.Name), own.Attributes}
 		changes = append(changes, own.folder("nodes/"+node.Name), dir.certificateFile("vault-ca.pem", ca, 0o644), dir.file("order.pub", public, 0o644), changeset.Change{
 			Thing: changeset.File(dir.path("vault-seal.yml")),
 			Want: func(now changeset.State) (changeset.State, error) {

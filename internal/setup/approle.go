@@ -45,7 +45,7 @@ func (m mount) Write(ctx context.Context, state changeset.State) error {
 	if !state.There {
 		return m.Remove(ctx, "sys/auth/"+ownMount)
 	}
-	_, err := m.Tell(ctx, "sys/auth/"+ownMount, map[string]any{"type": strings.TrimSpace(string(state.Text))})
+	_, err := m.Submit(ctx, "sys/auth/"+ownMount, map[string]any{"type": strings.TrimSpace(string(state.Text))})
 	return err
 }
 
@@ -87,7 +87,7 @@ func (r role) Write(ctx context.Context, state changeset.State) error {
 		name, value, _ := strings.Cut(setting, "=")
 		settings[name] = value
 	}
-	_, err := r.Tell(ctx, r.path(), settings)
+	_, err := r.Submit(ctx, r.path(), settings)
 	return err
 }
 

@@ -22,7 +22,7 @@ import (
 // place is a folder whose files belong to whom the folder belongs.
 type place struct {
 	dir string
-	changeset.Look
+	changeset.Attributes
 }
 
 func placeAt(ctx context.Context, dir string) (place, error) {
@@ -33,13 +33,13 @@ func placeAt(ctx context.Context, dir string) (place, error) {
 	if err != nil {
 		return place{}, fmt.Errorf("%s: %w", dir, err)
 	}
-	return place{dir, state.Look}, nil
+	return place{dir, state.Attributes}, nil
 }
 
 func (p place) path(name string) string { return filepath.Join(p.dir, name) }
 
 func (p place) state(text []byte, mode fs.FileMode) changeset.State {
-	return changeset.State{There: true, Text: text, Look: changeset.Look{Mode: mode, UID: p.UID, GID: p.GID}}
+	return changeset.State{There: true, Text: text, Attributes: changeset.Attributes{Mode: mode, UID: p.UID, GID: p.GID}}
 }
 
 // file is a file that is to have a text.

@@ -200,7 +200,7 @@ func (s *Setup) printFile(ctx context.Context, change changeset.Change) error {
 	if change.Thing.Name() == accountName {
 		return s.printAccount(want)
 	}
-	path, owner := s.placed(change.Thing.Name()), ownerOf(want.Look)
+	path, owner := s.placed(change.Thing.Name()), ownerOf(want.Attributes)
 	if strings.HasPrefix(change.Thing.Name(), s.nodesDir()+"/") {
 		owner = "root:root"
 	}
@@ -209,8 +209,8 @@ func (s *Setup) printFile(ctx context.Context, change changeset.Change) error {
 }
 
 // ownerOf is user:group, by name where this machine knows one.
-func ownerOf(look changeset.Look) string {
-	owner, group := strconv.Itoa(look.UID), strconv.Itoa(look.GID)
+func ownerOf(attributes changeset.Attributes) string {
+	owner, group := strconv.Itoa(attributes.UID), strconv.Itoa(attributes.GID)
 	if found, err := user.LookupId(owner); err == nil {
 		owner = found.Username
 	}

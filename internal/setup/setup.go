@@ -48,7 +48,7 @@ func (s *Setup) say(format string, args ...any) { fmt.Fprintf(s.Out, format+"\n"
 // Do plans, asks, and carries out the plan. An error that says so has left something changed; after any other one
 // everything is as it was.
 func (s *Setup) Do(ctx context.Context) (err error) {
-	manager, err := wazuhmanager.Look(s.Home)
+	manager, err := wazuhmanager.Inspect(s.Home)
 	if err == nil {
 		err = notInstalled(manager)
 	}
@@ -228,7 +228,7 @@ func (s *Setup) restart(ctx context.Context, commands [][]string) error {
 // reach connects to the servers at which something was changed, if this run knows an administrator.
 func (s *Setup) reach(ctx context.Context, names []string) error {
 	if slices.Contains(names, accountName) && s.APIPassword != "" {
-		manager, err := wazuhmanager.Look(s.Home)
+		manager, err := wazuhmanager.Inspect(s.Home)
 		if err == nil {
 			err = s.connect(ctx, manager)
 		}
@@ -277,7 +277,7 @@ func (s *Setup) Undo(ctx context.Context) (err error) {
 		s.say("There is nothing to undo.")
 		return nil
 	case len(left) > 0:
-		return fmt.Errorf("everything is as it was before enrich setup, but for this:\n%s", changeset.Tell(left))
+		return fmt.Errorf("everything is as it was before enrich setup, but for this:\n%s", changeset.DescribeLeft(left))
 	}
 	s.say("As before enrich setup:\n  %s", strings.Join(names, "\n  "))
 	commands := [][]string{restarts(wazuhmanager.Manager{Home: s.Home})}

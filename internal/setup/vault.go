@@ -141,7 +141,7 @@ func (p policy) Write(ctx context.Context, state changeset.State) error {
 	if !state.There {
 		return p.Remove(ctx, p.path())
 	}
-	_, err := p.Tell(ctx, p.path(), map[string]any{"policy": string(state.Text)})
+	_, err := p.Submit(ctx, p.path(), map[string]any{"policy": string(state.Text)})
 	return err
 }
 
@@ -168,7 +168,7 @@ func (t token) Write(ctx context.Context, state changeset.State) error {
 	if state.There {
 		return errors.New("a token that was revoked does not come back")
 	}
-	_, err := t.Tell(ctx, "auth/token/revoke-accessor", map[string]any{"accessor": t.accessor})
+	_, err := t.Submit(ctx, "auth/token/revoke-accessor", map[string]any{"accessor": t.accessor})
 	return err
 }
 
@@ -201,7 +201,7 @@ func (d device) Write(ctx context.Context, state changeset.State) error {
 		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
 		options[name] = value
 	}
-	_, err := d.Tell(ctx, "sys/audit/"+d.name, map[string]any{"type": "file", "options": options})
+	_, err := d.Submit(ctx, "sys/audit/"+d.name, map[string]any{"type": "file", "options": options})
 	// If a client hangs up during this request, Vault 1.21 can keep a device that it neither lists nor disables. That
 	// one still writes the file. A device at another path would double each record, and Wazuh's rules count records.
 	if err != nil && strings.Contains(err.Error(), "backend already registered") {

@@ -22,8 +22,8 @@ type Reader struct {
 	db *sql.DB
 }
 
-// Look opens the store in a folder for reading.
-func Look(dir string) (*Reader, error) {
+// OpenReader opens the store in a folder for reading.
+func OpenReader(dir string) (*Reader, error) {
 	path := filepath.Join(dir, "state.db")
 	if err := readable(path); err != nil {
 		return nil, fmt.Errorf("read the store: %w", err)

@@ -14,7 +14,7 @@ import (
 // The programs are new, and the daemon was not restarted yet.
 func TestAStoreOfAnEarlierReleaseIsNotReadButExplained(t *testing.T) {
 	t.Parallel()
-	if _, err := Look(unpack(t, "schema-8.db.gz")); err == nil || !strings.Contains(err.Error(), "restart the daemon") {
+	if _, err := OpenReader(unpack(t, "schema-8.db.gz")); err == nil || !strings.Contains(err.Error(), "restart the daemon") {
 		t.Error(err)
 	}
 }
@@ -30,7 +30,7 @@ func TestAStoreIsReadBesideItsDaemonAndAfterIt(t *testing.T) {
 	}
 	dir := t.TempDir()
 	must(t, os.Chmod(dir, 0o700))
-	if _, err := Look(dir); err == nil {
+	if _, err := OpenReader(dir); err == nil {
 		t.Error("a store that is not there was opened")
 	}
 	s, err := Open(t.Context(), dir)
@@ -39,7 +39,7 @@ func TestAStoreIsReadBesideItsDaemonAndAfterIt(t *testing.T) {
 	must(t, s.Commit(t.Context(), Commit{At: time.Now(), Alerts: []Alert{row}}))
 	look := func(when string) {
 		t.Helper()
-		r, err := Look(dir)
+		r, err := OpenReader(dir)
 		must(t, err)
 		defer r.Close()
 		got, err := r.Kept(t.Context(), []alert.Key{row.Key, alert.KeyOf([]byte("b"))})

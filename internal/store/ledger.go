@@ -34,9 +34,9 @@ func (w *transaction) record(entries ...ledger.Entry) error {
 }
 
 func (w *transaction) recordOne(e *ledger.Entry) error {
-	var told, seq int64
+	var found, seq int64
 	if e.ID != "" {
-		if err := w.row(selectEntryID, e.ID).Scan(&told); err != nil || told > 0 {
+		if err := w.row(selectEntryID, e.ID).Scan(&found); err != nil || found > 0 {
 			return err
 		}
 	}

@@ -45,7 +45,7 @@ func TestWhatIsDoneWithIsForgotten(t *testing.T) {
 	sent(t, s, now, "event-old", "event-plan-old", "event-plan-old-closed")
 	seen(t, s, "event-old", "event-plan-old", "event-plan-old-closed")
 
-	if err := s.write(t.Context(), func(w *transaction) error { return w.exec(upsertTold, "chat", "inc-old", "171.5", millis(now)) }); err != nil {
+	if err := s.write(t.Context(), func(w *transaction) error { return w.exec(upsertThread, "chat", "inc-old", "171.5", millis(now)) }); err != nil {
 		t.Fatal(err)
 	}
 

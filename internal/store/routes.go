@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	selectTold = `SELECT thread FROM told WHERE destination=$1 AND incident=$2`
-	upsertTold = `INSERT INTO told (destination, incident, thread, last) VALUES ($1,$2,$3,$4)
+	selectThread = `SELECT thread FROM told WHERE destination=$1 AND incident=$2`
+	upsertThread = `INSERT INTO told (destination, incident, thread, last) VALUES ($1,$2,$3,$4)
   ON CONFLICT (destination, incident) DO UPDATE SET last=excluded.last, thread=CASE WHEN excluded.thread='' THEN told.thread ELSE excluded.thread END`
 )
 
@@ -42,14 +42,14 @@ func (w *transaction) copies(e *outbox.Message, at time.Time) error {
 		return nil
 	}
 	for _, route := range *routes {
-		told := false
+		known := false
 		if e.Follows() {
 			var err error
-			if told, err = w.notified(route.To, e.About.Incident); err != nil {
+			if known, err = w.notified(route.To, e.About.Incident); err != nil {
 				return err
 			}
 		}
-		if !route.Takes(*e, told) {
+		if !route.Takes(*e, known) {
 			continue
 		}
 		c := route.Copy(*e)
@@ -59,7 +59,7 @@ func (w *transaction) copies(e *outbox.Message, at time.Time) error {
 		if e.About.Incident == "" {
 			continue
 		}
-		if err := w.exec(upsertTold, string(route.To), e.About.Incident, "", millis(at)); err != nil {
+		if err := w.exec(upsertThread, string(route.To), e.About.Incident, "", millis(at)); err != nil {
 			return err
 		}
 	}
@@ -69,7 +69,7 @@ func (w *transaction) copies(e *outbox.Message, at time.Time) error {
 // notified reports whether a destination was told of an incident.
 func (w *transaction) notified(to outbox.Destination, incident string) (bool, error) {
 	var thread string
-	err := w.row(selectTold, string(to), incident).Scan(&thread)
+	err := w.row(selectThread, string(to), incident).Scan(&thread)
 	if errors.Is(err, sql.ErrNoRows) {
 		return false, nil
 	}
@@ -79,13 +79,13 @@ func (w *transaction) notified(to outbox.Destination, incident string) (bool, er
 // Thread is where a destination keeps what it was told of an incident, as the destination calls it; empty: it has not
 // said.
 func (o Outbox) Thread(ctx context.Context, incident string) (thread string, err error) {
-	_, err = o.store.find(ctx, "the thread of incident "+incident, []any{&thread}, selectTold, string(o.to), incident)
+	_, err = o.store.find(ctx, "the thread of incident "+incident, []any{&thread}, selectThread, string(o.to), incident)
 	return thread, err
 }
 
 // KeepThread keeps what Thread returns.
 func (o Outbox) KeepThread(ctx context.Context, incident, thread string, at time.Time) error {
 	return o.store.write(ctx, func(w *transaction) error {
-		return w.exec(upsertTold, string(o.to), incident, thread, millis(at))
+		return w.exec(upsertThread, string(o.to), incident, thread, millis(at))
 	})
 }

@@ -77,12 +77,12 @@ func (s *Store) open(ctx context.Context) (err error) {
 		return err
 	}
 	s.prepared, err = prepare(ctx, s.writer,
-		insertAlert, insertEvent, insertIntent, upsertIncident, upsertBookmark, upsertWait, deleteWait, upsertMemory, markSeen, markSent, markUnsent, markArrived, countWrite, selectTold, upsertTold,
+		insertAlert, insertEvent, insertIntent, upsertIncident, upsertBookmark, upsertWait, deleteWait, upsertMemory, markSeen, markSent, markUnsent, markArrived, countWrite, selectThread, upsertThread,
 		selectEntryID, selectSize, selectHashes, insertEntry)
 	if err != nil {
 		return err
 	}
-	s.reads, err = prepare(ctx, s.reader, selectKnown, selectOneKnown, selectLastIncident, selectPlanState, selectSilences, selectDue, selectTold)
+	s.reads, err = prepare(ctx, s.reader, selectKnown, selectOneKnown, selectLastIncident, selectPlanState, selectSilences, selectDue, selectThread)
 	return err
 }
 

@@ -66,18 +66,18 @@ func empty(document *ast.DocumentNode) bool {
 
 // syntax turns an error of the parser into a mistake with its place.
 func (d *Document) syntax(err error) error {
-	var told yaml.Error
-	if !errors.As(err, &told) || told.GetToken() == nil {
+	var located yaml.Error
+	if !errors.As(err, &located) || located.GetToken() == nil {
 		return Mistakes{{Text: strings.TrimSpace(yaml.FormatError(err, false, false))}}
 	}
-	at := placeOf(told.GetToken())
+	at := placeOf(located.GetToken())
 	if at.line >= 1 && at.line <= len(d.lines) && strings.HasPrefix(strings.TrimLeft(d.lines[at.line-1], " "), "\t") {
 		return Mistakes{d.mistake(at, "the line begins with a tab: YAML takes blanks only")}
 	}
-	if strings.HasPrefix(told.GetMessage(), "mapping value is not allowed") {
+	if strings.HasPrefix(located.GetMessage(), "mapping value is not allowed") {
 		return Mistakes{d.mistake(at, "the text has a colon with a blank behind it: put the text into quotation marks")}
 	}
-	return Mistakes{d.mistake(at, told.GetMessage())}
+	return Mistakes{d.mistake(at, located.GetMessage())}
 }
 
 func placeOf(at *token.Token) place {

@@ -45,9 +45,9 @@ func (c *Client) Write(ctx context.Context, path string, data map[string]any) (*
 	return c.whole(ctx, "write "+clip(path), answer, err)
 }
 
-// Tell sends data to a path whose answer says nothing but that Vault has taken it: 204, or 200 with a warning. That is
-// no proof that anything was done. The id is that of the request in Vault's audit log; a 204 has none.
-func (c *Client) Tell(ctx context.Context, path string, data map[string]any) (requestID string, err error) {
+// Submit sends data to a path whose answer says nothing but that Vault has taken it: 204, or 200 with a warning. That
+// is no proof that anything was done. The id is that of the request in Vault's audit log; a 204 has none.
+func (c *Client) Submit(ctx context.Context, path string, data map[string]any) (requestID string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	op := "write " + clip(path)

@@ -73,7 +73,7 @@ func TestEachClientSendsOnlyWhatItIsFor(t *testing.T) {
 			may bool
 		}{{"looks", looks, c.looks}, {"stops", stops, c.stops}, {"installs", installs, c.installs}} {
 			before := len(fake.Requests())
-			_, err := of.Tell(t.Context(), c.path, map[string]any{"disabled": true})
+			_, err := of.Submit(t.Context(), c.path, map[string]any{"disabled": true})
 			refused := errors.Is(err, errSeals) || errors.Is(err, errStops) || errors.Is(err, errNotThis) || errors.Is(err, errNotOurs)
 			if left := len(fake.Requests()) > before; left != of.may || refused == of.may {
 				t.Errorf("the client that %s: %s has left: %t, want %t: %v", of.name, c.path, left, of.may, err)
@@ -91,7 +91,7 @@ func TestToldIsNotProved(t *testing.T) {
 	fake := vaultfake.ForTest(t, vaultfake.Good)
 	c := responder(t, fake)
 	tell := func() (string, error) {
-		return c.Tell(context.Background(), "auth/token/revoke-accessor", map[string]any{"accessor": "bob"})
+		return c.Submit(context.Background(), "auth/token/revoke-accessor", map[string]any{"accessor": "bob"})
 	}
 	fake.Token("bob", map[string]any{})
 	if id, err := tell(); err != nil || id != "" {

@@ -135,9 +135,9 @@ func (c *Cluster) ListIn(ctx context.Context, namespace, path string) (Fields, v
 	return c.ask(ctx, question{operation: List, namespace: namespace, path: path})
 }
 
-// Tell sends a body to a path of a namespace, likewise. That there is no failure says that Vault has taken it, and
+// Submit sends a body to a path of a namespace, likewise. That there is no failure says that Vault has taken it, and
 // proves nothing more.
-func (c *Cluster) Tell(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure {
+func (c *Cluster) Submit(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure {
 	_, failure := c.ask(ctx, question{operation: Update, namespace: namespace, path: path, body: body, tells: true})
 	return failure
 }
@@ -301,4 +301,4 @@ func (c *Cluster) Hold(held bool) { c.held.Store(held) }
 
 // OnInvalidToken says whom to tell, once for each token, that Vault refuses it as invalid. It is called before the
 // first call.
-func (c *Cluster) OnInvalidToken(tell func()) { c.onInvalidToken = tell }
+func (c *Cluster) OnInvalidToken(callback func()) { c.onInvalidToken = callback }

@@ -52,7 +52,7 @@ func newNode(client *vaultclient.Client, opts Options) *node {
 func (n *node) send(ctx context.Context, q question) (*api.Secret, error) {
 	client := n.in[q.namespace]
 	if q.tells {
-		id, err := client.Tell(ctx, q.path, q.body)
+		id, err := client.Submit(ctx, q.path, q.body)
 		return &api.Secret{RequestID: id}, err
 	}
 	if q.knocks {

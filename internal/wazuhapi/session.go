@@ -64,8 +64,8 @@ func (e *endpoint) keep(token string, now time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.token, e.until, e.held = token, time.Time{}, nil
-	if life := lifetime(token); life > 2*tokenMargin {
-		e.until = now.Add(life - tokenMargin)
+	if ttl := lifetime(token); ttl > 2*tokenMargin {
+		e.until = now.Add(ttl - tokenMargin)
 	}
 }
 

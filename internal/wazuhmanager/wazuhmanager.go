@@ -53,8 +53,8 @@ type Agent struct {
 	Address netip.Prefix // from where the agent may connect; not valid where that is anywhere
 }
 
-// Look reads a manager's files. The error says which one is missing or cannot be understood.
-func Look(home string) (Manager, error) {
+// Inspect reads a manager's files. The error says which one is missing or cannot be understood.
+func Inspect(home string) (Manager, error) {
 	m := Manager{Home: home}
 	text, err := read(m.ConfFile(), "configuration of the manager")
 	if errors.Is(err, fs.ErrNotExist) {

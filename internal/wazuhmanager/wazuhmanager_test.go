@@ -35,7 +35,7 @@ func TestWhatAManagerIs(t *testing.T) {
 		"api/configuration/api.yaml": "# port: 1\nport: 55443 # ours\nhttps:\n  enabled: yes\n  cert: \"own.crt\"\n",
 		"etc/client.keys":            "001 vault-1 10.0.0.1 0123\n002 vault-2 any 0123\n003 !gone 10.0.0.3 0123\n#004 gone any 0123\n005 web 10.1.0.0/16 0123\n",
 	})
-	m, err := Look(dir)
+	m, err := Inspect(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func TestWhatAManagerIs(t *testing.T) {
 
 func TestAManagerWithTheDefaults(t *testing.T) {
 	t.Parallel()
-	m, err := Look(home(t, map[string]string{"etc/ossec.conf": "<ossec_config><cluster><disabled>yes</disabled></cluster></ossec_config>"}))
+	m, err := Inspect(home(t, map[string]string{"etc/ossec.conf": "<ossec_config><cluster><disabled>yes</disabled></cluster></ossec_config>"}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestWhatIsNoManager(t *testing.T) {
 		if files != "" {
 			dir = home(t, map[string]string{"etc/ossec.conf": files})
 		}
-		if _, err := Look(dir); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Inspect(dir); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want %q", files, err, want)
 		}
 	}

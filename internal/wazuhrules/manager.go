@@ -11,7 +11,7 @@ import (
 // At reads the rules of the manager whose home is given. One that has none yet is as good.
 func At(home string) (Installed, error) {
 	dir := filepath.Join(home, "etc", "rules")
-	found, err := Look(os.DirFS(dir))
+	found, err := Inspect(os.DirFS(dir))
 	if err != nil {
 		return found, fmt.Errorf("look at the manager's rules in %s: %w", dir, err)
 	}

@@ -109,9 +109,9 @@ type Installed struct {
 	taken   []int // ids of all others
 }
 
-// Look reads a manager's folder etc/rules. What it has found stands beside the error about a file that it could not
+// Inspect reads a manager's folder etc/rules. What it has found stands beside the error about a file that it could not
 // read.
-func Look(rules fs.FS) (Installed, error) {
+func Inspect(rules fs.FS) (Installed, error) {
 	found := Installed{Base: Published, Levels: Quiet}
 	names, err := fs.Glob(rules, "*.xml")
 	if err != nil {

@@ -39,7 +39,7 @@ func installed(t *testing.T, base Base) string {
 
 func look(t *testing.T, files map[string]string) Installed {
 	t.Helper()
-	found, err := Look(rulesOf(files))
+	found, err := Inspect(rulesOf(files))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestAnUpgradeKeepsTheLevels(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		found, err := Look(os.DirFS(filepath.Join(manager, "rules")))
+		found, err := Inspect(os.DirFS(filepath.Join(manager, "rules")))
 		if err != nil {
 			t.Fatal(err)
 		}
