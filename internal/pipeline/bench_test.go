@@ -8,13 +8,17 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	_ "modernc.org/sqlite"
 
+	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
+	"custom-vault/internal/identity"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vaultlookup"
 )
 
 // BenchmarkAcceptToCommit takes alerts from the text of their lines to a durable commit, with the default rules. Beside
@@ -111,9 +115,29 @@ const atATime = 20
 
 var errNoMore = errors.New("no more batches")
 
+// caching asks about each token once, as the daemon's resolver does.
+type caching struct {
+	Resolver
+	known sync.Map // accessor → identity
+}
+
+func (c *caching) FromCache(cluster string, a *alert.Alert, own bool) (identity.Identity, bool) {
+	if who, ok := c.known.Load(a.Record.Auth.Accessor); ok {
+		return who.(identity.Identity), false
+	}
+	return c.Resolver.FromCache(cluster, a, own)
+}
+
+func (c *caching) Ask(ctx context.Context, cluster string, a *alert.Alert, purpose vaultlookup.Purpose) identity.Identity {
+	who := c.Resolver.Ask(ctx, cluster, a, purpose)
+	c.known.Store(a.Record.Auth.Accessor, who)
+	return who
+}
+
 func throughStages(b *testing.B, what string, source *fakes) turn {
 	b.Helper()
 	w := newWorld(b, publishing(what))
+	w.deps.Resolver = &caching{Resolver: w.vault}
 	return func() time.Duration {
 		feed := &script{err: errNoMore}
 		for range atATime {
