@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -55,6 +56,9 @@ const unhidingAtOnce = 8
 // unhide finds out what records hide that change policies or audit devices. Few do. What is not known in time stays
 // hidden.
 func (p *Pipeline) unhide(ctx context.Context, batch []Accepted) {
+	if !slices.ContainsFunc(batch, func(a Accepted) bool { return a.Alert.Record.Hides() }) {
+		return // a timer for nothing would wake another thread
+	}
 	var asking errgroup.Group
 	asking.SetLimit(unhidingAtOnce)
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Lookup.Timeout)
