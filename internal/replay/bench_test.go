@@ -21,7 +21,7 @@ import (
 )
 
 // A day of a million alerts, replayed with the default rules, beside the same file read by gjson and nothing else. The
-// file takes 3 GB in the folder for temporary files. A quarter of a million shows that the memory is flat.
+// file takes 3 GB in the folder for temporary files. A quarter of that day shows that the memory is flat.
 func BenchmarkReplayBesideParsing(b *testing.B) {
 	for _, number := range []int{250_000, 1_000_000} {
 		b.Run(strconv.Itoa(number), func(b *testing.B) { replayBesideParsing(b, number) })
@@ -138,7 +138,7 @@ func peak(of func()) (most uint64) {
 	return <-told
 }
 
-// ordinaryDay is a file of alerts about reads, one after the other by 200 tokens, evenly over a day. Each has about 2.5
+// ordinaryDay is a file of alerts about reads, one after the other by 200 tokens, a million a day. Each has about 2.5
 // kB.
 func ordinaryDay(b *testing.B, number int) (path string) {
 	b.Helper()
@@ -158,7 +158,7 @@ func ordinaryDay(b *testing.B, number int) (path string) {
 	out := bufio.NewWriter(file)
 	begin := a.Timestamp.Truncate(24 * time.Hour)
 	for i := range number {
-		at := begin.Add(time.Duration(i) * 24 * time.Hour / time.Duration(number))
+		at := begin.Add(time.Duration(i) * (24 * time.Hour / 1_000_000))
 		_, err := strings.NewReplacer(
 			a.Timestamp.Format(alert.TimeLayout), at.Format(alert.TimeLayout),
 			a.Record.Time.Format(time.RFC3339Nano), at.Format("2006-01-02T15:04:05.000000000Z"),
