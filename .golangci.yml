@@ -93,6 +93,7 @@ linters:
             - io$
             - iter
             - maps
+            - math/bits
             - math$
             - net/netip
             - regexp
