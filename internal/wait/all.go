@@ -16,6 +16,9 @@ func AllBy(workers, n int, do func(i int)) {
 	work := func() {
 		for i := int(next.Add(1)); i <= n; i = int(next.Add(1)) {
 			do(i - 1)
+			if i%16 == 0 { // else a goroutine that is back from the disk waits for up to 10 ms
+				runtime.Gosched()
+			}
 		}
 	}
 	var others sync.WaitGroup
