@@ -95,7 +95,7 @@ func newMachine(t *testing.T) *machine {
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	m := &machine{t: t, dir: dir, reload: make(chan os.Signal, 1), ended: make(chan error, 1), said: new(text)}
 	for _, sub := range []string{"ossec/logs/alerts", "ossec/queue/custom-vault/journal", "ossec/queue/sockets"} {
-		must(t, os.MkdirAll(m.path(sub), 0o755))
+		must(t, os.MkdirAll(m.path(sub), 0o750))
 	}
 	must(t, os.Mkdir(m.path("state"), 0o700))
 	m.append("ossec/logs/alerts/alerts.json", "")

@@ -68,7 +68,7 @@ func setUp(env *testscript.Env) error {
 		os.CopyFS(filepath.Join(env.WorkDir, "stories"), os.DirFS("../../internal/replay/testdata")),
 		os.WriteFile(filepath.Join(env.WorkDir, "ca.pem"), fake.CAPEM, 0o644),
 		os.MkdirAll(filepath.Join(env.WorkDir, "ossec/queue/sockets"), 0o755),
-		os.MkdirAll(filepath.Join(env.WorkDir, "ossec/queue/custom-vault/journal"), 0o755),
+		os.MkdirAll(filepath.Join(env.WorkDir, "ossec/queue/custom-vault/journal"), 0o750),
 		os.MkdirAll(filepath.Join(env.WorkDir, "ossec/logs/alerts"), 0o755),
 		os.Mkdir(filepath.Join(env.WorkDir, "state"), 0o700),
 	)

@@ -192,7 +192,7 @@ func (i *Installation) storeAccess() []health.Found {
 // worldWritable looks at the modes of what decides about alerts.
 func (i *Installation) worldWritable(context.Context) (found []health.Found, err error) {
 	paths := append(i.installedFiles(), i.home("etc", "ossec.conf"), i.home("etc", "rules"), i.home("etc", "decoders"), i.home("integrations"),
-		i.home("integrations", "custom-vault"), i.Config.Wazuh.JournalDir(), i.Config.Wazuh.AlertsFile(), i.Config.Wazuh.QueueSocket())
+		i.home("integrations", "custom-vault"), filepath.Dir(i.Config.Wazuh.JournalDir()), i.Config.Wazuh.AlertsFile(), i.Config.Wazuh.QueueSocket())
 	if i.ConfigPath != "" {
 		paths = append(paths, filepath.Dir(i.ConfigPath), filepath.Join(filepath.Dir(i.ConfigPath), "secrets"))
 	}
@@ -320,6 +320,10 @@ func (i *Installation) journal(context.Context) ([]health.Found, error) {
 		return fault(health.JournalUnwritable, "", with, "%s is no folder", dir), nil
 	case !i.wazuh.may(info, mayRead|mayWrite|mayRun):
 		return fault(health.JournalUnwritable, "", with, "user %s, as whom integratord runs, cannot write to %s", i.wazuh.user, dir), nil
+	case info.Mode()&0o007 != 0:
+		return fault(health.JournalUnwritable, "", with, "the hook refuses %s, because it is open to others (mode %04o)", dir, info.Mode().Perm()), nil
+	case i.wazuh.uid > 0 && ownerOf(dir).uid != i.wazuh.uid:
+		return fault(health.JournalUnwritable, "", with, "the hook refuses %s, because it does not belong to user %s", dir, i.wazuh.user), nil
 	case writable(dir) != nil:
 		return fault(health.JournalUnwritable, "", with, "the daemon cannot write to %s, where it deletes what it has read: %v", dir, writable(dir)), nil
 	}

@@ -36,4 +36,5 @@ done 9<packaging/test/faults.txt
 
 bob_reads
 soon bob_is_named
+soon grep -rqF "$accessor" "$manager/var/ossec/queue/custom-vault/journal" # the hook still works
 say "$planted faults planted on the packages in $((SECONDS - began)) s: each was named first, and mended by the printed command"

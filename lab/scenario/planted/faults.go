@@ -65,7 +65,7 @@ func files() []Fault {
 		{Code: "file-unreadable", What: "only root may read the configuration", Root: true, Plant: chmod("config.yml", 0o600), By: Command},
 		{Code: "file-unreadable", What: "only root may read ossec.conf", Root: true, Plant: run("chown 0:0 ../" + conf), By: Command},
 		{Code: "file-unreadable", What: "Wazuh's group may not read alerts.json", Root: true, Plant: chmod(alerts, 0o600), By: Command},
-		{Code: "file-world-writable", What: "everybody may write to the hook's journal", Plant: chmod(journal, 0o777), By: Command},
+		{Code: "file-world-writable", What: "everybody may replace the hook's journal", Plant: chmod(journal+"/..", 0o777), By: Command},
 		{Code: "configuration-refused", What: "the configuration is no YAML any more", Plant: run("echo 'broken: [' >>../config.yml"), By: Editor},
 		{Code: "folder-missing", What: "the hook's journal is removed", Plant: remove(journal), By: Command},
 		{Code: "journal-unwritable", What: "integratord's user may not write to the journal", Root: true, Plant: func(_ context.Context, s *Stage) error {
