@@ -43,7 +43,8 @@ func TestFaultsAreFoundAndMendedByTheirCommands(t *testing.T) {
 	theDaemonTestsTheChain(ctx, t, stage)
 }
 
-// The canary passes honey paths without an alarm. When the agent stops, an event of level 12 and the status name it.
+// The canary passes honey paths without an alarm. When the agent stops, an event and the status name it. The event
+// has level 14, because the fault audit-device-none has just removed an audit device (row A7).
 func theDaemonTestsTheChain(ctx context.Context, t *testing.T, stage *planted.Stage) {
 	before := len(stage.All())
 	await := func(what string, fits func(service.Event) bool) service.Event {
@@ -72,7 +73,7 @@ func theDaemonTestsTheChain(ctx context.Context, t *testing.T, stage *planted.St
 	stage.Manager.Agent("001").StopAgentd()
 	// On a slow machine an earlier test may have failed, so only the status has to name the agent.
 	alarm := await("alarm", func(e service.Event) bool { return e.Ours().Get("fault.code").String() == "audit-log-silent" })
-	if alarm.Level() != 12 || !strings.Contains(alarm.Sentence(), "The first dead link is") {
+	if alarm.Level() != 14 || !strings.Contains(alarm.Sentence(), "(row A1)") || !strings.Contains(alarm.Sentence(), "The first dead link is") {
 		t.Errorf("the alarm: %s", alarm.Alert.Raw)
 	}
 	// The status has the faults of the manager's files, too.
