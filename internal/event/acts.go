@@ -21,6 +21,9 @@ func beginningText(in escalation.Input, d escalation.Decision) string {
 	case escalation.Disable:
 		return fmt.Sprintf("The user %s is being disabled in Vault now%s: Vault refuses all its tokens and logins", who, forText(d.For))
 	default:
+		if in.State.CatchingUp {
+			return "Vault cluster " + in.State.Cluster + " is about to be sealed, unless newer alerts show that somebody has sealed it already"
+		}
 		return "Vault cluster " + in.State.Cluster + " is being sealed now: applications get no secrets from it"
 	}
 }

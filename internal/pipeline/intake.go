@@ -2,6 +2,8 @@ package pipeline
 
 import (
 	"context"
+
+	"custom-vault/internal/follow"
 )
 
 // read reads a source, and parses ahead. What the pipeline has not taken yet is held, and what comes meanwhile is
@@ -70,3 +72,6 @@ func (j *job) join(next *job) *job {
 
 // full says that nothing more is to be held: then nobody knows what comes behind it.
 func (j *job) full() bool { return j.lines >= limits.Lines || j.bytes >= limits.Bytes }
+
+// catchesUp says that alerts.json had no more lines behind those of the job.
+func (j *job) catchesUp() bool { return j.Source == string(follow.Alerts) && !j.Until.IsZero() }

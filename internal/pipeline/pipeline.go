@@ -128,6 +128,7 @@ type Pipeline struct {
 	pending              pendingCommit
 	rulesKept            time.Time // when the store was last told which rules decide
 	keepEvery, lookEvery time.Duration
+	headStart            time.Duration
 	noSourcesReported    string      // the day of the last report
 	otherManagerReported time.Time   // when it was last reported that another manager acts
 	catchingUp           atomic.Bool // lines that alerts.json had when Run began are still to be handled
@@ -181,7 +182,7 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 	}
 	return &Pipeline{
 		Memory: deps.Memory, urgent: make(chan struct{}), cfg: cfg, deps: deps, report: deps.Report, keepEvery: keepEvery, lookEvery: lookEvery,
-		indexed: indexed, noSources: noSources, nodes: nodesOf(cfg.Clusters),
+		headStart: headStart, indexed: indexed, noSources: noSources, nodes: nodesOf(cfg.Clusters),
 		armed: inMode(cfg.Decide, config.ModeArmed), approve: inMode(cfg.Decide, config.ModeApprove), budgets: Budgets(cfg.Decide),
 		incidents: otter.Must(&otter.Options[[2]string, *incident.Incident]{MaximumSize: 10_000}),
 	}

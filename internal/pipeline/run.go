@@ -25,11 +25,17 @@ const tick = 10 * time.Second
 // keepEvery is how often the memory is written down. A crash costs what was counted since.
 const keepEvery = 5 * time.Minute
 
+// headStart bounds how long the other sources wait for the first one, which may be unreadable.
+const headStart = 3 * time.Second
+
 // afterFailure is when a batch is tried again that was not kept.
 var afterFailure = wait.Pace{First: 100 * time.Millisecond, Most: 5 * time.Second}
 
 // Run reads the sources and handles what they give until ctx ends. A batch that could not be handled is tried again
 // until it can: its source waits meanwhile, and the lines wait in their files.
+//
+// The first source gives the first batch. It is alerts.json: the journal may end behind a theft, where alerts.json also
+// shows that operators have sealed and unsealed Vault since.
 func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	jobs, better := make(chan *job), make(chan []answer) // unbuffered: work waits in files, not in memory
 	p.catchingUp.Store(true)
@@ -39,8 +45,15 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	readers.Go(func() error { return p.retryLookups(reading, better) })
 	copying := make(chan func())
 	readers.Go(func() error { return p.keepMemory(reading, copying) })
-	for _, source := range sources {
-		readers.Go(func() error { return p.read(reading, source, jobs) })
+	firstOnly, admitOthers := context.WithTimeout(reading, p.headStart)
+	defer admitOthers()
+	for i, source := range sources {
+		readers.Go(func() error {
+			if i > 0 {
+				<-firstOnly.Done()
+			}
+			return p.read(reading, source, jobs)
+		})
 	}
 	ticks := time.NewTicker(tick) // also where batches come without a pause
 	defer ticks.Stop()
@@ -50,6 +63,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 		p.report(Heartbeat{})
 		select {
 		case j := <-jobs:
+			admitOthers()
 			j.backlog = j.full() && j.Until.IsZero()
 			behind := p.catchingUp.Load()
 			p.processWithRetry(ctx, j)

@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/identity"
 	"custom-vault/internal/sealwatch"
 	"custom-vault/internal/store"
+	"custom-vault/internal/wait"
 )
 
 // told believes of every request to seal that it was granted and undone.
@@ -222,5 +223,63 @@ func TestItIsKnownWhetherLinesFromBeforeTheStartAreLeft(t *testing.T) {
 	}
 	if err := follower.Close(); err != nil {
 		t.Error(err)
+	}
+}
+
+// slow is a Source that takes a while for each batch.
+type slow struct{ Source }
+
+func (s slow) Next(ctx context.Context) (Batch, error) {
+	wait.For(ctx, 100*time.Millisecond)
+	return s.Source.Next(ctx)
+}
+
+// firstDecision runs the pipeline until it has decided about an alert.
+func firstDecision(t *testing.T, w *world, sources ...Source) Decided {
+	t.Helper()
+	first := make(chan Decided, 1)
+	w.Pipeline.report = func(happened any) {
+		if d, ok := happened.(*Decided); ok {
+			select {
+			case first <- *d:
+			default:
+			}
+		}
+	}
+	stop, ended := running(t, w, sources...)
+	defer func() { stop(); <-ended }()
+	return await(t, first, "a decision")
+}
+
+// integratord is behind: at the start the journal has the theft, and only alerts.json has the operators' seal, too.
+func TestTheJournalDoesNotOvertakeAlertsJSONAtTheStart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.deps.Seals, w.headStart = new(told), patience
+	theft := lineOf("1", "100617", 14, "bob")
+	d := firstDecision(t, w, slow{scriptOf("alerts", []string{theft, sealedByRoot("2")})}, scriptOf("journal", []string{theft}))
+	if len(d.Decision.Held) != 1 || d.Decision.Held[0].Guard != escalation.MovedOn {
+		t.Errorf("%s: %+v", d.Event.Sentence, d.Decision)
+	}
+}
+
+func TestAnEventPromisesASealOnlyIfAllOldAlertsAreRead(t *testing.T) {
+	t.Parallel()
+	theft := []string{lineOf("1", "100617", 14, "bob")}
+	backlog := scriptOf("alerts", theft)
+	backlog.batches[0].Until = time.Time{}
+	for name, c := range map[string]struct {
+		sources []Source
+		says    string
+	}{
+		"the last batch":             {[]Source{scriptOf("alerts", theft)}, "is being sealed now"},
+		"more batches follow":        {[]Source{backlog}, "is about to be sealed, unless"},
+		"alerts.json cannot be read": {[]Source{scriptOf("alerts"), scriptOf("journal", theft)}, "is about to be sealed, unless"},
+	} {
+		w := newWorld(t)
+		w.headStart = time.Millisecond
+		if d := firstDecision(t, w, c.sources...); d.Decision.Action != escalation.Seal || !strings.Contains(d.Event.Sentence, c.says) {
+			t.Errorf("%s: %s: %s", name, d.Decision.Action, d.Event.Sentence)
+		}
 	}
 }

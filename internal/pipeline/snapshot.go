@@ -57,6 +57,7 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 			if err != nil {
 				return nil, err
 			}
+			state.CatchingUp = state.CatchingUp && !j.catchesUp()
 			snap.guards[in.Cluster] = state
 		}
 		if err := errors.Join(p.loadIncident(ctx, snap, in.incidentKey()), p.loadSealingPlan(ctx, snap, in)); err != nil {
