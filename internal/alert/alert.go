@@ -52,20 +52,20 @@ const (
 // Alert is one line of alerts.json.
 type Alert struct {
 	Key       Key    `json:",omitzero"`
-	ID        string `json:",omitzero"` // "<epoch>.<offset>": unique for one node and day only
-	Node      string `json:",omitzero"` // cluster node, else the manager's name
+	ID        string `json:",omitempty"` // "<epoch>.<offset>": unique for one node and day only
+	Node      string `json:",omitempty"` // cluster node, else the manager's name
 	Timestamp time.Time
-	Agent     Agent  `json:",omitzero"`
-	Rule      Rule   `json:",omitzero"`
-	Decoder   string `json:",omitzero"`
-	Location  string `json:",omitzero"`
-	Kind      Kind   `json:",omitzero"`
+	Agent     Agent
+	Rule      Rule
+	Decoder   string `json:",omitempty"`
+	Location  string `json:",omitempty"`
+	Kind      Kind   `json:",omitempty"`
 
-	Record      *Record      `json:",omitzero"` // with KindAudit
-	Earlier     []Counted    `json:",omitzero"` // with KindAudit of a frequency rule: what it counted before, as far as the alert shows it
-	Operational *Operational `json:",omitzero"` // with KindOperational
-	Report      *Report      `json:",omitzero"` // with KindReport
-	Own         *Own         `json:",omitzero"` // with KindOwn
+	Record      *Record      `json:",omitempty"` // with KindAudit
+	Earlier     []Counted    `json:",omitempty"` // with KindAudit of a frequency rule: what it counted before, as far as the alert shows it
+	Operational *Operational `json:",omitempty"` // with KindOperational
+	Report      *Report      `json:",omitempty"` // with KindReport
+	Own         *Own         `json:",omitempty"` // with KindOwn
 }
 
 // Agent is where the event came from.
@@ -77,14 +77,14 @@ type Agent struct {
 
 // Rule is the Wazuh rule that made the alert.
 type Rule struct {
-	ID          string   `json:",omitzero"` // as docs/detections.md has it, also for a rule of ours that was moved
-	MovedTo     string   `json:",omitzero"` // the id that it has on its manager, where that is another one
-	Level       int      `json:",omitzero"`
-	Description string   `json:",omitzero"`
-	Groups      []string `json:",omitzero"`
-	Frequency   int      `json:",omitzero"` // events that a frequency rule counted; 0 for others
-	Firedtimes  int      `json:",omitzero"`
-	Techniques  []string `json:",omitzero"` // ATT&CK ids
+	ID          string   `json:",omitempty"` // as docs/detections.md has it, also for a rule of ours that was moved
+	MovedTo     string   `json:",omitempty"` // the id that it has on its manager, where that is another one
+	Level       int      `json:",omitempty"`
+	Description string   `json:",omitempty"`
+	Groups      []string `json:",omitempty"`
+	Frequency   int      `json:",omitempty"` // events that a frequency rule counted; 0 for others
+	Firedtimes  int      `json:",omitempty"`
+	Techniques  []string `json:",omitempty"` // ATT&CK ids
 }
 
 // Shown is the id that people find in Wazuh.

@@ -33,7 +33,7 @@ func FuzzValid(f *testing.F) {
 			if want := strings.HasPrefix(text, "{") && json.Valid([]byte(text)); ok != want {
 				t.Fatalf("%q: valid %v, for encoding/json %v", text, ok, want)
 			}
-			if !ok || o.text != "" {
+			if !ok || len(o) > maxMembers {
 				continue
 			}
 			for name, want := range gjson.Parse(text).Map() {

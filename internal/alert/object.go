@@ -7,35 +7,38 @@ import (
 )
 
 // object is the members of a JSON object. The pass that checks the text finds them: gjson's Get would go through the
-// text once more for each.
-type object struct {
-	members []member
-	text    string // of the whole object, if it has more members than are kept
-}
+// text once more for each. Of more than maxMembers only these are kept, and behind them the text of the whole object.
+type object []member
 
 // member has a name without escapes, and a value as it is written.
 type member struct{ name, value string }
 
 // parseObject reads text that is one JSON object from its first byte to its last.
 func parseObject(text string) (o object, ok bool) {
+	return appendMembers(make(object, 0, usualMembers), text)
+}
+
+// usualMembers fit on the caller's stack, as long as parseObject and objectOf are short enough to be inlined.
+const usualMembers = 20
+
+func appendMembers(o object, text string) (_ object, ok bool) {
 	s := scanner{text: text}
 	if !s.skip('{') {
-		return object{}, false
+		return nil, false
 	}
-	o.members = make([]member, 0, 14)
 	for more := s.peek() != '}'; more; more = s.peek() == ',' && s.skip(',') {
 		next, ok := s.member()
 		switch {
 		case !ok:
-			return object{}, false
-		case len(o.members) < maxMembers:
-			o.members = append(o.members, next)
-		default:
-			o.text = text
+			return nil, false
+		case len(o) < maxMembers:
+			o = append(o, next)
+		case len(o) == maxMembers:
+			o = append(o, member{value: text})
 		}
 	}
 	if !s.skip('}') || s.peek() != 0 || s.at < len(text) {
-		return object{}, false
+		return nil, false
 	}
 	return o, true
 }
@@ -55,15 +58,15 @@ func (s *scanner) member() (member, bool) {
 }
 
 // objectOf finds the members; what is no object has none.
-func objectOf(v gjson.Result) object {
-	o, _ := parseObject(v.Raw)
+func objectOf(v gjson.Result) (o object) {
+	o, _ = appendMembers(make(object, 0, usualMembers), v.Raw)
 	return o
 }
 
 // get returns a member's value, of equal names the first one's; of a missing one the zero Result.
 func (o object) get(name string) gjson.Result {
-	for i := range o.members {
-		switch m := &o.members[i]; {
+	for i := range min(len(o), maxMembers) {
+		switch m := &o[i]; {
 		case m.name != name:
 		case m.value[0] == '"':
 			return gjson.Result{Type: gjson.String, Raw: m.value, Str: unescaped(m.value)}
@@ -71,29 +74,31 @@ func (o object) get(name string) gjson.Result {
 			return gjson.Parse(m.value)
 		}
 	}
-	if o.text == "" {
+	if len(o) <= maxMembers {
 		return gjson.Result{}
 	}
-	return gjson.Get(o.text, name)
+	return gjson.Get(o[maxMembers].value, name)
 }
 
 // unescaped is the text of a valid JSON string. An audit record in full_log has hundreds of escaped quotes, and rarely
 // another escape.
 func unescaped(quoted string) string {
 	rest := quoted[1 : len(quoted)-1]
-	at := plainUntil(rest, 0)
-	if at == len(rest) {
+	if strings.IndexByte(rest, '\\') < 0 {
 		return rest
 	}
-	var text strings.Builder
-	text.Grow(len(rest))
-	for ; at < len(rest); at = plainUntil(rest, 1) {
-		if escaped := rest[at+1]; escaped != '"' && escaped != '\\' {
-			return gjson.Parse(quoted).Str
+	text := append(make([]byte, 0, usualRecord), rest...)
+	kept := 0
+	for at := 0; at < len(rest); at, kept = at+1, kept+1 {
+		if rest[at] == '\\' {
+			if at++; rest[at] != '"' && rest[at] != '\\' {
+				return gjson.Parse(quoted).Str
+			}
 		}
-		text.WriteString(rest[:at])
-		rest = rest[at+1:]
+		text[kept] = rest[at]
 	}
-	text.WriteString(rest)
-	return text.String()
+	return string(text[:kept])
 }
+
+// usualRecord is how many bytes of an audit record fit on the stack.
+const usualRecord = 2048

@@ -12,74 +12,74 @@ import (
 
 // Record is what an audit record of Vault says (vault: audit/types.go).
 type Record struct {
-	Cut   bool          `json:",omitzero"` // a part is missing: the record was cut, glued to another one or flooded on its way. What is empty may be that part
-	Type  string        `json:",omitzero"` // request or response; empty when a flooded record lost it
+	Cut   bool          `json:",omitempty"` // a part is missing: the record was cut, glued to another one or flooded on its way. What is empty may be that part
+	Type  string        `json:",omitempty"` // request or response; empty when a flooded record lost it
 	Time  time.Time     // Vault's clock, less Ahead
-	Ahead time.Duration `json:",omitzero"` // by how much Vault's clock runs ahead of the manager's, if that is known and matters; see SetClock
-	Error string        `json:",omitzero"` // Vault's own words; some failures have only Response.Failed
+	Ahead time.Duration `json:",omitempty"` // by how much Vault's clock runs ahead of the manager's, if that is known and matters; see SetClock
+	Error string        `json:",omitempty"` // Vault's own words; some failures have only Response.Failed
 
-	RequestID           string   `json:",omitzero"` // the same in the request's and the response's record
-	Operation           string   `json:",omitzero"`
-	Path                string   `json:",omitzero"`
-	MountType           string   `json:",omitzero"`
-	MountPoint          string   `json:",omitzero"`
-	MountClass          string   `json:",omitzero"`
-	Namespace           string   `json:",omitzero"`
-	RemoteAddress       string   `json:",omitzero"` // as Vault saw it: a load balancer's, if there is one
-	ForwardedFor        []string `json:",omitzero"` // X-Forwarded-For, where the audit log has it: the last address is the latest proxy's word
+	RequestID           string   `json:",omitempty"` // the same in the request's and the response's record
+	Operation           string   `json:",omitempty"`
+	Path                string   `json:",omitempty"`
+	MountType           string   `json:",omitempty"`
+	MountPoint          string   `json:",omitempty"`
+	MountClass          string   `json:",omitempty"`
+	Namespace           string   `json:",omitempty"`
+	RemoteAddress       string   `json:",omitempty"` // as Vault saw it: a load balancer's, if there is one
+	ForwardedFor        []string `json:",omitempty"` // X-Forwarded-For, where the audit log has it: the last address is the latest proxy's word
 	Client              Client   `json:",omitzero"`
-	UserAgent           string   `json:",omitzero"`
-	ClientID            string   `json:",omitzero"`
-	ClientToken         string   `json:",omitzero"` // hashed
-	ClientTokenAccessor string   `json:",omitzero"`
-	WrapTTL             int64    `json:",omitzero"` // seconds
-	Items               int      `json:",omitzero"` // that a request wants to have decrypted
-	Unwraps             string   `json:",omitzero"` // hash of the wrapping token that the request opens, wraps again or looks up
-	Disables            bool     `json:",omitzero"` // the request disables an entity
-	Serial              string   `json:",omitzero"` // of a certificate that is issued or revoked; hashed by default
+	UserAgent           string   `json:",omitempty"`
+	ClientID            string   `json:",omitempty"`
+	ClientToken         string   `json:",omitempty"` // hashed
+	ClientTokenAccessor string   `json:",omitempty"`
+	WrapTTL             int64    `json:",omitempty"` // seconds
+	Items               int      `json:",omitempty"` // that a request wants to have decrypted
+	Unwraps             string   `json:",omitempty"` // hash of the wrapping token that the request opens, wraps again or looks up
+	Disables            bool     `json:",omitempty"` // the request disables an entity
+	Serial              string   `json:",omitempty"` // of a certificate that is issued or revoked; hashed by default
 
-	LogRaw     string `json:",omitzero"` // of an audit device that is added: whether it writes secrets in clear. It may be hashed; see Hides
-	Policy     string `json:",omitzero"` // text of a policy that is written: hashed, else its TextSum
-	Unreviewed bool   `json:",omitzero"` // somebody has compared it, and it is not the text that was reviewed
+	LogRaw     string `json:",omitempty"` // of an audit device that is added: whether it writes secrets in clear. It may be hashed; see Hides
+	Policy     string `json:",omitempty"` // text of a policy that is written: hashed, else its TextSum
+	Unreviewed bool   `json:",omitempty"` // somebody has compared it, and it is not the text that was reviewed
 
-	HasAuth  bool     `json:",omitzero"`
+	HasAuth  bool     `json:",omitempty"`
 	Auth     Auth     `json:",omitzero"`
 	Response Response `json:",omitzero"`
 }
 
 // Auth is the token under which the request ran; in a login's response the token that was issued.
 type Auth struct {
-	Accessor         string            `json:",omitzero"`
-	ClientToken      string            `json:",omitzero"` // hashed
-	DisplayName      string            `json:",omitzero"`
-	EntityID         string            `json:",omitzero"`
-	EntityCreated    bool              `json:",omitzero"`
-	Metadata         map[string]string `json:",omitzero"` // what is no text stands there as JSON, behind display.JSONMark
-	Policies         []string          `json:",omitzero"`
-	TokenPolicies    []string          `json:",omitzero"`
-	IdentityPolicies []string          `json:",omitzero"`
-	TokenType        string            `json:",omitzero"`
-	TokenTTL         time.Duration     `json:",omitzero"`
+	Accessor         string            `json:",omitempty"`
+	ClientToken      string            `json:",omitempty"` // hashed
+	DisplayName      string            `json:",omitempty"`
+	EntityID         string            `json:",omitempty"`
+	EntityCreated    bool              `json:",omitempty"`
+	Metadata         map[string]string `json:",omitempty"` // what is no text stands there as JSON, behind display.JSONMark
+	Policies         []string          `json:",omitempty"`
+	TokenPolicies    []string          `json:",omitempty"`
+	IdentityPolicies []string          `json:",omitempty"`
+	TokenType        string            `json:",omitempty"`
+	TokenTTL         time.Duration     `json:",omitempty"`
 	IssueTime        time.Time
-	RemainingUses    int      `json:",omitzero"`
-	Judged           bool     `json:",omitzero"` // policy_results is there
-	Allowed          bool     `json:",omitzero"`
-	GrantingPolicies []string `json:",omitzero"`
+	RemainingUses    int      `json:",omitempty"`
+	Judged           bool     `json:",omitempty"` // policy_results is there
+	Allowed          bool     `json:",omitempty"`
+	GrantingPolicies []string `json:",omitempty"`
 }
 
 // Response is what of the answer matters: failures, and tokens that it hands out.
 type Response struct {
-	Failed           bool     `json:",omitzero"` // data.error or data.errors is there; the text is hashed
-	AuthAccessor     string   `json:",omitzero"`
-	AuthPolicies     []string `json:",omitzero"`
-	AuthEntityID     string   `json:",omitzero"`
-	AuthDisplayName  string   `json:",omitzero"`
-	WrapAccessor     string   `json:",omitzero"` // the wrapping token's
-	WrapToken        string   `json:",omitzero"` // hash of the wrapping token
-	WrappedAccessor  string   `json:",omitzero"` // that of the token inside
-	WrapCreationPath string   `json:",omitzero"`
-	LeaseID          string   `json:",omitzero"` // of credentials that Vault has made
-	Keys             int      `json:",omitzero"` // names that a list has shown, whether they are written down or only their number
+	Failed           bool     `json:",omitempty"` // data.error or data.errors is there; the text is hashed
+	AuthAccessor     string   `json:",omitempty"`
+	AuthPolicies     []string `json:",omitempty"`
+	AuthEntityID     string   `json:",omitempty"`
+	AuthDisplayName  string   `json:",omitempty"`
+	WrapAccessor     string   `json:",omitempty"` // the wrapping token's
+	WrapToken        string   `json:",omitempty"` // hash of the wrapping token
+	WrappedAccessor  string   `json:",omitempty"` // that of the token inside
+	WrapCreationPath string   `json:",omitempty"`
+	LeaseID          string   `json:",omitempty"` // of credentials that Vault has made
+	Keys             int      `json:",omitempty"` // names that a list has shown, whether they are written down or only their number
 }
 
 // HashPrefix is how an audit device marks a hashed value.
@@ -89,7 +89,8 @@ const HashPrefix = "hmac-sha256:"
 func Hashed(value string) bool { return strings.HasPrefix(value, HashPrefix) }
 
 func newRecord(doc object) *Record {
-	request, response := objectOf(doc.get("request")), doc.get("response")
+	request, response := objectOf(doc.get("request")), objectOf(doc.get("response"))
+	headers, auth := objectOf(request.get("headers")), doc.get("auth")
 	r := &Record{
 		Type:                text(doc.get("type"), maxName),
 		Time:                stamp(doc.get("time")),
@@ -102,41 +103,48 @@ func newRecord(doc object) *Record {
 		MountClass:          text(request.get("mount_class"), maxName),
 		Namespace:           text(request.get("namespace").Get("path"), maxPath),
 		RemoteAddress:       text(request.get("remote_address"), maxName),
-		ForwardedFor:        forwardedFor(request.get("headers").Get("x-forwarded-for")),
-		UserAgent:           strings.Join(list(request.get("headers").Get("user-agent")), ", "),
+		ForwardedFor:        forwardedFor(headers.get("x-forwarded-for")),
+		UserAgent:           strings.Join(list(headers.get("user-agent")), ", "),
 		ClientID:            text(request.get("client_id"), maxName),
 		ClientToken:         text(request.get("client_token"), maxName),
 		ClientTokenAccessor: text(request.get("client_token_accessor"), maxName),
 		WrapTTL:             bounded(request.get("wrap_ttl").Int(), maxSeconds),
-		HasAuth:             doc.get("auth").IsObject(),
-		Auth:                newAuth(objectOf(doc.get("auth"))),
+		HasAuth:             auth.IsObject(),
+		Auth:                newAuth(objectOf(auth)),
 	}
 	if r.MountType == "transit" && strings.Contains(r.Path, "/decrypt/") {
 		r.Items = max(1, lengthOf(request.get("data").Get("batch_input")))
 	}
 	if r.MountType == "pki" {
-		r.Serial = cmp.Or(text(response.Get("data.serial_number"), maxName), text(request.get("data").Get("serial_number"), maxName))
+		r.Serial = cmp.Or(text(response.get("data").Get("serial_number"), maxName), text(request.get("data").Get("serial_number"), maxName))
 	}
 	r.readWritten(request.get("data"))
 	r.relative()
-	r.Response = Response{
-		Failed:           response.Get("data.error").Exists() || response.Get("data.errors").Exists(),
-		AuthAccessor:     text(response.Get("auth.accessor"), maxName),
-		AuthPolicies:     list(response.Get("auth.policies")),
-		AuthEntityID:     text(response.Get("auth.entity_id"), maxName),
-		AuthDisplayName:  text(response.Get("auth.display_name"), maxName),
-		WrapAccessor:     text(response.Get("wrap_info.accessor"), maxName),
-		WrappedAccessor:  text(response.Get("wrap_info.wrapped_accessor"), maxName),
-		WrapCreationPath: text(response.Get("wrap_info.creation_path"), maxPath),
-		LeaseID:          text(response.Get("secret.lease_id"), maxPath),
-	}
-	if r.Response.WrapAccessor != "" {
-		r.Response.WrapToken = hashOf(text(response.Get("wrap_info.token"), maxName))
-	}
-	if r.Operation == "list" || r.Operation == "scan" {
-		r.Response.Keys = lengthOf(response.Get("data.keys"))
+	if len(response) > 0 {
+		r.readResponse(response)
 	}
 	return r
+}
+
+func (r *Record) readResponse(response object) {
+	data, auth, wrap := objectOf(response.get("data")), objectOf(response.get("auth")), objectOf(response.get("wrap_info"))
+	r.Response = Response{
+		Failed:           data.get("error").Exists() || data.get("errors").Exists(),
+		AuthAccessor:     text(auth.get("accessor"), maxName),
+		AuthPolicies:     list(auth.get("policies")),
+		AuthEntityID:     text(auth.get("entity_id"), maxName),
+		AuthDisplayName:  text(auth.get("display_name"), maxName),
+		WrapAccessor:     text(wrap.get("accessor"), maxName),
+		WrappedAccessor:  text(wrap.get("wrapped_accessor"), maxName),
+		WrapCreationPath: text(wrap.get("creation_path"), maxPath),
+		LeaseID:          text(response.get("secret").Get("lease_id"), maxPath),
+	}
+	if r.Response.WrapAccessor != "" {
+		r.Response.WrapToken = hashOf(text(wrap.get("token"), maxName))
+	}
+	if r.Operation == "list" || r.Operation == "scan" {
+		r.Response.Keys = lengthOf(data.get("keys"))
+	}
 }
 
 // readWritten reads what is written, where that matters.

@@ -110,13 +110,20 @@ func (s *scanner) word(word string) bool {
 
 // quoted walks over a string, whose opening quote is at hand.
 func (s *scanner) quoted() bool {
+	text, at := s.text, s.at
 	for {
-		if s.at = plainUntil(s.text, s.at+1); s.skip('"') {
+		at = plainUntil(text, at+1)
+		if at+1 < len(text) && text[at:at+2] == `\"` { // full_log has hundreds of these
+			at++
+			continue
+		}
+		if s.at = at; s.skip('"') {
 			return true
 		}
-		if s.at == len(s.text) || s.text[s.at] != '\\' || !s.escape() {
+		if at == len(text) || text[at] != '\\' || !s.escape() {
 			return false
 		}
+		at = s.at
 	}
 }
 

@@ -61,7 +61,7 @@ type Who string
 type Known struct {
 	Job       string `expr:"job" doc:"Name of the declared job that the request fits: entity or role, network, path and hours. Empty if it fits none."`
 	Strayed   bool   `expr:"strayed" doc:"The actor belongs to a declared job, and the request fits no declared job."`
-	Elsewhere bool   `json:",omitzero" expr:"elsewhere" doc:"The actor belongs to a declared job, and comes from no declared network that overlaps a network of one of its jobs."`
+	Elsewhere bool   `json:",omitempty" expr:"elsewhere" doc:"The actor belongs to a declared job, and comes from no declared network that overlaps a network of one of its jobs."`
 	Ceremony  bool   `expr:"ceremony" doc:"The request is part of a declared ceremony."`
 	Responder bool   `expr:"responder" doc:"The actor is a declared responder."`
 	Protected bool   `expr:"protected" doc:"The actor is in declared.protected, or the maker of its token is there by id or accessor: custom-vault must not stop it."`

@@ -8,71 +8,71 @@ import "time"
 // Span is what a subject did within a length of time that ends with the alert's record: by Vault's clock, each request
 // once, and by cleaned paths.
 type Span struct {
-	Requests     int  `json:",omitzero" expr:"requests" doc:"Requests."`
-	Reads        int  `json:",omitzero" expr:"reads" doc:"Reads that were not refused. Those below sys/internal/ui/, which clients send by themselves, do not count."`
-	Lists        int  `json:",omitzero" expr:"lists" doc:"Lists that were not refused."`
-	Writes       int  `json:",omitzero" expr:"writes" doc:"Creations, updates and patches that were not refused."`
-	Deletes      int  `json:",omitzero" expr:"deletes" doc:"Deletions that were not refused."`
-	Denied       int  `json:",omitzero" expr:"denied" doc:"Requests that Vault refused. Logins do not count."`
-	FailedLogins int  `json:",omitzero" expr:"failed_logins" doc:"Logins that failed."`
-	Paths        int  `json:",omitzero" expr:"paths" doc:"Different paths."`
-	ReadPaths    int  `json:",omitzero" expr:"read_paths" doc:"Different paths that were read."`
-	WrittenPaths int  `json:",omitzero" expr:"written_paths" doc:"Different paths that were written."`
-	DeletedPaths int  `json:",omitzero" expr:"deleted_paths" doc:"Different paths that were deleted or destroyed."`
-	DeniedPaths  int  `json:",omitzero" expr:"denied_paths" doc:"Different paths that Vault refused."`
-	Mounts       int  `json:",omitzero" expr:"mounts" doc:"Different mounts."`
-	Addresses    int  `json:",omitzero" expr:"addresses" doc:"Different addresses that the requests came from."`
-	Roles        int  `json:",omitzero" expr:"roles" doc:"Different roles for which Vault made credentials."`
-	Revocations  int  `json:",omitzero" expr:"revocations" doc:"Tokens, leases and entities that the actor revoked, disabled or deleted. The actor's own token does not count."`
-	Tokens       int  `json:",omitzero" expr:"tokens" doc:"Different tokens in the requests, valid or not."`
-	Names        int  `json:",omitzero" expr:"names" doc:"Different names in failed logins. Upper case and spaces make no difference."`
-	Issued       int  `json:",omitzero" expr:"issued" doc:"Certificates and SSH signatures that Vault made."`
-	Decrypted    int  `json:",omitzero" expr:"decrypted" doc:"Items that Vault decrypted. Each item of a batch counts. For batches of more than 128 items the number is approximate."`
-	AtLeast      bool `json:",omitzero" expr:"at_least" doc:"The actor did more than the daemon remembers. The true numbers may be higher."`
+	Requests     int  `json:",omitempty" expr:"requests" doc:"Requests."`
+	Reads        int  `json:",omitempty" expr:"reads" doc:"Reads that were not refused. Those below sys/internal/ui/, which clients send by themselves, do not count."`
+	Lists        int  `json:",omitempty" expr:"lists" doc:"Lists that were not refused."`
+	Writes       int  `json:",omitempty" expr:"writes" doc:"Creations, updates and patches that were not refused."`
+	Deletes      int  `json:",omitempty" expr:"deletes" doc:"Deletions that were not refused."`
+	Denied       int  `json:",omitempty" expr:"denied" doc:"Requests that Vault refused. Logins do not count."`
+	FailedLogins int  `json:",omitempty" expr:"failed_logins" doc:"Logins that failed."`
+	Paths        int  `json:",omitempty" expr:"paths" doc:"Different paths."`
+	ReadPaths    int  `json:",omitempty" expr:"read_paths" doc:"Different paths that were read."`
+	WrittenPaths int  `json:",omitempty" expr:"written_paths" doc:"Different paths that were written."`
+	DeletedPaths int  `json:",omitempty" expr:"deleted_paths" doc:"Different paths that were deleted or destroyed."`
+	DeniedPaths  int  `json:",omitempty" expr:"denied_paths" doc:"Different paths that Vault refused."`
+	Mounts       int  `json:",omitempty" expr:"mounts" doc:"Different mounts."`
+	Addresses    int  `json:",omitempty" expr:"addresses" doc:"Different addresses that the requests came from."`
+	Roles        int  `json:",omitempty" expr:"roles" doc:"Different roles for which Vault made credentials."`
+	Revocations  int  `json:",omitempty" expr:"revocations" doc:"Tokens, leases and entities that the actor revoked, disabled or deleted. The actor's own token does not count."`
+	Tokens       int  `json:",omitempty" expr:"tokens" doc:"Different tokens in the requests, valid or not."`
+	Names        int  `json:",omitempty" expr:"names" doc:"Different names in failed logins. Upper case and spaces make no difference."`
+	Issued       int  `json:",omitempty" expr:"issued" doc:"Certificates and SSH signatures that Vault made."`
+	Decrypted    int  `json:",omitempty" expr:"decrypted" doc:"Items that Vault decrypted. Each item of a batch counts. For batches of more than 128 items the number is approximate."`
+	AtLeast      bool `json:",omitempty" expr:"at_least" doc:"The actor did more than the daemon remembers. The true numbers may be higher."`
 }
 
 // Usual is what a subject does on an ordinary day.
 type Usual struct {
-	ReadPaths int `json:",omitzero" expr:"read_paths" doc:"How many different paths the actor reads within 5 minutes: the highest number of each day, and the median of the last 8 such days. 0 until there are three such days."`
-	Hourly    int `json:",omitzero" expr:"hourly" doc:"The same within an hour."`
-	Decrypted int `json:",omitzero" expr:"decrypted" doc:"How many items the actor has Vault decrypt within 5 minutes, calculated in the same way."`
+	ReadPaths int `json:",omitempty" expr:"read_paths" doc:"How many different paths the actor reads within 5 minutes: the highest number of each day, and the median of the last 8 such days. 0 until there are three such days."`
+	Hourly    int `json:",omitempty" expr:"hourly" doc:"The same within an hour."`
+	Decrypted int `json:",omitempty" expr:"decrypted" doc:"How many items the actor has Vault decrypt within 5 minutes, calculated in the same way."`
 }
 
 // Novelty is what was not seen of a subject within the last 30 days.
 type Novelty struct {
-	Learned bool `json:",omitzero" expr:"learned" doc:"The daemon has known the actor for 14 days. Before that, the other values say little."`
-	Actor   bool `json:",omitzero" expr:"actor" doc:"The daemon has not seen the actor before."`
-	Path    bool `json:",omitzero" expr:"path" doc:"The actor has not used this path."`
-	Mount   bool `json:",omitzero" expr:"mount" doc:"The actor has not used this mount."`
-	Address bool `json:",omitzero" expr:"address" doc:"The actor has not come from this address."`
-	Network bool `json:",omitzero" expr:"network" doc:"The actor has not come from this network: the declared one, or else the /16 (IPv4) or /48 (IPv6) of the address."`
-	Lately  bool `json:",omitzero" expr:"network_3d" doc:"The actor has come from this network for less than three days. The network from which it was first seen is new for an hour only."`
-	Policy  bool `json:",omitzero" expr:"policy" doc:"The actor's entity, or one of its groups, has a policy that it did not have before."`
-	Client  bool `json:",omitzero" expr:"client" doc:"The actor has not used this client. The first word of the user agent names the client."`
+	Learned bool `json:",omitempty" expr:"learned" doc:"The daemon has known the actor for 14 days. Before that, the other values say little."`
+	Actor   bool `json:",omitempty" expr:"actor" doc:"The daemon has not seen the actor before."`
+	Path    bool `json:",omitempty" expr:"path" doc:"The actor has not used this path."`
+	Mount   bool `json:",omitempty" expr:"mount" doc:"The actor has not used this mount."`
+	Address bool `json:",omitempty" expr:"address" doc:"The actor has not come from this address."`
+	Network bool `json:",omitempty" expr:"network" doc:"The actor has not come from this network: the declared one, or else the /16 (IPv4) or /48 (IPv6) of the address."`
+	Lately  bool `json:",omitempty" expr:"network_3d" doc:"The actor has come from this network for less than three days. The network from which it was first seen is new for an hour only."`
+	Policy  bool `json:",omitempty" expr:"policy" doc:"The actor's entity, or one of its groups, has a policy that it did not have before."`
+	Client  bool `json:",omitempty" expr:"client" doc:"The actor has not used this client. The first word of the user agent names the client."`
 }
 
 // Pattern is what only several records together show.
 type Pattern struct {
-	TwoNetworks  bool `json:",omitzero" expr:"two_networks" doc:"Requests with one token alternate between two networks within 10 minutes (F4): once there and back with two clients, or five times with one client. Between declared networks one client may do so."`
-	ListThenRead bool `json:",omitzero" expr:"list_then_read" doc:"The actor listed at least three folders of a mount, and read 60 % of the secrets in them, or 50 secrets (D2). It takes at least 10 secrets within 15 minutes, or 20 within an hour."`
-	Guessed      bool `json:",omitzero" expr:"guessed" doc:"A login succeeded after at least five logins with the same name had failed within half an hour (F3). They came from this address and the actor never did, or the actor's network is new. If logins with ten names failed from this address, and it is outside the declared networks, one failed login or a new address is enough."`
-	SelfGranted  bool `json:",omitzero" expr:"self_granted" doc:"The actor, or somebody at the same address, wrote a policy within the last 15 minutes, and this policy allowed the request, on a path that the actor has not used before (C3). Policies that a declared job writes do not count."`
-	TakenOver    bool `json:",omitzero" expr:"taken_over" doc:"Somebody else set the password or the policies of this user within the last hour. Now the user logs in from the address of that person, or from a new network (C8)."`
-	Woke         bool `json:",omitzero" expr:"woke" doc:"The token is older than 30 days, and nobody has used it for 30 days, or since the daemon began to watch the cluster, at least 14 days ago (F7)."`
-	Revoked      bool `json:",omitzero" expr:"revoked" doc:"Somebody uses a token that custom-vault has revoked (F5)."`
-	Reminted     bool `json:",omitzero" expr:"reminted" doc:"The actor got this token within ten minutes after custom-vault revoked another one of its tokens. A token without an entity counts if it comes from the address of the revoked one."`
-	Survived     bool `json:",omitzero" expr:"survived" doc:"custom-vault tried to revoke this token, and could not."`
-	OtherCase    bool `json:",omitzero" expr:"other_case" doc:"Vault denied the actor this path within the last hour, and now allows it with other capital letters (K1)."`
-	WrappedAway  bool `json:",omitzero" expr:"wrapped_away" doc:"Somebody wrapped data with sys/wrapping/wrap. This request unwraps it in another network, which is not declared (H4)."`
-	Intercepted  bool `json:",omitzero" expr:"intercepted" doc:"Vault refuses a wrapping token that somebody at another address has already used (D12)."`
-	JWTShared    bool `json:",omitzero" expr:"jwt_shared" doc:"The JWT of this request first came from another address (G3). Addresses of one declared network count as one."`
-	JWTNewActor  bool `json:",omitzero" expr:"jwt_new_actor" doc:"The JWT names an actor who has not worked for this subject before (G3)."`
+	TwoNetworks  bool `json:",omitempty" expr:"two_networks" doc:"Requests with one token alternate between two networks within 10 minutes (F4): once there and back with two clients, or five times with one client. Between declared networks one client may do so."`
+	ListThenRead bool `json:",omitempty" expr:"list_then_read" doc:"The actor listed at least three folders of a mount, and read 60 % of the secrets in them, or 50 secrets (D2). It takes at least 10 secrets within 15 minutes, or 20 within an hour."`
+	Guessed      bool `json:",omitempty" expr:"guessed" doc:"A login succeeded after at least five logins with the same name had failed within half an hour (F3). They came from this address and the actor never did, or the actor's network is new. If logins with ten names failed from this address, and it is outside the declared networks, one failed login or a new address is enough."`
+	SelfGranted  bool `json:",omitempty" expr:"self_granted" doc:"The actor, or somebody at the same address, wrote a policy within the last 15 minutes, and this policy allowed the request, on a path that the actor has not used before (C3). Policies that a declared job writes do not count."`
+	TakenOver    bool `json:",omitempty" expr:"taken_over" doc:"Somebody else set the password or the policies of this user within the last hour. Now the user logs in from the address of that person, or from a new network (C8)."`
+	Woke         bool `json:",omitempty" expr:"woke" doc:"The token is older than 30 days, and nobody has used it for 30 days, or since the daemon began to watch the cluster, at least 14 days ago (F7)."`
+	Revoked      bool `json:",omitempty" expr:"revoked" doc:"Somebody uses a token that custom-vault has revoked (F5)."`
+	Reminted     bool `json:",omitempty" expr:"reminted" doc:"The actor got this token within ten minutes after custom-vault revoked another one of its tokens. A token without an entity counts if it comes from the address of the revoked one."`
+	Survived     bool `json:",omitempty" expr:"survived" doc:"custom-vault tried to revoke this token, and could not."`
+	OtherCase    bool `json:",omitempty" expr:"other_case" doc:"Vault denied the actor this path within the last hour, and now allows it with other capital letters (K1)."`
+	WrappedAway  bool `json:",omitempty" expr:"wrapped_away" doc:"Somebody wrapped data with sys/wrapping/wrap. This request unwraps it in another network, which is not declared (H4)."`
+	Intercepted  bool `json:",omitempty" expr:"intercepted" doc:"Vault refuses a wrapping token that somebody at another address has already used (D12)."`
+	JWTShared    bool `json:",omitempty" expr:"jwt_shared" doc:"The JWT of this request first came from another address (G3). Addresses of one declared network count as one."`
+	JWTNewActor  bool `json:",omitempty" expr:"jwt_new_actor" doc:"The JWT names an actor who has not worked for this subject before (G3)."`
 
-	JWTSubjects int `json:",omitzero" expr:"jwt_subjects" doc:"For how many subjects the actor in the JWT has worked within 10 minutes (G3). The daemon counts up to 16."`
-	Surveys     int `json:",omitzero" expr:"surveys" doc:"If the request reads how Vault is set up: how many different endpoints of that kind the actor used within 10 minutes (F10)."`
-	StepDowns   int `json:",omitzero" expr:"step_downs" doc:"If the request tells the active node to step down: how often the actor did so within 10 minutes, up to 16 (B8)."`
-	CheckOuts   int `json:",omitzero" expr:"check_outs" doc:"If the request checks an account out of a library: how often the actor did so within 10 minutes, up to 16 (H6)."`
-	SecretIDs   int `json:",omitzero" expr:"secret_ids" doc:"If the request makes a secret id: how many the actor made within 10 minutes, up to 16 (C9)."`
+	JWTSubjects int `json:",omitempty" expr:"jwt_subjects" doc:"For how many subjects the actor in the JWT has worked within 10 minutes (G3). The daemon counts up to 16."`
+	Surveys     int `json:",omitempty" expr:"surveys" doc:"If the request reads how Vault is set up: how many different endpoints of that kind the actor used within 10 minutes (F10)."`
+	StepDowns   int `json:",omitempty" expr:"step_downs" doc:"If the request tells the active node to step down: how often the actor did so within 10 minutes, up to 16 (B8)."`
+	CheckOuts   int `json:",omitempty" expr:"check_outs" doc:"If the request checks an account out of a library: how often the actor did so within 10 minutes, up to 16 (H6)."`
+	SecretIDs   int `json:",omitempty" expr:"secret_ids" doc:"If the request makes a secret id: how many the actor made within 10 minutes, up to 16 (C9)."`
 }
 
 // Signal is what a rule has found, as other rules see it afterwards.
