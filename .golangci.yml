@@ -96,6 +96,7 @@ linters:
             - math/bits
             - math$
             - net/netip
+            - reflect
             - regexp
             - slices
             - sort

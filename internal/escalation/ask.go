@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/expr-lang/expr/vm"
@@ -23,12 +24,31 @@ type Past interface {
 // evaluator runs programs over one alert's facts.
 type evaluator struct {
 	machine vm.VM
-	facts   any // *Facts, put into an interface but once
+	facts   Facts
+}
+
+// evaluators are used again: each alert needs two, of 2 kB each.
+var evaluators = sync.Pool{New: func() any { return new(evaluator) }}
+
+// evaluatorOf gives an evaluator that the caller may put back into evaluators.
+func evaluatorOf(in Input) *evaluator {
+	e := evaluators.Get().(*evaluator)
+	e.facts = factsOf(in)
+	return e
 }
 
 func (e *evaluator) run(program *vm.Program) (any, error) {
 	e.machine.MemoryBudget = maxMemory
-	return e.machine.Run(program, e.facts)
+	return e.machine.Run(program, &e.facts)
+}
+
+// matches reports whether the condition of a rule is true.
+func (e *evaluator) matches(rule *compiled) (bool, error) {
+	if !rule.precheck.passes(&e.facts) {
+		return false, nil
+	}
+	result, err := e.run(rule.program)
+	return result == true, err
 }
 
 // asking is what a rule asks for.
@@ -43,7 +63,7 @@ type asking struct {
 
 // review is how all rules see an alert.
 type review struct {
-	evaluator
+	*evaluator
 	matched  []asking
 	found    []observe.Signal // what the alert shows by itself
 	around   []observe.Signal // and everybody's before it, where something was found
@@ -57,8 +77,8 @@ const signalLevel = 8
 // review asks every rule: first those that look at the alert and what was counted, then, where one of them or Wazuh's
 // own rule has found something, those that look at what was found. So the order of the rules does not matter.
 func (s *RuleSet) review(in Input) *review {
-	facts := factsOf(in)
-	l := &review{evaluator: evaluator{facts: &facts}}
+	l := &review{evaluator: evaluatorOf(in)}
+	facts := &l.facts
 	for i := range s.rules {
 		if !s.rules[i].later {
 			l.ask(&s.rules[i], &in)
@@ -99,12 +119,12 @@ func (f *Facts) sum() {
 }
 
 func (l *review) ask(rule *compiled, in *Input) {
-	result, err := l.run(rule.program)
+	matched, err := l.matches(rule)
 	if err != nil {
 		l.problems = append(l.problems, fmt.Sprintf("rule %q: %v", rule.Name, err))
 		return
 	}
-	if matched, _ := result.(bool); matched {
+	if matched {
 		severity := rule.Severity
 		if severity == 0 {
 			severity = in.Alert.Rule.Level

@@ -67,6 +67,7 @@ func Compile(name string, rules []Rule) (*RuleSet, error) {
 		if next.program, err = compileCondition(rule.When); err != nil {
 			note("when", err)
 		} else {
+			next.precheck = precheckOf(rule.When)
 			next.later = names(rule.When, "signals", "around", "weight", "families")
 			if rule.Action > Notify {
 				next.may, err = mayOf(rule.When)

@@ -10,6 +10,7 @@ import (
 // held back, they become a notification that says so.
 func Decide(rules *RuleSet, in Input) Decision {
 	l := rules.review(in)
+	defer evaluators.Put(l.evaluator)
 	d := Decision{Rule: "none", Severity: in.Alert.Rule.Level, Found: l.found, Problems: l.problems}
 	for _, m := range l.matched {
 		d.Matched = append(d.Matched, m.Name)
@@ -70,13 +71,13 @@ func (l *review) besides() []string {
 func (d *Decision) addText(l *review, a *asking) {
 	d.References = append(d.References, a.References...)
 	for _, reason := range a.reasons {
-		d.Reasons = append(d.Reasons, reason.fill(&l.evaluator))
+		d.Reasons = append(d.Reasons, reason.fill(l.evaluator))
 	}
 	if a.instead != "" {
 		d.Reasons = append(d.Reasons, a.instead)
 	}
 	for _, evidence := range a.evidence {
-		d.Evidence = append(d.Evidence, evidence.fill(&l.evaluator))
+		d.Evidence = append(d.Evidence, evidence.fill(l.evaluator))
 	}
 }
 

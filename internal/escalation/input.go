@@ -39,33 +39,33 @@ type Asking struct {
 
 // State is how things stand with the guards, as read just before the decision.
 type State struct {
-	Cluster       string              `json:",omitzero"` // the alert's cluster; empty: its agent is in none
-	ForeignSource bool                `json:",omitzero"` // the line came from none of the cluster's sources
-	NoSources     bool                `json:",omitzero"` // the cluster has none
-	ArmedNode     string              `json:",omitzero"` // the only manager node that acts; empty: every one
-	Armed         map[Action]struct{} `json:",omitzero"` // actions that the configuration has armed
-	Approve       map[Action]struct{} `json:",omitzero"` // actions that a person has to approve
-	Questions     []Question          `json:",omitzero"` // that people were asked about the cluster lately
-	NoCarrier     bool                `json:",omitzero"` // no agent could be told to act
-	NoResponder   string              `json:",omitzero"` // why custom-vault cannot revoke and disable itself; empty: it can
-	Budgets       map[Action]Budget   `json:",omitzero"` // of what is not planned; SealBudget is that of seals
-	Maintenance   string              `json:",omitzero"` // name of the declared time of maintenance that it is; empty: none
+	Cluster       string              `json:",omitempty"` // the alert's cluster; empty: its agent is in none
+	ForeignSource bool                `json:",omitempty"` // the line came from none of the cluster's sources
+	NoSources     bool                `json:",omitempty"` // the cluster has none
+	ArmedNode     string              `json:",omitempty"` // the only manager node that acts; empty: every one
+	Armed         map[Action]struct{} `json:",omitempty"` // actions that the configuration has armed
+	Approve       map[Action]struct{} `json:",omitempty"` // actions that a person has to approve
+	Questions     []Question          `json:",omitempty"` // that people were asked about the cluster lately
+	NoCarrier     bool                `json:",omitempty"` // no agent could be told to act
+	NoResponder   string              `json:",omitempty"` // why custom-vault cannot revoke and disable itself; empty: it can
+	Budgets       map[Action]Budget   `json:",omitempty"` // of what is not planned; SealBudget is that of seals
+	Maintenance   string              `json:",omitempty"` // name of the declared time of maintenance that it is; empty: none
 	Changed       time.Time           // when the configuration or a file of rules was changed last; zero: not known
-	ChangeWait    time.Duration       `json:",omitzero"` // how long nothing is acted on after that
-	ObserveOnly   bool                `json:",omitzero"` // one-way: nothing but events leaves this machine
-	Halted        bool                `json:",omitzero"` // the halt file exists
-	HaltUnknown   string              `json:",omitzero"` // why it could not be looked at
-	SealBudget    int                 `json:",omitzero"` // seals that the cluster may still have today
-	SealedLately  bool                `json:",omitzero"` // as often as may be within an hour
-	PlanRunning   bool                `json:",omitzero"` // a plan for the cluster is under way
-	Host          string              `json:",omitzero"` // the Wazuh agent on the machine that the request came from; empty: none is known
-	Closed        Closure             `json:",omitzero"` // the last time at which the whole cluster was sealed
-	CatchingUp    bool                `json:",omitzero"` // lines from before this start are still being read: Closed may not be all there is to know
-	StaleAfter    time.Duration       `json:",omitzero"`
-	DrillWithin   time.Duration       `json:",omitzero"` // a cluster is sealed only if a drill has succeeded within this time; 0: always
+	ChangeWait    time.Duration       `json:",omitempty"` // how long nothing is acted on after that
+	ObserveOnly   bool                `json:",omitempty"` // one-way: nothing but events leaves this machine
+	Halted        bool                `json:",omitempty"` // the halt file exists
+	HaltUnknown   string              `json:",omitempty"` // why it could not be looked at
+	SealBudget    int                 `json:",omitempty"` // seals that the cluster may still have today
+	SealedLately  bool                `json:",omitempty"` // as often as may be within an hour
+	PlanRunning   bool                `json:",omitempty"` // a plan for the cluster is under way
+	Host          string              `json:",omitempty"` // the Wazuh agent on the machine that the request came from; empty: none is known
+	Closed        Closure             `json:",omitzero"`  // the last time at which the whole cluster was sealed
+	CatchingUp    bool                `json:",omitempty"` // lines from before this start are still being read: Closed may not be all there is to know
+	StaleAfter    time.Duration       `json:",omitempty"`
+	DrillWithin   time.Duration       `json:",omitempty"` // a cluster is sealed only if a drill has succeeded within this time; 0: always
 	Drilled       time.Time           // when one last did; zero: never, or nobody demands it
 	Began         time.Time           // since when the daemon remembers what was done; zero: for longer than alerts are acted on
-	OwnUnknown    bool                `json:",omitzero"` // the cluster has not told yet how the daemon's own token shows in its audit log
-	Silences      []Silence           `json:",omitzero"` // those that Silencing has found for the alert
-	OurToken      bool                `json:",omitzero"` // the actor is the daemon itself, or another manager's
+	OwnUnknown    bool                `json:",omitempty"` // the cluster has not told yet how the daemon's own token shows in its audit log
+	Silences      []Silence           `json:",omitempty"` // those that Silencing has found for the alert
+	OurToken      bool                `json:",omitempty"` // the actor is the daemon itself, or another manager's
 }

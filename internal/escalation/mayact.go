@@ -22,16 +22,13 @@ var brought = map[string]bool{
 // found could act on an alert in which Wazuh's own rule has found something.
 func (s *RuleSet) MayAct(a *alert.Alert, place declared.Place) string {
 	var gravest *compiled
-	var e *evaluator
-	finding := a.Rule.Level >= signalLevel && len(RowsOf(a)) > 0
+	e := evaluatorOf(Input{Alert: a, Place: place})
+	defer evaluators.Put(e)
+	finding := a.Rule.Level >= signalLevel && len(e.facts.Rule.Rows) > 0
 	for i := range s.rules {
 		rule := &s.rules[i]
 		if rule.may == nil || rule.later && !finding || gravest != nil && gravest.Action >= rule.Action {
 			continue
-		}
-		if e == nil {
-			facts := factsOf(Input{Alert: a, Place: place})
-			e = &evaluator{facts: &facts}
 		}
 		// A condition that cannot be evaluated without the rest may well hold with it.
 		if matched, err := e.run(rule.may); err != nil || matched == true {
@@ -51,7 +48,7 @@ func (s *RuleSet) MayActOnAnything(rule int) bool {
 	if r.may == nil || r.later {
 		return false
 	}
-	matched, err := (&evaluator{facts: new(Facts)}).run(r.may)
+	matched, err := new(evaluator).run(r.may)
 	return err != nil || matched == true
 }
 

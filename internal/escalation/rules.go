@@ -36,6 +36,7 @@ type RuleSet struct {
 type compiled struct {
 	Rule
 	program  *vm.Program
+	precheck precheck
 	may      *vm.Program // see MayAct; nil for a rule that asks for no act
 	later    bool        // it looks at what other rules have found
 	reasons  []template
@@ -89,8 +90,6 @@ func (s *RuleSet) Holds(rule int, facts Facts) (bool, error) {
 	if facts.sum(); len(facts.Around) == 0 {
 		facts.Around = facts.Signals
 	}
-	e := evaluator{facts: &facts}
-	result, err := e.run(s.rules[rule].program)
-	holds, _ := result.(bool)
-	return holds, err
+	e := evaluator{facts: facts}
+	return e.matches(&s.rules[rule])
 }
