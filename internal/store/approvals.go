@@ -67,7 +67,7 @@ func (s *Store) WaitingApprovals(ctx context.Context) ([]approval.Approval, erro
 // ChangeApproval lets change decide about an approval, and keeps what it says, in one transaction.
 func (s *Store) ChangeApproval(ctx context.Context, id string, change func(approval.Approval) (approval.Change, error)) error {
 	return s.write(ctx, func(w *transaction) error {
-		rows, err := w.tx.QueryContext(w.ctx, `SELECT detail FROM approvals WHERE id=$1`, id)
+		rows, err := w.rows(`SELECT detail FROM approvals WHERE id=$1`, id)
 		details, err := scanned(rows, err, func(detail *string) []any { return []any{detail} })
 		switch {
 		case err != nil:
@@ -124,7 +124,7 @@ func (w *transaction) save(a approval.Approval, at time.Time) error {
 
 // settle ends the other approvals that wait for the same response to the same cluster.
 func (w *transaction) settle(approved approval.Approval) error {
-	rows, err := w.tx.QueryContext(w.ctx, `SELECT detail FROM approvals WHERE state='waiting' AND cluster=$1 AND action=$2`,
+	rows, err := w.rows(`SELECT detail FROM approvals WHERE state='waiting' AND cluster=$1 AND action=$2`,
 		approved.Proposal.Cluster, approved.Proposal.Action.String())
 	details, err := scanned(rows, err, func(detail *string) []any { return []any{detail} })
 	if err != nil {

@@ -100,7 +100,11 @@ const (
 
 // Commit writes everything in one transaction. When it returns nil, all of it is on the disk.
 func (s *Store) Commit(ctx context.Context, c Commit) error {
-	err := s.write(ctx, func(w *transaction) error {
+	write := s.writeRoutine
+	if len(c.Intents) > 0 {
+		write = s.write
+	}
+	err := write(ctx, func(w *transaction) error {
 		if err := w.take(c.Alerts, c.At); err != nil {
 			return err
 		}
@@ -237,22 +241,32 @@ const (
 func (s *Store) Known(ctx context.Context, keys []alert.Key) (map[alert.Key]bool, error) {
 	known := make(map[alert.Key]bool)
 	for chunk := range slices.Chunk(keys, knownAtOnce) {
-		query, args := selectKnown, make([]any, knownAtOnce)
-		if len(chunk) == 1 { // in ordinary hours alerts come one by one
-			query, args = selectOneKnown, args[:1]
-		}
-		for i := range args {
-			args[i] = chunk[min(i, len(chunk)-1)][:] // the last one fills up
-		}
-		found, err := list(ctx, s, "known alerts", func(k *key) []any { return []any{k} }, query, args...)
+		found, err := s.knownOf(ctx, chunk)
 		if err != nil {
-			return nil, err
+			return nil, s.unread("known alerts", err)
 		}
 		for _, k := range found {
 			known[alert.Key(k)] = true
 		}
 	}
 	return known, nil
+}
+
+// knownOf looks for at most knownAtOnce keys. In ordinary hours alerts come one by one, and each commit empties the
+// page caches of the readers. So it asks the writer about a single key, unless the writer is busy.
+func (s *Store) knownOf(ctx context.Context, keys []alert.Key) ([]key, error) {
+	fields := func(k *key) []any { return []any{k} }
+	if len(keys) == 1 && ctx.Err() == nil && s.writing.TryLock() {
+		defer s.writing.Unlock()
+		rows, err := s.prepared[selectOneKnown].QueryContext(context.WithoutCancel(ctx), keys[0][:])
+		return scanned(rows, err, fields)
+	}
+	args := make([]any, knownAtOnce)
+	for i := range args {
+		args[i] = keys[min(i, len(keys)-1)][:] // the last one fills up
+	}
+	rows, err := s.query(ctx, selectKnown, args)
+	return scanned(rows, err, fields)
 }
 
 // places lists n placeholders: $1,$2,...

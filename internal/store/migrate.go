@@ -78,7 +78,7 @@ func (s *Store) schemaVersion(ctx context.Context) (version int, err error) {
 		if err := w.exec(`CREATE TABLE IF NOT EXISTS schema_version (version BIGINT NOT NULL)`); err != nil {
 			return err
 		}
-		err := w.tx.QueryRowContext(w.ctx, `SELECT version FROM schema_version`).Scan(&version)
+		err := w.row(`SELECT version FROM schema_version`).Scan(&version)
 		if errors.Is(err, sql.ErrNoRows) {
 			return w.exec(`INSERT INTO schema_version (version) VALUES (0)`)
 		}
@@ -91,7 +91,7 @@ func (s *Store) schemaVersion(ctx context.Context) (version int, err error) {
 // changed four times under that number. A database of those days lacks a column, a table or an index.
 func (w *transaction) completeFirst() error {
 	var kept int
-	if err := w.tx.QueryRowContext(w.ctx, `SELECT COUNT(*) FROM pragma_table_info('alerts') WHERE name='kept'`).Scan(&kept); err != nil {
+	if err := w.row(`SELECT COUNT(*) FROM pragma_table_info('alerts') WHERE name='kept'`).Scan(&kept); err != nil {
 		return err
 	}
 	if kept == 0 {
@@ -113,7 +113,7 @@ const summed = 6
 // sum gives their hash to what an earlier release has left under way: it is carried through. It names the columns that
 // there are at that step, whatever later ones add.
 func (w *transaction) sum() error {
-	rows, err := w.tx.QueryContext(w.ctx, `SELECT id, cluster, action, severity, created, detail FROM intents WHERE state='waiting'`)
+	rows, err := w.rows(`SELECT id, cluster, action, severity, created, detail FROM intents WHERE state='waiting'`)
 	intents, err := scanned(rows, err, func(i *response.Intent) []any {
 		return []any{&i.ID, &i.Cluster, (*action)(&i.Action), &i.Severity, (*unixMillis)(&i.Created), &i.Detail}
 	})
@@ -125,7 +125,7 @@ func (w *transaction) sum() error {
 			return err
 		}
 	}
-	rows, err = w.tx.QueryContext(w.ctx, `SELECT id, intent, cluster, action, started, deadline, detail FROM plans WHERE state='running'`)
+	rows, err = w.rows(`SELECT id, intent, cluster, action, started, deadline, detail FROM plans WHERE state='running'`)
 	plans, err := scanned(rows, err, func(p *response.Plan) []any {
 		return []any{&p.ID, &p.Intent, &p.Cluster, (*action)(&p.Action), (*unixMillis)(&p.Started), (*unixMillis)(&p.Deadline), &p.Detail}
 	})

@@ -42,7 +42,7 @@ func intentFields(i *response.Intent) []any {
 func (s *Store) DropIntent(ctx context.Context, id, reason string, at time.Time, events ...outbox.Message) error {
 	return s.write(ctx, func(w *transaction) error {
 		var intent response.Intent
-		err := w.tx.QueryRowContext(w.ctx, `SELECT `+intentColumns+` FROM intents WHERE state='waiting' AND id=$1`, id).Scan(intentFields(&intent)...)
+		err := w.row(`SELECT `+intentColumns+` FROM intents WHERE state='waiting' AND id=$1`, id).Scan(intentFields(&intent)...)
 		if err == nil {
 			err = w.exec(`UPDATE intents SET state=$2, reason=$3 WHERE id=$1`, id, intentDropped, reason)
 			err = errors.Join(err, w.record(intent.DroppedEntry(reason, at)))
@@ -73,7 +73,7 @@ func (s *Store) BeginPlan(ctx context.Context, plan response.Plan, budget escala
 	err = s.write(ctx, func(w *transaction) error {
 		var running, hour, day int
 		since := func(age time.Duration) int64 { return millis(plan.Started.Add(-age)) }
-		err := w.tx.QueryRowContext(w.ctx, countPlans, plan.Cluster, plan.Action.String(), since(time.Hour), since(24*time.Hour)).Scan(&running, &hour, &day)
+		err := w.row(countPlans, plan.Cluster, plan.Action.String(), since(time.Hour), since(24*time.Hour)).Scan(&running, &hour, &day)
 		switch {
 		case err != nil:
 			return fmt.Errorf("count plans of %s: %w", plan.Cluster, err)
@@ -118,7 +118,7 @@ const fences = "fence"
 func (s *Store) NextFence(ctx context.Context, now time.Time) (next int64, err error) {
 	err = s.write(ctx, func(w *transaction) error {
 		var last int64
-		err := w.tx.QueryRowContext(w.ctx, `SELECT last FROM memories WHERE kind=$1 AND cluster='' AND subject=''`, fences).Scan(&last)
+		err := w.row(`SELECT last FROM memories WHERE kind=$1 AND cluster='' AND subject=''`, fences).Scan(&last)
 		if err != nil && !errors.Is(err, sql.ErrNoRows) {
 			return fmt.Errorf("read the last fencing number: %w", err)
 		}
@@ -179,12 +179,17 @@ const selectPlanState = `SELECT
 
 // PlanState tells how a cluster stands with an action. Used counts the plans that began since a time.
 func (s *Store) PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (PlanState, error) {
-	var running, waiting int
-	var state PlanState
-	_, err := s.find(ctx, "how plans of "+cluster+" stand", []any{&running, &state.Used, (*unixMillis)(&state.Closed), (*unixMillis)(&state.Began), &waiting},
-		selectPlanState, cluster, action.String(), millis(since))
-	state.Running, state.Waiting = running > 0, waiting > 0
-	return state, err
+	type question struct {
+		cluster string
+		action  escalation.Action
+	}
+	return remembered(&s.answers, question{cluster, action}, since, func() (state PlanState, lasts bool, err error) {
+		var running, waiting int
+		_, err = s.find(ctx, "how plans of "+cluster+" stand", []any{&running, &state.Used, (*unixMillis)(&state.Closed), (*unixMillis)(&state.Began), &waiting},
+			selectPlanState, cluster, action.String(), millis(since))
+		state.Running, state.Waiting = running > 0, waiting > 0
+		return state, state.Used == 0, err
+	})
 }
 
 // Ordered tells how a response stands, by the id of its plan: also one that a person has ordered, and that has none

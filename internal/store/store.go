@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"modernc.org/sqlite" // and the driver called "sqlite"
@@ -22,12 +23,15 @@ import (
 
 // Store is the open database.
 type Store struct {
-	writer *sql.DB // one connection: SQLite has one writer, and waiting for it in Go is fairer than in SQLite
-	reader *sql.DB
-	path   string
-	files  []os.FileInfo // those of the database, as they were opened
-	locks  []*os.File
+	writing    sync.Mutex // of writer: SQLite has one writer, and waiting for it in Go is fairer than in SQLite
+	writer     *sql.Conn
+	writerPool *sql.DB // has no other connection
+	reader     *sql.DB
+	path       string
+	files      []os.FileInfo // those of the database, as they were opened
+	locks      []*os.File
 
+	answers  answers
 	writes   atomic.Int64
 	routes   atomic.Pointer[[]outbox.Route]
 	prepared map[string]*sql.Stmt // of writer, by their text: what is run for every alert
@@ -57,7 +61,10 @@ func (s *Store) open(ctx context.Context) (err error) {
 	if _, err = sqlite.Fdatasync(true); err != nil {
 		return err
 	}
-	if s.writer, err = connect(s.path, "rwc", 1, writerCache); err != nil {
+	if s.writerPool, err = connect(s.path, "rwc", 1, writerCache); err != nil {
+		return err
+	}
+	if s.writer, err = s.writerPool.Conn(context.WithoutCancel(ctx)); err != nil {
 		return err
 	}
 	if s.reader, err = connect(s.path, "rw", 4, readerCache); err != nil {
@@ -76,22 +83,22 @@ func (s *Store) open(ctx context.Context) (err error) {
 	if err = s.reader.QueryRowContext(ctx, selectSeq).Scan(&s.seq); err != nil {
 		return err
 	}
-	s.prepared, err = prepare(ctx, s.writer,
+	s.prepared, err = prepare(context.WithoutCancel(ctx), s.writer.PrepareContext, beginWrite, commitWrite, selectOneKnown,
 		insertAlert, insertEvent, insertIntent, upsertIncident, upsertBookmark, upsertWait, deleteWait, upsertMemory, markSeen, markSent, markUnsent, markArrived, countWrite, selectThread, upsertThread,
 		selectEntryID, selectSize, selectHashes, insertEntry)
 	if err != nil {
 		return err
 	}
-	s.reads, err = prepare(ctx, s.reader, selectKnown, selectOneKnown, selectLastIncident, selectPlanState, selectSilences, selectDue, selectThread)
+	s.reads, err = prepare(ctx, s.reader.PrepareContext, selectKnown, selectLastIncident, selectPlanState, selectSilences, selectDue, selectThread)
 	return err
 }
 
 // prepare has SQLite compile queries once: that takes longer than to run them. Beside an error it returns those that
 // the caller has to close.
-func prepare(ctx context.Context, db *sql.DB, queries ...string) (map[string]*sql.Stmt, error) {
+func prepare(ctx context.Context, compile func(context.Context, string) (*sql.Stmt, error), queries ...string) (map[string]*sql.Stmt, error) {
 	prepared := make(map[string]*sql.Stmt, len(queries))
 	for _, query := range queries {
-		statement, err := db.PrepareContext(ctx, query)
+		statement, err := compile(ctx, query)
 		if err != nil {
 			return prepared, err
 		}
@@ -110,7 +117,7 @@ const (
 // connect opens the database. Only in mode rwc it makes one where none is.
 func connect(path, mode string, connections, cache int) (*sql.DB, error) {
 	query := url.Values{
-		"mode": {mode}, "_txlock": {"immediate"},
+		"mode":    {mode},
 		"_pragma": {"busy_timeout(5000)", "journal_mode(WAL)", "synchronous(FULL)", fmt.Sprintf("cache_size(-%d)", cache)},
 	}
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: path}).EscapedPath()+"?"+query.Encode())
@@ -124,11 +131,16 @@ func connect(path, mode string, connections, cache int) (*sql.DB, error) {
 
 // Close closes the database and gives the lock back.
 func (s *Store) Close() error {
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	var errs []error
 	for _, statement := range slices.AppendSeq(slices.Collect(maps.Values(s.prepared)), maps.Values(s.reads)) {
 		errs = append(errs, statement.Close())
 	}
-	for _, db := range []*sql.DB{s.reader, s.writer} {
+	if s.writer != nil {
+		_ = s.writer.Close() // this only gives it back to its pool
+	}
+	for _, db := range []*sql.DB{s.reader, s.writerPool} {
 		if db != nil {
 			errs = append(errs, db.Close())
 		}

@@ -9,12 +9,10 @@ import (
 	"custom-vault/internal/alert"
 )
 
-// transaction is one write under way, with the statements that it has used.
+// transaction is one write under way.
 type transaction struct {
-	s     *Store
-	ctx   context.Context // never ends: see write
-	tx    *sql.Tx
-	bound map[string]*sql.Stmt
+	s   *Store
+	ctx context.Context // never ends: see write
 
 	before map[alert.Key]bool // alerts of this commit that were handled already
 }
@@ -23,27 +21,49 @@ type transaction struct {
 // otherwise. A transaction that has begun is not broken off when ctx ends: it is a matter of milliseconds, and a commit
 // that was interrupted would leave its caller in doubt.
 func (s *Store) write(ctx context.Context, f func(*transaction) error) error {
+	defer s.answers.suspend()()
+	return s.writeRoutine(ctx, f)
+}
+
+// writeRoutine is write for a transaction that changes no intent, plan or silence.
+func (s *Store) writeRoutine(ctx context.Context, f func(*transaction) error) error {
 	if err := errors.Join(ctx.Err(), s.inPlace()); err != nil {
 		return err
 	}
+	s.writing.Lock()
+	defer s.writing.Unlock()
 	// No done channel: the driver would start a goroutine for each statement to watch it.
-	ctx = context.WithoutCancel(ctx)
-	tx, err := s.writer.BeginTx(ctx, nil)
-	if err != nil {
-		return fmt.Errorf("begin: %w", s.explain(err))
+	w := &transaction{s: s, ctx: context.WithoutCancel(ctx), before: make(map[alert.Key]bool)}
+	if err := w.whole(f); err != nil {
+		_ = w.exec(rollbackWrite) // it fails where SQLite has rolled back by itself, as on a full disk
+		return err
 	}
-	w := &transaction{s: s, ctx: ctx, tx: tx, bound: make(map[string]*sql.Stmt), before: make(map[alert.Key]bool)}
-	err = f(w)
-	if _, counted := s.prepared[countWrite]; err == nil && counted { // not before the schema is there
+	s.writes.Add(1)
+	return nil
+}
+
+// These stand in place of sql.Tx, which wakes another thread twice for each transaction.
+const (
+	beginWrite    = `BEGIN IMMEDIATE`
+	commitWrite   = `COMMIT`
+	rollbackWrite = `ROLLBACK`
+)
+
+// whole runs f between begin and commit.
+func (w *transaction) whole(f func(*transaction) error) error {
+	if err := w.exec(beginWrite); err != nil {
+		return fmt.Errorf("begin: %w", w.s.explain(err))
+	}
+	err := f(w)
+	if _, counted := w.s.prepared[countWrite]; err == nil && counted { // not before the schema is there
 		err = w.exec(countWrite)
 	}
 	if err != nil {
-		return errors.Join(s.explain(err), tx.Rollback())
+		return w.s.explain(err)
 	}
-	if err := tx.Commit(); err != nil {
-		return fmt.Errorf("commit: %w", s.explain(err))
+	if err := w.exec(commitWrite); err != nil {
+		return fmt.Errorf("commit: %w", w.s.explain(err))
 	}
-	s.writes.Add(1)
 	return nil
 }
 
@@ -63,28 +83,23 @@ func (w *transaction) changed(query string, args ...any) (int64, error) {
 }
 
 func (w *transaction) run(query string, args []any) (sql.Result, error) {
-	if bound := w.statement(query); bound != nil {
-		return bound.ExecContext(w.ctx, args...)
+	if prepared := w.s.prepared[query]; prepared != nil {
+		return prepared.ExecContext(w.ctx, args...)
 	}
-	return w.tx.ExecContext(w.ctx, query, args...)
+	return w.s.writer.ExecContext(w.ctx, query, args...)
 }
 
 // row asks for one row.
 func (w *transaction) row(query string, args ...any) *sql.Row {
-	if bound := w.statement(query); bound != nil {
-		return bound.QueryRowContext(w.ctx, args...)
+	if prepared := w.s.prepared[query]; prepared != nil {
+		return prepared.QueryRowContext(w.ctx, args...)
 	}
-	return w.tx.QueryRowContext(w.ctx, query, args...)
+	return w.s.writer.QueryRowContext(w.ctx, query, args...)
 }
 
-// statement is a query that is prepared; nil: it is not.
-func (w *transaction) statement(query string) *sql.Stmt {
-	bound, ok := w.bound[query]
-	if prepared := w.s.prepared[query]; !ok && prepared != nil {
-		bound = w.tx.StmtContext(w.ctx, prepared)
-		w.bound[query] = bound
-	}
-	return bound
+// rows asks for any number of rows.
+func (w *transaction) rows(query string, args ...any) (*sql.Rows, error) {
+	return w.s.writer.QueryContext(w.ctx, query, args...)
 }
 
 // nextSeq gives the next place in the outbox. It does not go by the clock, which may be set back.
