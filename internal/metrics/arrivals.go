@@ -76,7 +76,7 @@ func (a *arrivals) arrived(source string, key alert.Key, at time.Time) {
 	switch {
 	case !known:
 		if len(a.order) >= maxOpenLines {
-			a.close(maxOpenLines / 4) // many at once, since it moves the rest
+			a.close(maxOpenLines / 4)
 		}
 		a.open[short] = by
 		a.order = append(a.order, opened{short, at})
@@ -85,7 +85,7 @@ func (a *arrivals) arrived(source string, key alert.Key, at time.Time) {
 	}
 }
 
-// settle counts the lines that were waited for long enough. w.mu is held.
+// settle counts the lines that were waited for long enough. a.mu is held.
 func (a *arrivals) settle(now time.Time) {
 	n := 0
 	for n < len(a.order) && now.Sub(a.order[n].at) >= otherSourceWithin {
@@ -103,7 +103,7 @@ func (a *arrivals) settle(now time.Time) {
 	}
 }
 
-// close counts the oldest lines, up to and with the one at index last. w.mu is held.
+// close counts the oldest lines, up to and with the one at index last. a.mu is held.
 func (a *arrivals) close(last int) {
 	for _, o := range a.order[:last+1] {
 		which := arrivalIndex(a.open[o.key])
@@ -111,7 +111,7 @@ func (a *arrivals) close(last int) {
 		a.hours[1][which]++
 		a.count(arrivalNames[which])
 	}
-	a.order = append(a.order[:0], a.order[last+1:]...)
+	a.order = a.order[last+1:]
 }
 
 // recent is what was counted within the last half to whole hour.
