@@ -54,23 +54,29 @@ func TestDecisionsDependOnNoOrderOfWork(t *testing.T) {
 	for i := range 60 {
 		lines = append(lines, strings.ReplaceAll(lineOf(fmt.Sprint("m", i), []string{"100611", "100617", "100760"}[i%3], 3+i%12, fmt.Sprint("mallory-", i%7)), "secret/data/x", fmt.Sprint("secret/data/", i)))
 	}
-	decide := func(processors int) (all []escalation.Decision) {
+	w := newWorld(t, func(cfg *config.Config) { cfg.Decide.Rules = config.RuleSets{"default", "article"} })
+	decide := func(lines []string, processors int) (all []escalation.Decision) {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(processors))
-		w := newWorld(t, func(cfg *config.Config) { cfg.Decide.Rules = config.RuleSets{"default", "article"} })
-		for _, d := range w.handle(t, lines...).Decided {
+		deps := w.deps
+		deps.Memory = nil
+		result, err := New(w.cfg, deps).DryRun(t.Context(), linesOf(lines...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range result.Decided {
 			all = append(all, d.Decision)
 		}
 		return all
 	}
-	want := decide(1)
-	if len(want) < 100 || !slices.ContainsFunc(want, func(d escalation.Decision) bool { return d.Action == escalation.Seal }) {
-		t.Fatalf("%d decisions, none of them to seal", len(want))
+	if all := decide(lines, 1); len(all) < 100 || !slices.ContainsFunc(all, func(d escalation.Decision) bool { return d.Action == escalation.Seal }) {
+		t.Fatalf("%d decisions, none of them to seal", len(all))
 	}
-	for _, processors := range []int{1, 2, 2, 8, 8} {
-		if diff := cmp.Diff(want, decide(processors)); diff != "" {
-			t.Fatalf("with %d processors (-one +these):\n%s", processors, diff)
+	rapid.Check(t, func(r *rapid.T) {
+		some := rapid.Permutation(lines).Draw(r, "lines")[:rapid.IntRange(20, len(lines)).Draw(r, "how many")]
+		if diff := cmp.Diff(decide(some, 1), decide(some, rapid.IntRange(1, 8).Draw(r, "processors"))); diff != "" {
+			r.Fatalf("(-one processor +these):\n%s", diff)
 		}
-	}
+	})
 }
 
 func (w *world) ids(t testing.TB) (events, intents []string) {

@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
 	"custom-vault/internal/escalation"
@@ -191,11 +193,10 @@ func TestAReplayDecidesAsTheDaemonThatServedTheDay(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			random := rand.New(rand.NewPCG(rand.Uint64(), 0))
-			cfg := config.Default()
-			cfg.Clusters = []config.Cluster{{
-				Name: "prod", Nodes: []config.Node{{Name: "vault-1", Agent: "001"}}, Sources: []config.Source{{Agent: "001", Location: "/var/log/vault/audit.log", Kind: config.SourceAudit}},
-			}}
+			seed := rand.Uint64()
+			t.Log("seed", seed)
+			random := rand.New(rand.NewPCG(seed, 0))
+			cfg := oneCluster()
 			change(&cfg)
 			set := defaultRules(t)
 			var lines []string
@@ -218,4 +219,32 @@ func TestAReplayDecidesAsTheDaemonThatServedTheDay(t *testing.T) {
 			}
 		})
 	}
+}
+
+func oneCluster() config.Config {
+	cfg := config.Default()
+	cfg.Clusters = []config.Cluster{{
+		Name: "prod", Nodes: []config.Node{{Name: "vault-1", Agent: "001"}}, Sources: []config.Source{{Agent: "001", Location: "/var/log/vault/audit.log", Kind: config.SourceAudit}},
+	}}
+	return cfg
+}
+
+// The same holds for any part of a day, with any modes, batches and kills.
+func TestAReplayDecidesAsTheDaemonInAnyMode(t *testing.T) {
+	t.Parallel()
+	day, set := randomDay(t, rand.New(rand.NewPCG(1, 0)), 600), defaultRules(t)
+	mode := rapid.SampledFrom([]config.Mode{config.ModeArmed, config.ModeApprove, config.ModeObserve})
+	rapid.Check(t, func(r *rapid.T) {
+		cfg := armed(oneCluster())
+		cfg.Decide.Revoke, cfg.Decide.Disable, cfg.Decide.Seal = mode.Draw(r, "revoke"), mode.Draw(r, "disable"), mode.Draw(r, "seal")
+		const most = 120
+		lines := day[rapid.IntRange(0, len(day)-most).Draw(r, "from"):][:rapid.IntRange(most/4, most).Draw(r, "lines")]
+		kept, err := store.OpenReader(serve(t, cfg, set, lines, rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "batches and kills"), 0))))
+		must(t, err)
+		defer kept.Close()
+		got := try(t, Trial{Config: cfg, Rules: []*escalation.RuleSet{set}, Kept: kept, AsSet: true}, lines).Results[0]
+		if got.Otherwise > 0 || got.Same < len(lines)/2 {
+			r.Fatalf("%d decisions are the same, %d are not, of %d alerts", got.Same, got.Otherwise, len(lines))
+		}
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/escalation"
@@ -97,16 +98,14 @@ func TestTheReportDoesNotDependOnTheOrderOfLinesNorOnProcessors(t *testing.T) {
 	trial := Trial{Config: config.Default(), Rules: []*escalation.RuleSet{defaultRules(t)}}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	want := textOf(t, try(t, trial, lines))
-	for seed := range uint64(3) {
-		runtime.GOMAXPROCS(2)
-		mixed := shuffled(t, lines, trial.Config.Decide.StaleAfter, seed)
-		if d := cmp.Diff(want, textOf(t, try(t, trial, mixed))); d != "" {
-			t.Errorf("seed %d (-in order +shuffled):\n%s", seed, d)
+	rapid.Check(t, func(r *rapid.T) {
+		runtime.GOMAXPROCS(rapid.IntRange(1, 2).Draw(r, "processors"))
+		cut, seed := rapid.IntRange(0, len(lines)).Draw(r, "lines of the earlier file"), rapid.Uint64().Draw(r, "seed")
+		earlier, later := shuffled(t, lines[:cut], trial.Config.Decide.StaleAfter, seed), shuffled(t, lines[cut:], trial.Config.Decide.StaleAfter, seed)
+		if d := cmp.Diff(want, textOf(t, try(t, trial, later, earlier))); d != "" {
+			r.Fatalf("(-in order +shuffled):\n%s", d)
 		}
-		if d := cmp.Diff(want, textOf(t, try(t, trial, lines[150:], lines[:150]))); d != "" {
-			t.Errorf("two files (-one +two):\n%s", d)
-		}
-	}
+	})
 }
 
 // shuffled moves lines about, none behind one that is later by more than the lateness.
