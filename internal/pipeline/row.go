@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/goccy/go-json"
@@ -36,6 +37,7 @@ func (p *Pipeline) addRows(j *job) {
 	wait.All(len(j.rows), func(i int) {
 		rows[i], errs[i] = j.result.Decided[j.rows[i].decided].row(p.deps.Rules.Hash())
 	})
+	j.commit.Alerts = slices.Grow(j.commit.Alerts, len(rows))
 	for i, row := range rows {
 		if errs[i] != nil {
 			p.report(encodeFailure(&j.result.Decided[j.rows[i].decided], errs[i]))

@@ -59,6 +59,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	defer ticks.Stop()
 	looks := time.NewTicker(p.lookEvery)
 	defer looks.Stop()
+	var room []Decided // used again for each batch: 4 kB for each alert
 	for ctx.Err() == nil && reading.Err() == nil {
 		p.report(Heartbeat{})
 		select {
@@ -66,7 +67,10 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 			admitOthers()
 			j.backlog = j.full() && j.Until.IsZero()
 			behind := p.catchingUp.Load()
+			j.result.Decided = room
 			p.processWithRetry(ctx, j)
+			clear(j.result.Decided)
+			room = j.result.Decided[:0]
 			if behind && !p.catchingUp.Load() { // a daemon that crashes again and again may not live until the first tick
 				p.decideLeft(ctx)
 			}
