@@ -43,8 +43,8 @@ func TestFaultsAreFoundAndMendedByTheirCommands(t *testing.T) {
 	theDaemonTestsTheChain(ctx, t, stage)
 }
 
-// The canary passes honey paths without an alarm. When the agent stops, an event and the status name it. The event
-// has level 14, because the fault audit-device-none has just removed an audit device (row A7).
+// The canary passes honey paths without an alarm. When the agent stops, an event and the status name it. The event has
+// level 14, because the fault audit-device-none has just removed an audit device (row A7).
 func theDaemonTestsTheChain(ctx context.Context, t *testing.T, stage *planted.Stage) {
 	before := len(stage.All())
 	await := func(what string, fits func(service.Event) bool) service.Event {
