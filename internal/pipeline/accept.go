@@ -88,7 +88,7 @@ func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, e
 	}
 	accepted := make([]Accepted, 0, len(parsed))
 	for _, a := range parsed {
-		first := !known[a.Alert.Key] && !p.pending.keys[a.Alert.Key]
+		first := !known[a.Alert.Key] && !p.pending.have(a.Alert.Key)
 		p.report(Arrived{a.Source, a.Alert, first})
 		if first {
 			known[a.Alert.Key] = true // a second arrival may be in the same batch

@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,40 +10,70 @@ import (
 	"custom-vault/internal/store"
 )
 
-// pendingCommit is a commit that goes to the disk while the pipeline decides about the next batch. There is at most
-// one, and only in a backlog.
+// maxPending is how many commits may be on their way. Every few commits SQLite takes three times as long, for a
+// checkpoint; with room for one only, pipeline and disk would wait for each other in turns.
+const maxPending = 3
+
+// pendingCommits go to the disk in their order while the pipeline decides about the next batch. There are some only in
+// a backlog. After an error nothing more is committed: a later bookmark would skip the lines of the failed commit.
+type pendingCommits []*pendingCommit
+
 type pendingCommit struct {
 	keys    map[alert.Key]bool // of its alerts, which the store may not know yet
 	writing sync.WaitGroup
-	err     error
+	err     error // its own, or that of a commit before it
 }
 
-// wait returns when the commit is on the disk. After an error nothing more may be committed: a later bookmark would
-// skip the lines of this commit.
-func (c *pendingCommit) wait() error {
-	c.writing.Wait()
-	c.keys = nil
-	return c.err
-}
-
-// commit stores what a job has led to, behind the commit before it.
-func (p *Pipeline) commit(ctx context.Context, j *job) error {
-	if err := p.pending.wait(); err != nil || j.empty() {
-		return err
+// add runs write as soon as the commits before it are on the disk.
+func (q *pendingCommits) add(alerts []store.Alert, write func() error) {
+	next, before := &pendingCommit{keys: make(map[alert.Key]bool, len(alerts))}, slices.Clone(*q)
+	for i := range alerts {
+		next.keys[alerts[i].Key] = true
 	}
+	next.writing.Go(func() {
+		if next.err = before.wait(0); next.err == nil {
+			next.err = write()
+		}
+	})
+	*q = append(*q, next)
+}
+
+// wait returns when all commits but the last few are on the disk.
+func (q *pendingCommits) wait(but int) error {
+	n := len(*q) - but
+	if n <= 0 {
+		return nil
+	}
+	last := (*q)[n-1]
+	if last.writing.Wait(); last.err != nil {
+		return last.err
+	}
+	*q = slices.Delete(*q, 0, n)
+	return nil
+}
+
+func (q *pendingCommits) have(key alert.Key) bool {
+	return slices.ContainsFunc(*q, func(c *pendingCommit) bool { return c.keys[key] })
+}
+
+// commit stores what a job has led to, behind the commits before it.
+func (p *Pipeline) commit(ctx context.Context, j *job) error {
 	c := j.commit
 	// Decisions read incidents, intents and approvals from the store, so the next batch has to wait for these.
-	if !j.backlog || len(c.Incidents)+len(c.Intents)+len(c.Approvals) > 0 {
+	if !j.backlog || j.empty() || len(c.Incidents)+len(c.Intents)+len(c.Approvals) > 0 {
+		if err := p.pending.wait(0); err != nil || j.empty() {
+			return err
+		}
 		return p.write(ctx, c)
 	}
-	p.pending.keys = make(map[alert.Key]bool, len(c.Alerts))
-	for i := range c.Alerts {
-		p.pending.keys[c.Alerts[i].Key] = true
+	if err := p.pending.wait(maxPending - 1); err != nil {
+		return err
 	}
-	p.pending.writing.Go(func() {
-		if p.write(ctx, c) != nil {
-			p.pending.err = p.retry(ctx, func() error { return p.write(ctx, c) })
+	p.pending.add(c.Alerts, func() error {
+		if p.write(ctx, c) == nil {
+			return nil
 		}
+		return p.retry(ctx, func() error { return p.write(ctx, c) })
 	})
 	return nil
 }

@@ -35,17 +35,22 @@ func TestAnAlertOfAPendingCommitIsNotDecidedTwice(t *testing.T) {
 	t.Parallel()
 	w, disk := newWorld(t), make(chan struct{})
 	w.deps.Store = gated{w.store, func(store.Commit) error { <-disk; return nil }}
-	if err := w.process(t.Context(), w.backlogOf("1", ordinaryRead(1))); err != nil {
-		t.Fatal(err)
+	for n := range maxPending {
+		if err := w.process(t.Context(), w.backlogOf(fmt.Sprint(n), ordinaryRead(n))); err != nil {
+			t.Fatal(err)
+		}
 	}
-	next := w.backlogOf("2", ordinaryRead(1), ordinaryRead(2))
+	next := w.backlogOf("next", ordinaryRead(0), ordinaryRead(maxPending-1), ordinaryRead(maxPending))
 	err := w.prepare(t.Context(), next)
 	close(disk)
 	if err != nil || len(next.result.Decided) != 1 {
 		t.Errorf("%d decisions, want 1: %v", len(next.result.Decided), err)
 	}
-	if err := w.pending.wait(); err != nil {
+	if err := w.pending.wait(0); err != nil {
 		t.Error(err)
+	}
+	if mark, _, err := w.store.Bookmark(t.Context(), "alerts"); mark != fmt.Sprint(maxPending-1) {
+		t.Errorf("the last bookmark is %q: %v", mark, err)
 	}
 }
 
@@ -67,8 +72,13 @@ func TestNoBookmarkPassesACommitThatFails(t *testing.T) {
 	if err := w.process(ctx, w.backlogOf("1", ordinaryRead(1))); err != nil {
 		t.Fatal(err)
 	}
-	if w.process(t.Context(), w.backlogOf("2", ordinaryRead(2))) == nil {
-		t.Error("the second batch was taken")
+	for n := 2; n <= maxPending+2; n++ {
+		if err := w.process(t.Context(), w.backlogOf(fmt.Sprint(n), ordinaryRead(n))); (err == nil) != (n <= maxPending) {
+			t.Errorf("batch %d: %v", n, err)
+		}
+	}
+	if w.pending.wait(0) == nil {
+		t.Error("the last pending commit is taken for stored")
 	}
 	if mark, ok, err := w.store.Bookmark(t.Context(), "alerts"); ok || err != nil {
 		t.Errorf("the bookmark is %q: %v", mark, err)

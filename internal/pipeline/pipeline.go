@@ -125,7 +125,7 @@ type Pipeline struct {
 	nodes     map[[2]string][]string // by cluster and agent
 	incidents *otter.Cache[[2]string, *incident.Incident]
 
-	pending              pendingCommit
+	pending              pendingCommits
 	rulesKept            time.Time // when the store was last told which rules decide
 	keepEvery, lookEvery time.Duration
 	headStart            time.Duration

@@ -40,7 +40,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	jobs, better := make(chan *job), make(chan []answer) // unbuffered: work waits in files, not in memory
 	p.catchingUp.Store(true)
 	p.restoreWaits()
-	defer p.pending.writing.Wait()
+	defer func() { _ = p.pending.wait(0) }() // what is not kept is read again
 	readers, reading := errgroup.WithContext(ctx)
 	readers.Go(func() error { return p.retryLookups(reading, better) })
 	copying := make(chan func())
@@ -81,7 +81,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 		case <-ticks.C:
 			p.processWithRetry(ctx, p.newJob(Batch{}))
 		case copyPart := <-copying:
-			_ = p.pending.wait() // it fails only when ctx has ended
+			_ = p.pending.wait(0) // it fails only when ctx has ended
 			copyPart()
 		case <-reading.Done():
 		}
