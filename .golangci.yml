@@ -164,7 +164,7 @@ linters:
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal, desc: "a sender knows its destination, and not what an event tells"}
-          allow: [custom-vault/internal/outbox$, custom-vault/internal/wazuh$, custom-vault/internal/display$]
+          allow: [custom-vault/internal/outbox$, custom-vault/internal/versions$, custom-vault/internal/wazuh$, custom-vault/internal/display$]
         # From the bottom to the top: a package may import what is named, and none that stands above it.
         vaultcluster:
           files: ["**/internal/vaultcluster/*.go", "!$test"]

@@ -119,7 +119,7 @@ func (l *Lookout) judge(ctx context.Context, agent wazuhapi.Agent, rights wazuha
 		return Away, fmt.Sprintf("is %s%s", agent.Status, heard)
 	case silent > silentAfter:
 		return Away, "does not report any more" + heard
-	case agent.OlderThan(4, 2):
+	case agent.OlderThan("4.2"):
 		return TooOld, "runs " + agent.Version
 	}
 	return l.ask(ctx, agent.ID)

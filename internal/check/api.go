@@ -13,8 +13,10 @@ import (
 	"custom-vault/internal/halt"
 	"custom-vault/internal/health"
 	"custom-vault/internal/orderkey"
+	"custom-vault/internal/queuesocket"
 	"custom-vault/internal/secret"
 	"custom-vault/internal/smallfile"
+	"custom-vault/internal/versions"
 	"custom-vault/internal/wazuh"
 	"custom-vault/internal/wazuhapi"
 )
@@ -98,13 +100,13 @@ func (i *Installation) judgeAPI(info wazuhapi.Info, now time.Time) (found []heal
 		found = fault(health.APIClock, wazuhAPI, nil, "the clock of the Wazuh API differs from this machine's by %s", ahead.Abs().Round(time.Second))
 	}
 	switch {
-	case !before(version, "5.0.0"):
+	case !versions.Before(version, "5.0.0"):
 		return append(found, fault(health.WazuhUnsupported, "", nil, "the manager is Wazuh %s", version)...)
-	case series(version) != series(i.Config.Wazuh.Version) && (series(version) == "4.3" || series(i.Config.Wazuh.Version) == "4.3"):
-		with := health.With{"file": i.ConfigPath, "version": series(version)}
+	case queuesocket.DialectOf(version) != queuesocket.DialectOf(i.Config.Wazuh.Version):
+		with := health.With{"file": i.ConfigPath, "version": versions.Series(version)}
 		found = append(found, fault(health.WazuhVersion, "", with, "the manager is Wazuh %s, and wazuh.version says %s", version, i.Config.Wazuh.Version)...)
 	}
-	bugs := slices.DeleteFunc(managerBugs(), func(b hole) bool { return !before(version, b.mended) })
+	bugs := slices.DeleteFunc(managerBugs(), func(b hole) bool { return !versions.Before(version, b.mended) })
 	if len(bugs) > 0 {
 		found = append(found, fault(health.WazuhKnownBugs, "", nil, "Wazuh %s: %s (%s, mended in %s)", version, bugs[0].what, bugs[0].cve, bugs[0].mended)...)
 	}

@@ -1,10 +1,10 @@
 package check
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
 	"strings"
+
+	"custom-vault/internal/versions"
 )
 
 // hole is a known hole of HashiCorp's Vault. The ranges are those of the CVE records
@@ -33,11 +33,11 @@ func holes() []hole {
 func holesOf(version string) []hole {
 	number, edition, _ := strings.Cut(version, "+")
 	return slices.DeleteFunc(holes(), func(h hole) bool {
-		if before(number, h.since) || !before(number, h.mended) {
+		if versions.Before(number, h.since) || !versions.Before(number, h.mended) {
 			return true
 		}
 		return strings.HasPrefix(edition, "ent") && slices.ContainsFunc(h.enterprise, func(mended string) bool {
-			return series(mended) == series(number) && !before(number, mended)
+			return versions.Series(mended) == versions.Series(number) && !versions.Before(number, mended)
 		})
 	})
 }
@@ -48,26 +48,6 @@ func cves(known []hole) string {
 		names = append(names, h.cve)
 	}
 	return strings.Join(names, ", ")
-}
-
-// series is 1.21 for 1.21.4.
-func series(version string) string {
-	major, rest, _ := strings.Cut(version, ".")
-	minor, _, _ := strings.Cut(rest, ".")
-	return major + "." + minor
-}
-
-// before compares two versions by their numbers.
-func before(a, b string) bool { return slices.CompareFunc(numbers(a), numbers(b), cmp.Compare) < 0 }
-
-func numbers(version string) []int {
-	release, _, _ := strings.Cut(strings.TrimPrefix(version, "v"), "-") // 2.0.0-rc1
-	var all []int
-	for part := range strings.SplitSeq(release, ".") {
-		n, _ := strconv.Atoi(part) // what is no number is 0
-		all = append(all, n)
-	}
-	return all
 }
 
 // managerBugs are faults of releases of Wazuh that concern custom-vault, and the release that mends each.

@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/orderkey"
 	"custom-vault/internal/ossecconf"
 	"custom-vault/internal/setup"
+	"custom-vault/internal/wazuh"
 	"custom-vault/internal/wazuhmanager"
 )
 
@@ -80,7 +81,7 @@ func (i *Installation) orderKey(context.Context) ([]health.Found, error) {
 
 // nodeAgent checks that the manager knows the agent of a node, and tells it to read the audit log.
 func (i *Installation) nodeAgent(cluster config.Cluster, node config.Node, byGroup bool) (found []health.Found) {
-	if i.managerErr != nil || node.Agent == "" || node.Agent == "000" {
+	if i.managerErr != nil || node.Agent == "" || node.Agent == wazuh.Manager {
 		return nil
 	}
 	of := cluster.Name + "/" + node.Name

@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/report"
 	"custom-vault/internal/vaultclient"
 	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/versions"
 )
 
 // session is a cluster that is asked with the daemon's token.
@@ -89,7 +90,7 @@ func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fie
 	}
 	found = append(found, judgeRights(cluster, rights)...)
 	// Before 2.0.0 every Vault allows this, which is one of its known holes. Our token has no right to it.
-	if !status.OpenBao && !before(status.Version, "2.0.0") && !allows(rights, rekeyStatus, "read") && s.nodes.Knock(ctx, rekeyStatus) == vaultclient.None {
+	if !status.OpenBao && !versions.Before(status.Version, "2.0.0") && !allows(rights, rekeyStatus, "read") && s.nodes.Knock(ctx, rekeyStatus) == vaultclient.None {
 		found = append(found, fault(health.RekeyOpen, cluster.Name, health.OfNode(s.active), "cluster %s serves %s without checking the token", cluster.Name, rekeyStatus)...)
 	}
 	if len(v.Config.Wazuh.API.Addresses) > 0 && allows(rights, sealPolicy, "read") {

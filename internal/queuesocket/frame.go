@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -12,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/display"
+	"custom-vault/internal/versions"
 	"custom-vault/internal/wazuh"
 )
 
@@ -61,14 +61,7 @@ const (
 // DialectOf is the dialect of a Wazuh version, written "4.3.11", "v4.3.11" or "Wazuh v4.3.11". What cannot be read
 // counts as a version of today.
 func DialectOf(version string) Dialect {
-	version = strings.TrimPrefix(strings.TrimPrefix(strings.TrimSpace(version), "Wazuh "), "v")
-	parts := strings.SplitN(version, ".", 3)
-	if len(parts) < 2 {
-		return Escaped
-	}
-	major, err1 := strconv.Atoi(parts[0])
-	minor, err2 := strconv.Atoi(parts[1])
-	if err1 == nil && err2 == nil && major == 4 && minor <= 3 {
+	if !versions.Before(version, "4.0") && versions.Before(version, "4.4") && versions.Known(version) {
 		return Plain
 	}
 	return Escaped

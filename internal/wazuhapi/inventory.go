@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"custom-vault/internal/versions"
 	"custom-vault/internal/wazuh"
 )
 
@@ -95,12 +96,8 @@ func (c *Client) Agents(ctx context.Context, agents []wazuh.AgentID) ([]Agent, e
 }
 
 // OlderThan reports whether the agent surely runs an older release.
-func (a Agent) OlderThan(major, minor int) bool {
-	var has [2]int
-	if n, _ := fmt.Sscanf(a.Version, "Wazuh v%d.%d", &has[0], &has[1]); n < len(has) {
-		return false
-	}
-	return has[0] < major || has[0] == major && has[1] < minor
+func (a Agent) OlderThan(version string) bool {
+	return versions.Known(a.Version) && versions.Before(a.Version, version)
 }
 
 // Machine is where an agent runs.

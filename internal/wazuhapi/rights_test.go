@@ -71,8 +71,8 @@ func TestAnAgentSaysWhetherItRunsResponses(t *testing.T) {
 
 func TestReleasesOfAgentsAreCompared(t *testing.T) {
 	t.Parallel()
-	for version, older := range map[string]bool{"Wazuh v4.14.4": false, "Wazuh v4.2.0": false, "Wazuh v4.1.5": true, "Wazuh v3.13.6": true, "Wazuh v5.0.0": false, "": false, "4.1": false} {
-		if got := (Agent{Version: version}).OlderThan(4, 2); got != older {
+	for version, older := range map[string]bool{"Wazuh v4.14.4": false, "Wazuh v4.2.0": false, "Wazuh v4.1.5": true, "Wazuh v3.13.6": true, "Wazuh v5.0.0": false, "": false, "4.1": true, "Wazuh v4": false} {
+		if got := (Agent{Version: version}).OlderThan("4.2"); got != older {
 			t.Errorf("%q: %t", version, got)
 		}
 	}
