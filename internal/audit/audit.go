@@ -18,6 +18,7 @@ import (
 	"custom-vault/internal/display"
 	"custom-vault/internal/ledger"
 	"custom-vault/internal/recorded"
+	"custom-vault/internal/smallfile"
 	"custom-vault/internal/store"
 )
 
@@ -95,7 +96,7 @@ func readHead(path string) (*ledger.Anchor, error) {
 	if err != nil || !info.Mode().IsRegular() || info.Size() > maxHead {
 		return nil, err
 	}
-	text, err := os.ReadFile(path)
+	text, info, err := smallfile.ReadInfo(path, smallfile.Want{What: "head of the ledger", Most: maxHead})
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/orderkey"
 	"custom-vault/internal/ossecconf"
 	"custom-vault/internal/setup"
+	"custom-vault/internal/smallfile"
 	"custom-vault/internal/wazuh"
 	"custom-vault/internal/wazuhmanager"
 )
@@ -66,7 +67,7 @@ func (i *Installation) nodeFiles(of string, files setup.Prepared) (found []healt
 func (i *Installation) orderKey(context.Context) ([]health.Found, error) {
 	key := i.Config.Wazuh.API.OrderKeyFile
 	public := orderkey.Beside(key).Public()
-	text, err := os.ReadFile(public)
+	text, err := smallfile.Read(public, smallfile.Want{What: "public keys", Most: 64 << 10})
 	if err != nil || badAccess(key) || len(i.Config.Wazuh.API.Addresses) == 0 {
 		return nil, nil
 	}

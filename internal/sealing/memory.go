@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"custom-vault/internal/order"
+	"custom-vault/internal/smallfile"
 )
 
 // DefaultMemoryDir is relative to the agent's home, as DefaultReportFile is.
@@ -213,15 +214,7 @@ func (m *Memory) Advance(to order.Mark) error {
 
 // replace writes a file anew. A crash leaves the old one or the new one.
 func (m *Memory) replace(name, text string) error {
-	file, err := m.root.OpenFile(name+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return fmt.Errorf("memory of obeyed orders: %w", err)
-	}
-	_, err = file.WriteString(text)
-	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
-		err = errors.Join(m.root.Rename(name+".new", name), m.sync())
-	}
-	if err != nil {
+	if err := smallfile.ReplaceIn(m.root, name, []byte(text)); err != nil {
 		return fmt.Errorf("memory of obeyed orders: %w", err)
 	}
 	return nil

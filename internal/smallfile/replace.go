@@ -27,15 +27,34 @@ func ReplaceBy(path string, write func(fresh *os.File) error) (err error) {
 // is called until it takes the place of the old one: always the same name, in the same folder, so that crashes leave
 // one such file at most.
 func ReplaceVia(path, next string, write func(fresh *os.File) error) (err error) {
-	folder, err := os.Open(filepath.Dir(path))
+	root, err := os.OpenRoot(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(replaceIn(root, filepath.Base(path), filepath.Base(next), write), root.Close()); err != nil {
+		return fmt.Errorf("replace %s: %w", path, err)
+	}
+	return nil
+}
+
+// ReplaceIn is Replace in a folder that the caller has opened and checked.
+func ReplaceIn(root *os.Root, name string, content []byte) error {
+	return replaceIn(root, name, name+".new", func(fresh *os.File) error {
+		_, err := fresh.Write(content)
+		return err
+	})
+}
+
+func replaceIn(root *os.Root, name, next string, write func(fresh *os.File) error) (err error) {
+	folder, err := root.Open(".")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, folder.Close()) }()
-	if err := os.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := root.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	fresh, err := os.OpenFile(next, os.O_WRONLY|os.O_CREATE|os.O_EXCL|syscall.O_NOFOLLOW, 0o600)
+	fresh, err := root.OpenFile(next, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
@@ -45,13 +64,13 @@ func ReplaceVia(path, next string, write func(fresh *os.File) error) (err error)
 		err = write(fresh)
 	}
 	if err = errors.Join(err, fresh.Sync(), fresh.Close()); err != nil {
-		return errors.Join(err, os.Remove(next))
+		return errors.Join(err, root.Remove(next))
 	}
-	if there, err := os.Lstat(next); err != nil || !os.SameFile(there, written) {
-		return fmt.Errorf("replace %s: another process does so at the same time", path)
+	if there, err := root.Lstat(next); err != nil || !os.SameFile(there, written) {
+		return errors.New("another process does so at the same time")
 	}
-	if err := os.Rename(next, path); err != nil {
-		return errors.Join(err, os.Remove(next))
+	if err := root.Rename(next, name); err != nil {
+		return errors.Join(err, root.Remove(next))
 	}
 	return folder.Sync()
 }
