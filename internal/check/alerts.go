@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/alert"
 	"custom-vault/internal/health"
 	"custom-vault/internal/secret"
+	"custom-vault/internal/wait"
 )
 
 const (
@@ -29,10 +30,12 @@ const (
 )
 
 // alertsFile looks whether Wazuh writes alerts.json, and whether the daemon may read it.
-func (i *Installation) alertsFile(context.Context) ([]health.Found, error) {
+func (i *Installation) alertsFile(ctx context.Context) ([]health.Found, error) {
 	path := i.Config.Wazuh.AlertsFile()
 	if detached(path) != "" {
-		time.Sleep(relinks)
+		if !wait.For(ctx, relinks) {
+			return nil, ctx.Err()
+		}
 		if why := detached(path); why != "" {
 			return fault(health.AlertsDetached, "", nil, "%s %s", path, why), nil
 		}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // ours are words that our sentences have where a name may stand. A stranger who is called so is quoted.
@@ -68,4 +69,12 @@ func Age(passed time.Duration) string {
 		return strings.TrimSuffix(passed.Round(time.Minute).String(), "0s")
 	}
 	return fmt.Sprintf("%d days", int(passed.Hours()/24))
+}
+
+// Shorten cuts a text that is safe to show to at most most characters, not bytes. A cut is marked.
+func Shorten(text string, most int) string {
+	if utf8.RuneCountInString(text) <= most {
+		return text
+	}
+	return string([]rune(text)[:most-1]) + "…"
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
 
+	"custom-vault/internal/display"
 	"custom-vault/internal/observe"
 )
 
@@ -140,5 +141,5 @@ func explained(value any) string {
 	if len(words) == 0 {
 		return "none"
 	}
-	return clip(strings.Join(words, ", "), maxText)
+	return display.Shorten(strings.Join(words, ", "), maxText)
 }

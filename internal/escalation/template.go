@@ -69,7 +69,7 @@ func (t template) fill(e *evaluator) string {
 			out.WriteString(shownValue(value))
 		}
 	}
-	return clip(out.String(), maxText)
+	return display.Shorten(out.String(), maxText)
 }
 
 func shownValue(value any) string {
@@ -80,16 +80,9 @@ func shownValue(value any) string {
 		}
 		return display.Word(v, maxValue)
 	case []string:
-		return clip(display.Words(v, maxValue), 2*maxValue)
+		return display.Shorten(display.Words(v, maxValue), 2*maxValue)
 	case time.Duration:
 		return v.Round(time.Second).String()
 	}
 	return fmt.Sprint(value)
-}
-
-func clip(text string, most int) string {
-	if utf8.RuneCountInString(text) <= most {
-		return text
-	}
-	return string([]rune(text)[:most-1]) + "…"
 }

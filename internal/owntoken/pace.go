@@ -1,6 +1,10 @@
 package owntoken
 
-import "time"
+import (
+	"time"
+
+	"custom-vault/internal/wait"
+)
 
 // maxBackoff is the longest time between logins that are refused, or that give tokens which do not last.
 const maxBackoff = time.Minute
@@ -16,7 +20,7 @@ type loginPace struct {
 func (p *loginPace) due(now time.Time) bool { return !now.Before(p.next) }
 
 func (p *loginPace) refused(now time.Time) {
-	p.wait = min(max(2*p.wait, time.Second), maxBackoff)
+	p.wait = wait.Pace{First: time.Second, Most: maxBackoff}.Next(p.wait)
 	p.next = now.Add(jitter(p.wait))
 }
 

@@ -12,6 +12,9 @@ import (
 // Most.
 type Pace struct{ First, Most time.Duration }
 
+// Next is the wait that follows another one; the first follows 0. It is for a caller that must not block.
+func (p Pace) Next(last time.Duration) time.Duration { return min(max(2*last, p.First), p.Most) }
+
 // Retry tries until do succeeds or ctx ends. It returns what do returned last: nil means that it was done, also where
 // ctx ended meanwhile. failed may be nil; it is told of each try that is repeated, and when that will be.
 func (p Pace) Retry(ctx context.Context, do func() error, failed func(err error, again time.Duration)) error {

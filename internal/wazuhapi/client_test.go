@@ -135,7 +135,7 @@ func TestAgents(t *testing.T) {
 		t.Errorf("got %+v\nwant %+v", list, want)
 	}
 	list, err = c.Agents(t.Context(), []wazuh.AgentID{"999"})
-	if err != nil || len(list) != 1 || list[0].Problem != ReasonAgentUnknown || list[0].Status != StatusUnlisted {
+	if err != nil || len(list) != 1 || list[0].Problem != ReasonAgentUnknown || list[0].Status != "" {
 		t.Errorf("unknown agent: %+v, %v", list, err)
 	}
 	if seen := api.seen()[1]; seen.target != "/agents?agents_list=003,001,002,004&select=id,name,status,version,node_name,group,lastKeepAlive" {

@@ -15,13 +15,12 @@ import (
 // old.
 type AgentStatus string
 
-// The statuses that the API has, and one for those that it does not list.
+// The statuses that the API has. An agent that it does not list has none.
 const (
 	StatusActive         AgentStatus = "active"
 	StatusPending        AgentStatus = "pending"
 	StatusNeverConnected AgentStatus = "never_connected"
 	StatusDisconnected   AgentStatus = "disconnected"
-	StatusUnlisted       AgentStatus = ""
 )
 
 // Agent is what the manager knows of one agent.
