@@ -59,9 +59,9 @@ func NewLookout(manager Manager, now func() time.Time) *Lookout {
 	return &Lookout{manager: manager, now: now, hung: make(map[wazuh.AgentID]time.Time)}
 }
 
-// Look asks the manager about agents, and those agents themselves that are connected. An error says that the manager
+// Check asks the manager about agents, and those agents themselves that are connected. An error says that the manager
 // did not tell.
-func (l *Lookout) Look(ctx context.Context, agents []wazuh.AgentID) (unready []Unready, err error) {
+func (l *Lookout) Check(ctx context.Context, agents []wazuh.AgentID) (unready []Unready, err error) {
 	rights, err := l.manager.Rights(ctx)
 	if err != nil {
 		return nil, err

@@ -99,7 +99,7 @@ func TestAnAgentThatWouldNotObeyIsFoundBeforeItIsNeeded(t *testing.T) {
 			{"008", "never_connected", "", in, time.Time{}},
 		},
 	}
-	unready, err := lookoutOf(t, m, func() time.Time { return now }).Look(t.Context(), []wazuh.AgentID{"001", "002", "003", "004", "005", "006", "007", "008", "009"})
+	unready, err := lookoutOf(t, m, func() time.Time { return now }).Check(t.Context(), []wazuh.AgentID{"001", "002", "003", "004", "005", "006", "007", "008", "009"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +126,7 @@ func TestAnAgentThatWouldNotObeyIsFoundBeforeItIsNeeded(t *testing.T) {
 func TestAUserWhoSeesNoAgentIsToldApart(t *testing.T) {
 	t.Parallel()
 	for policies, want := range map[string]Obstacle{may: Unseen, `"active-response:command":{"agent:id:002":"allow"},`: NotPermitted} {
-		unready, err := lookoutOf(t, &managed{policies: policies, refused: true}, time.Now).Look(t.Context(), []wazuh.AgentID{"001"})
+		unready, err := lookoutOf(t, &managed{policies: policies, refused: true}, time.Now).Check(t.Context(), []wazuh.AgentID{"001"})
 		if err != nil || len(unready) != 1 || unready[0].Obstacle != want {
 			t.Errorf("%s: %+v, %v", policies, unready, err)
 		}
@@ -143,7 +143,7 @@ func TestAnAgentThatHangsIsLeftAloneForAWhile(t *testing.T) {
 		t.Helper()
 		now = now.Add(after)
 		m.agents, m.asked = []row{{"001", "active", "Wazuh v4.14.4", []string{"vault"}, now}}, nil
-		unready, err := lookout.Look(t.Context(), []wazuh.AgentID{"001"})
+		unready, err := lookout.Check(t.Context(), []wazuh.AgentID{"001"})
 		if err != nil || len(unready) != 1 || unready[0].Obstacle != Away {
 			t.Errorf("%+v, %v", unready, err)
 		}
@@ -160,7 +160,7 @@ func TestAManagerThatDoesNotTellIsAnError(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if unready, err := lookoutOf(t, &managed{policies: may}, time.Now).Look(ctx, []wazuh.AgentID{"001"}); !errors.Is(err, context.Canceled) {
+	if unready, err := lookoutOf(t, &managed{policies: may}, time.Now).Check(ctx, []wazuh.AgentID{"001"}); !errors.Is(err, context.Canceled) {
 		t.Errorf("%+v, %v", unready, err)
 	}
 }

@@ -178,8 +178,8 @@ func (d *Desk) overtaken(a Approval, now time.Time) (Change, error) {
 	return Change{At: now, Approval: &a, Instead: &fresh, Events: []outbox.Message{message}}, nil
 }
 
-// lookEvery is how often it is looked for approvals whose time is over.
-const lookEvery = time.Second
+// pollEvery is how often it is looked for approvals whose time is over.
+const pollEvery = time.Second
 
 // Run ends approvals that nobody answers in time, and asks anew where a new configuration changes the plan, until ctx
 // ends.
@@ -188,7 +188,7 @@ func (d *Desk) Run(ctx context.Context) error {
 		if err := d.reviewWaiting(ctx); err != nil && ctx.Err() == nil {
 			d.Report(report.Failure("response: approvals cannot be read or changed; the daemon tries again", err, nil))
 		}
-		wait.For(ctx, lookEvery)
+		wait.For(ctx, pollEvery)
 	}
 	return nil
 }

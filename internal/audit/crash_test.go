@@ -54,7 +54,7 @@ func (v *vault) Carry(_ context.Context, order response.Order) (response.Receipt
 	return response.Receipt{Delivery: response.Sent}, err
 }
 
-func (v *vault) Look(context.Context, string, string) (sealwatch.NodeStatus, error) {
+func (v *vault) Probe(context.Context, string, string) (sealwatch.NodeStatus, error) {
 	return sealwatch.NodeStatus{Sealed: v.sealed.Load()}, nil
 }
 

@@ -83,7 +83,7 @@ func Agents(ctx context.Context, lookout *activeresponse.Lookout, clusters []con
 	if len(agents) == 0 {
 		return nil, nil
 	}
-	unready, err := lookout.Look(ctx, agents)
+	unready, err := lookout.Check(ctx, agents)
 	for _, agent := range unready {
 		for _, node := range nodes[agent.Agent] {
 			node.Unready = agent

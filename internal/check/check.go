@@ -24,7 +24,7 @@ import (
 type probe struct {
 	thing string // what is looked at, for people: a file, an address
 	// look says what is wrong with it. An error says why it could not be looked at, which is no fault.
-	look func(context.Context) ([]health.Found, error)
+	run func(context.Context) ([]health.Found, error)
 }
 
 // probeTime bounds each probe. The Wazuh API gives up on an agent after 10 s.
@@ -114,7 +114,7 @@ func runProbes(ctx context.Context, probes []probe) (found []health.Found, unsee
 	answers := make(chan answer, len(probes)) // nobody waits to give one, not even a probe that comes too late
 	for at, probe := range probes {
 		go func() {
-			found, err := probe.look(ctx)
+			found, err := probe.run(ctx)
 			answers <- answer{at, found, err}
 		}()
 	}

@@ -42,7 +42,7 @@ func (d *Daemon) Conditions(ctx context.Context, who unixsocket.Peer, c response
 	nodes := make([]control.Condition, len(cluster.Nodes))
 	for i, node := range cluster.Nodes {
 		looking.Go(func() {
-			status, err := inst.seals.Look(ctx, cluster.Name, node.Name)
+			status, err := inst.seals.Probe(ctx, cluster.Name, node.Name)
 			nodes[i] = answers(node.Name, status.Sealed, err)
 		})
 	}
@@ -87,7 +87,7 @@ func (r readiness) api() control.Condition {
 
 // agents are whether the agent of each node would carry out an order; nothing where the API has not told.
 func (r readiness) agents(cluster config.Cluster) (all []control.Condition) {
-	if !r.looked {
+	if !r.checked {
 		return nil
 	}
 	for _, node := range cluster.Nodes {

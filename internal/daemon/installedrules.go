@@ -10,22 +10,22 @@ import (
 	"custom-vault/internal/wazuhrules"
 )
 
-// lookAtRulesEvery is how often the manager's rules are read again: somebody may install others while the daemon runs.
-const lookAtRulesEvery = time.Minute
+// checkRulesEvery is how often the manager's rules are read again: somebody may install others while the daemon runs.
+const checkRulesEvery = time.Minute
 
 // installedRules knows which ids our rules have on the manager, and who else has one of them.
 type installedRules struct {
-	mu     sync.Mutex
-	looked time.Time
-	found  wazuhrules.Installed
+	mu      sync.Mutex
+	checked time.Time
+	found   wazuhrules.Installed
 }
 
 // refresh reads the manager's rules, unless that was done lately.
 func (r *installedRules) refresh(cfg config.Config, now time.Time) (clashes []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.looked.IsZero() || now.Sub(r.looked) >= lookAtRulesEvery {
-		r.looked = now
+	if r.checked.IsZero() || now.Sub(r.checked) >= checkRulesEvery {
+		r.checked = now
 		if found, err := wazuhrules.At(cfg.Wazuh.Home); err == nil || found.There {
 			r.found = found // else what was known before is still the best guess
 		}

@@ -31,11 +31,11 @@ func TestRulesAreLookedAtAgain(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(rules, "misp.xml"), []byte(misp), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if clashes := r.refresh(cfg, now.Add(lookAtRulesEvery)); len(clashes) != 1 || !strings.Contains(clashes[0], "rule 100621 is also in misp.xml") {
+	if clashes := r.refresh(cfg, now.Add(checkRulesEvery)); len(clashes) != 1 || !strings.Contains(clashes[0], "rule 100621 is also in misp.xml") {
 		t.Errorf("with the rules of a feed: %q", clashes)
 	}
 	install(110600)
-	if clashes := r.refresh(cfg, now.Add(2*lookAtRulesEvery)); len(clashes) > 0 || r.meaning("110621") != "100621" {
+	if clashes := r.refresh(cfg, now.Add(2*checkRulesEvery)); len(clashes) > 0 || r.meaning("110621") != "100621" {
 		t.Errorf("moved: %q; 110621 means %s", clashes, r.meaning("110621"))
 	}
 	if err := os.Mkdir(filepath.Join(rules, "feed.xml"), 0o700); err != nil { // which is no file that can be read
@@ -48,7 +48,7 @@ func TestRulesAreLookedAtAgain(t *testing.T) {
 	if err := os.RemoveAll(rules); err != nil {
 		t.Fatal(err)
 	}
-	r.refresh(cfg, now.Add(3*lookAtRulesEvery))
+	r.refresh(cfg, now.Add(3*checkRulesEvery))
 	if r.meaning("100621") != "100621" {
 		t.Errorf("without rules 100621 means %s", r.meaning("100621"))
 	}

@@ -69,13 +69,13 @@ func (h hashing) Hash(ctx context.Context, device, value string) (string, vaultc
 	return h.lookups.Hash(ctx, device, value)
 }
 
-// lookForToken is how often it is looked whether somebody has made the token.
-const lookForToken = 5 * time.Second
+// tokenPollEvery is how often it is looked whether somebody has made the token.
+const tokenPollEvery = 5 * time.Second
 
 // run keeps the token alive until ctx ends, once there is one.
 func (s *stopper) run(ctx context.Context) {
 	for !s.offered() {
-		if !wait.For(ctx, lookForToken) {
+		if !wait.For(ctx, tokenPollEvery) {
 			return
 		}
 	}

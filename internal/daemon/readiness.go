@@ -25,7 +25,7 @@ const (
 type readiness struct {
 	noLogin string // why the Wazuh API refuses our login
 	noAPI   string // why it does not answer
-	looked  bool
+	checked bool
 	unready []health.Unready
 }
 
@@ -44,7 +44,7 @@ func (r readiness) again(every time.Duration) time.Duration {
 // was changed, or an agent stopped, before Vault has to be sealed.
 func (inst *instance) watchReadiness(ctx context.Context) {
 	if state := sealState(inst.cfg); inst.api == nil || state != "armed" && state != "approve" {
-		inst.monitor.setReadiness(readiness{looked: true})
+		inst.monitor.setReadiness(readiness{checked: true})
 		return
 	}
 	lookout := activeresponse.NewLookout(inst.api, time.Now)
@@ -71,6 +71,6 @@ func (inst *instance) checkReadiness(ctx context.Context, lookout *activerespons
 	} else if err != nil {
 		return readiness{noAPI: err.Error()}
 	}
-	found.looked = true
+	found.checked = true
 	return found
 }

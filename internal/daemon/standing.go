@@ -23,7 +23,7 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 	m.mu.Lock()
 	inst, troubles := m.instance, maps.Clone(m.sourceErrors)
 	f := health.Standing{At: time.Now(), Started: m.started, Refused: m.refused, Retention: m.retention}
-	f.Responding.NoLogin, f.Responding.NoAPI, f.Responding.Unready, f.Responding.Looked = m.readiness.noLogin, m.readiness.noAPI, m.readiness.unready, m.readiness.looked
+	f.Responding.NoLogin, f.Responding.NoAPI, f.Responding.Unready, f.Responding.Looked = m.readiness.noLogin, m.readiness.noAPI, m.readiness.unready, m.readiness.checked
 	f.Dated = slices.Collect(maps.Values(m.recordsAhead))
 	for name, why := range m.closed {
 		f.Closed = append(f.Closed, health.Endpoint{Name: name, Why: why})

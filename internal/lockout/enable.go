@@ -33,8 +33,8 @@ func Ends() []string { return []string{endEnabled, endBefore, endLeft, endLonger
 // givenUpAfter is how long an entity is waited for whose cluster is not in the configuration any more.
 const givenUpAfter = 24 * time.Hour
 
-// lookEvery is how often it is looked whose time is over.
-const lookEvery = time.Second
+// pollEvery is how often it is looked whose time is over.
+const pollEvery = time.Second
 
 // Run enables entities again when their time is over, until ctx ends. What came to its end while nobody ran, or while
 // Vault did not answer, is done late.
@@ -48,7 +48,7 @@ func (d *Desk) Run(ctx context.Context) error {
 			d.overdue.Set(why)
 		}
 		_ = d.revokeLateOrphans(ctx) // what has failed is tried at the next look
-		wait.For(ctx, lookEvery)
+		wait.For(ctx, pollEvery)
 	}
 	return nil
 }

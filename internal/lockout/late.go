@@ -19,7 +19,7 @@ const lateFor = 10 * time.Minute
 func (d *Desk) revokeLateOrphans(ctx context.Context) error {
 	plans, err := d.Store.Revocations(ctx, d.Now().Add(-lateFor))
 	if len(plans) == 0 {
-		clear(d.looked)
+		clear(d.checked)
 	}
 	for _, plan := range plans {
 		alive, failed := d.livesOn(ctx, plan)
@@ -48,14 +48,14 @@ func (d *Desk) livesOn(ctx context.Context, plan response.Plan) (alive bool, err
 	}
 	for _, child := range then.accessors[1:] {
 		key := plan.ID + " " + child
-		if then.known(aToken+child) || d.looked[key] {
+		if then.known(aToken+child) || d.checked[key] {
 			continue
 		}
 		who, err := c.Who(ctx, child)
 		if err != nil && !errors.Is(err, vaultcluster.ErrGone) && !errors.Is(err, vaultcluster.ErrUnknown) {
 			return false, err // it is looked at again
 		}
-		d.looked[key] = true
+		d.checked[key] = true
 		alive = alive || err == nil && madeByToken(who) && c.Spares(who) == ""
 	}
 	return alive, nil

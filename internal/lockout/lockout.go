@@ -110,7 +110,7 @@ type Config struct {
 type Desk struct {
 	Config
 	overdue *report.Trouble // an entity stays disabled whose time is over
-	looked  map[string]bool // see livesOn; Run alone has it
+	checked map[string]bool // see livesOn; Run alone has it
 }
 
 // New returns a desk.
@@ -127,7 +127,7 @@ func New(cfg Config) *Desk {
 	if cfg.EventsWritten == nil {
 		cfg.EventsWritten = func() {}
 	}
-	return &Desk{Config: cfg, looked: make(map[string]bool), overdue: report.NewTrouble(cfg.Report, cfg.Now, "response", "entities that were disabled for a time are enabled again")}
+	return &Desk{Config: cfg, checked: make(map[string]bool), overdue: report.NewTrouble(cfg.Report, cfg.Now, "response", "entities that were disabled for a time are enabled again")}
 }
 
 // Overdue says why an entity stays disabled whose time is over; empty: none does.

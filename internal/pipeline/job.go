@@ -27,7 +27,7 @@ type job struct {
 	identified []Identified
 	commit     store.Commit
 	result     Result
-	looked     []alert.Key // alerts that were left to a response, and are not any more once this is kept
+	settled    []alert.Key // alerts that were left to a response, and are not any more once this is kept
 
 	dry          bool           // only decisions are wanted: nothing is kept
 	rows         []unwritten    // of decided alerts

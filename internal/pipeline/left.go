@@ -14,8 +14,8 @@ import (
 const maxLeft = 16
 
 const (
-	// lookEvery is how often the pipeline checks whether a response has ended for which alerts wait.
-	lookEvery = time.Second
+	// pollEvery is how often the pipeline checks whether a response has ended for which alerts wait.
+	pollEvery = time.Second
 	// askedWithin is how soon nodes are surely asked again whether they are sealed.
 	askedWithin = 5 * time.Second
 )
@@ -97,7 +97,7 @@ func (p *Pipeline) decideLeft(ctx context.Context) {
 		j.identified = append(j.identified, in)
 	}
 	if p.processWithRetry(ctx, j) {
-		p.left = slices.DeleteFunc(p.left, func(d Decided) bool { return slices.Contains(j.looked, d.Alert.Key) })
+		p.left = slices.DeleteFunc(p.left, func(d Decided) bool { return slices.Contains(j.settled, d.Alert.Key) })
 	}
 }
 
@@ -113,7 +113,7 @@ func (p *Pipeline) decideAfterResponse(j *job, in Identified, snap *snapshot) {
 		p.addLate(j, in, snap)
 	}
 	j.commit.Waits = append(j.commit.Waits, store.Wait{Key: in.Alert.Key, Awaits: awaitsResponse})
-	j.looked = append(j.looked, in.Alert.Key)
+	j.settled = append(j.settled, in.Alert.Key)
 }
 
 // isSealed says whether the nodes have just said that the cluster is sealed. Then the evidence may be of its last

@@ -161,7 +161,7 @@ func TestWaitingAlertsAreDecidedAsSoonAsTheDaemonHasCaughtUp(t *testing.T) {
 	w.endPlan(t, plan, response.PlanFailed, w.clock.now())
 	w.restart(t)
 	acted := make(chan int, 10)
-	w.lookEvery, w.deps.Committed = time.Hour, func(_, intents int) { acted <- intents }
+	w.pollEvery, w.deps.Committed = time.Hour, func(_, intents int) { acted <- intents }
 	stop, ended := running(t, w, scriptOf("alerts", nil))
 	for await(t, acted, "a response") == 0 {
 		continue

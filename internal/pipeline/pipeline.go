@@ -127,7 +127,7 @@ type Pipeline struct {
 
 	pending              pendingCommits
 	rulesKept            time.Time // when the store was last told which rules decide
-	keepEvery, lookEvery time.Duration
+	keepEvery, pollEvery time.Duration
 	headStart            time.Duration
 	noSourcesReported    string      // the day of the last report
 	otherManagerReported time.Time   // when it was last reported that another manager acts
@@ -181,7 +181,7 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 		indexed[cluster.Name], noSources[cluster.Name] = cluster.HashIndex.Enabled, len(cluster.Sources) == 0
 	}
 	return &Pipeline{
-		Memory: deps.Memory, urgent: make(chan struct{}), cfg: cfg, deps: deps, report: deps.Report, keepEvery: keepEvery, lookEvery: lookEvery,
+		Memory: deps.Memory, urgent: make(chan struct{}), cfg: cfg, deps: deps, report: deps.Report, keepEvery: keepEvery, pollEvery: pollEvery,
 		headStart: headStart, indexed: indexed, noSources: noSources, nodes: nodesOf(cfg.Clusters),
 		armed: inMode(cfg.Decide, config.ModeArmed), approve: inMode(cfg.Decide, config.ModeApprove), budgets: Budgets(cfg.Decide),
 		incidents: otter.Must(&otter.Options[[2]string, *incident.Incident]{MaximumSize: 10_000}),

@@ -57,8 +57,8 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	}
 	ticks := time.NewTicker(tick) // also where batches come without a pause
 	defer ticks.Stop()
-	looks := time.NewTicker(p.lookEvery)
-	defer looks.Stop()
+	polls := time.NewTicker(p.pollEvery)
+	defer polls.Stop()
 	var room []Decided // used again for each batch: 4 kB for each alert
 	for ctx.Err() == nil && reading.Err() == nil {
 		p.report(Heartbeat{})
@@ -76,7 +76,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 			}
 		case found := <-better:
 			p.decideAgain(ctx, found)
-		case <-looks.C:
+		case <-polls.C:
 			p.decideLeft(ctx)
 		case <-ticks.C:
 			p.processWithRetry(ctx, p.newJob(Batch{}))

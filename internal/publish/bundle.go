@@ -187,21 +187,21 @@ func (p *Publisher) putAside(ctx context.Context, r *round) error {
 	return nil
 }
 
-// lookForOld is how often the outbox is searched for events that are given up because they wait too long, or are too
+// expireEvery is how often the outbox is searched for events that are given up because they wait too long, or are too
 // many.
-const lookForOld = 10 * time.Second
+const expireEvery = 10 * time.Second
 
 // giveUpOld gives up what is of no use any more. So a dead destination costs no more than Most events.
 func (p *Publisher) giveUpOld(ctx context.Context) error {
 	now := time.Now()
-	if p.cfg.Most == 0 || now.Sub(p.looked) < lookForOld {
+	if p.cfg.Most == 0 || now.Sub(p.checked) < expireEvery {
 		return nil
 	}
 	late, over, err := p.outbox.GiveUp(ctx, now.Add(-p.cfg.GiveUpAfter), p.cfg.Most)
 	if err != nil {
 		return p.outboxError(ctx, "give up old events", err)
 	}
-	p.looked = now
+	p.checked = now
 	for loss, n := range map[outbox.Loss]int{outbox.LossLate: late, outbox.LossFull: over} {
 		if n > 0 {
 			p.cfg.Report(GaveUpOld{p.cfg.To, n, loss})

@@ -71,7 +71,7 @@ type Publisher struct {
 	wake    wait.Signal
 	pace    *rate.Limiter
 	refused bool      // the destination has taken nothing since it refused
-	looked  time.Time // for old events
+	checked time.Time // for old events
 }
 
 // New makes the publisher of a destination that acknowledges nothing: only the event's echo in alerts.json proves that

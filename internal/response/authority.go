@@ -44,7 +44,7 @@ type Trigger struct {
 func (t Trigger) Detail() (string, error) {
 	text, err := json.Marshal(t)
 	if err != nil {
-		return "", fmt.Errorf("encode the ground of an intent: %w", err)
+		return "", fmt.Errorf("encode the trigger of an intent: %w", err)
 	}
 	return string(text), nil
 }
@@ -83,7 +83,7 @@ func ByArmedDecision(intent Intent) (Authority, error) {
 	case !escalation.Carries(d.Action) || d.Action > d.Wanted:
 		return Authority{}, fmt.Errorf("the decision is to %s, which is no response that can be sent", d.Action)
 	case intent.Action != d.Action:
-		return Authority{}, fmt.Errorf("the intent is to %s, its ground is a decision to %s", intent.Action, d.Action)
+		return Authority{}, fmt.Errorf("the intent is to %s, its trigger is a decision to %s", intent.Action, d.Action)
 	}
 	return Authority{action: d.Action, orderedBy: "rule " + cmp.Or(d.By, d.Rule), trigger: trigger.since(intent.Created)}, nil
 }
@@ -131,7 +131,7 @@ func checkedTrigger(intent Intent) (trigger Trigger, err error) {
 		return trigger, fmt.Errorf("intent %s is not carried out: %w", intent.ID, errChanged)
 	}
 	if err := json.Unmarshal([]byte(intent.Detail), &trigger); err != nil {
-		return trigger, fmt.Errorf("read the ground of an intent: %w", err)
+		return trigger, fmt.Errorf("read the trigger of an intent: %w", err)
 	}
 	return trigger, nil
 }

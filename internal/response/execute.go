@@ -37,7 +37,7 @@ type execution struct {
 	probed     map[string]bool        // nodes that have answered once, or not in time
 	ordering   map[wazuh.AgentID]bool // agents with an order on its way
 	asked      time.Time              // when the nodes were last asked
-	looked     time.Time              // when checkUndone last ran
+	checked    time.Time              // when checkUndone last ran
 	stuckSince time.Time              // since when no order closes what is open; zero: it may
 	reports    int                    // of agents that were entered
 	saved      []NodeState            // as the store has them
@@ -206,7 +206,7 @@ func (c *execution) probeNodes(ctx context.Context) {
 			asked, cancel := context.WithTimeout(ctx, limit)
 			defer cancel()
 			began := c.Now()
-			status, err := c.Prober.Look(asked, c.plan.Cluster, name)
+			status, err := c.Prober.Probe(asked, c.plan.Cluster, name)
 			leads := true
 			if lost && err == nil && !status.Sealed && status.Raft {
 				follows, failed := c.Prober.Leads(asked, c.plan.Cluster, name)

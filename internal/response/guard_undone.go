@@ -13,10 +13,10 @@ const undoneAfter = 3 * time.Second
 // checkUndone stops a plan if the cluster was sealed after the evidence, and somebody has unsealed it since. Orders are
 // not repeated for a while, and meanwhile the plan would be in the way of a response to what happens now.
 func (c *execution) checkUndone(ctx context.Context) error {
-	if c.plan.Work.Stopped != "" || len(c.probed) < len(c.plan.Work.Nodes) || c.Now().Sub(c.looked) < time.Second {
+	if c.plan.Work.Stopped != "" || len(c.probed) < len(c.plan.Work.Nodes) || c.Now().Sub(c.checked) < time.Second {
 		return nil
 	}
-	c.looked = c.Now()
+	c.checked = c.Now()
 	evidence := c.plan.Work.Trigger.Evidence.alert()
 	state, err := c.stateFor(ctx, c.plan)
 	if err != nil {

@@ -38,7 +38,7 @@ func (t Trigger) because() string {
 	return ""
 }
 
-// triggerOf reads the ground of an intent. What cannot be read of it is left out: what is done is recorded all the
+// triggerOf reads the trigger of an intent. What cannot be read of it is left out: what is done is recorded all the
 // same.
 func triggerOf(detail, act string) (t Trigger) {
 	_ = json.Unmarshal([]byte(detail), &t)

@@ -114,7 +114,7 @@ func (p *activePlan) again(at time.Time) (Intent, error) {
 	trigger.Evidence.Alerted, trigger.Evidence.Recorded = at, at // that it serves again is new, and no seal before covers it
 	detail, err := json.Marshal(trigger)
 	if err != nil {
-		return Intent{}, fmt.Errorf("encode the ground of an intent: %w", err)
+		return Intent{}, fmt.Errorf("encode the trigger of an intent: %w", err)
 	}
 	return Intent{ID: "int-again-" + p.ID, Cluster: p.Cluster, Action: p.Action, Severity: commanded, Created: at, Detail: string(detail)}.Summed(), nil
 }

@@ -16,8 +16,8 @@ import (
 
 // Prober asks a node itself.
 type Prober interface {
-	// Look asks whether it is sealed.
-	Look(ctx context.Context, cluster, node string) (sealwatch.NodeStatus, error)
+	// Probe asks whether it is sealed.
+	Probe(ctx context.Context, cluster, node string) (sealwatch.NodeStatus, error)
 	// Leads asks whether it leads its cluster.
 	Leads(ctx context.Context, cluster, node string) (bool, error)
 	// Words are what the nodes of a cluster last said, by their names. They are asked every few seconds.

@@ -307,7 +307,7 @@ func TestAnIntentThatIsNotItsGroundIsDropped(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.respond(t)
-		if last := w.last(t); len(w.sent()) != 0 || last.state != "held" || last.detail != "the intent is to disable, its ground is a decision to seal" {
+		if last := w.last(t); len(w.sent()) != 0 || last.state != "held" || last.detail != "the intent is to disable, its trigger is a decision to seal" {
 			t.Errorf("orders %q, told %+v", w.sent(), last)
 		}
 	})

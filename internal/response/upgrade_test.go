@@ -28,7 +28,7 @@ type vaults struct {
 
 var agentOf = map[string]wazuh.AgentID{"prod": "001", "staging": "002", "dev": "003"}
 
-func (v *vaults) Look(_ context.Context, cluster, _ string) (sealwatch.NodeStatus, error) {
+func (v *vaults) Probe(_ context.Context, cluster, _ string) (sealwatch.NodeStatus, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return sealwatch.NodeStatus{Sealed: v.sealed[cluster] != ""}, nil

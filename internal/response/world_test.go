@@ -116,7 +116,7 @@ type world struct {
 	raft   bool             // the nodes' storage
 }
 
-func (w *world) Look(ctx context.Context, cluster, name string) (sealwatch.NodeStatus, error) {
+func (w *world) Probe(ctx context.Context, cluster, name string) (sealwatch.NodeStatus, error) {
 	w.mu.Lock()
 	n := w.nodes[name]
 	n.asked++

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// lookTime is how long the other nodes have to answer. One that does not is taken for one that may lead.
-	lookTime = time.Second
+	// probeTime is how long the other nodes have to answer. One that does not is taken for one that may lead.
+	probeTime = time.Second
 	// headStart is how long the agent of the node that leads has to seal it, before others tell it to seal.
 	headStart = time.Second
 	// othersTime is how long the other nodes are looked at when those of this host are sealed: a node that has crashed
@@ -54,7 +54,7 @@ func (c *cluster) poll(ctx context.Context) view {
 }
 
 func pollMembers(ctx context.Context, others []member) view {
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
 	defer cancel()
 	var (
 		mu    sync.Mutex

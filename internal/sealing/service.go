@@ -161,7 +161,7 @@ func (c controlled) isStopped(ctx context.Context) bool {
 	if u.Port() == "" {
 		host = net.JoinHostPort(u.Hostname(), "443")
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
 	defer cancel()
 	connection, err := new(net.Dialer).DialContext(ctx, "tcp", host)
 	if err == nil {

@@ -119,7 +119,7 @@ func (w *Watch) follow(ctx context.Context, cluster, node string) {
 
 // ask asks a node for all that it says of itself. That it does not answer says nothing about seals.
 func (w *Watch) ask(ctx context.Context, cluster, node string) {
-	if status, err := w.Look(ctx, cluster, node); !status.Sealed && err == nil {
+	if status, err := w.Probe(ctx, cluster, node); !status.Sealed && err == nil {
 		_, _ = w.Leads(ctx, cluster, node)
 	}
 }
@@ -148,8 +148,8 @@ func (w *Watch) Leads(ctx context.Context, cluster, node string) (bool, error) {
 	return !since.IsZero(), nil
 }
 
-// Look asks a node whether it is sealed.
-func (w *Watch) Look(ctx context.Context, cluster, node string) (NodeStatus, error) {
+// Probe asks a node whether it is sealed.
+func (w *Watch) Probe(ctx context.Context, cluster, node string) (NodeStatus, error) {
 	within, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
 	asked := w.cfg.Now()

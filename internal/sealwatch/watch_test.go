@@ -134,7 +134,7 @@ func TestAnswersToAPlanAreHeard(t *testing.T) {
 				t.Errorf("before %s is sealed: %+v", node, got)
 			}
 			v.say(node, NodeStatus{Raft: true, Sealed: true})
-			if status, err := w.Look(t.Context(), "prod", node); !status.Sealed || err != nil {
+			if status, err := w.Probe(t.Context(), "prod", node); !status.Sealed || err != nil {
 				t.Errorf("%s: %+v, %v", node, status, err)
 			}
 		}
