@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -13,6 +14,9 @@ import (
 type transaction struct {
 	s   *Store
 	ctx context.Context // never ends: see write
+	// failed is the first error of a statement. SQLite may have rolled back by itself then, as on a full disk, and
+	// would commit each further statement alone. So none is run.
+	failed error
 
 	before map[alert.Key]bool // alerts of this commit that were handled already
 }
@@ -35,7 +39,7 @@ func (s *Store) writeRoutine(ctx context.Context, f func(*transaction) error) er
 	// No done channel: the driver would start a goroutine for each statement to watch it.
 	w := &transaction{s: s, ctx: context.WithoutCancel(ctx), before: make(map[alert.Key]bool)}
 	if err := w.whole(f); err != nil {
-		_ = w.exec(rollbackWrite) // it fails where SQLite has rolled back by itself, as on a full disk
+		_, _ = s.writer.ExecContext(w.ctx, rollbackWrite) // it fails where SQLite has rolled back by itself
 		return err
 	}
 	s.writes.Add(1)
@@ -82,24 +86,33 @@ func (w *transaction) changed(query string, args ...any) (int64, error) {
 	return result.RowsAffected()
 }
 
-func (w *transaction) run(query string, args []any) (sql.Result, error) {
-	if prepared := w.s.prepared[query]; prepared != nil {
-		return prepared.ExecContext(w.ctx, args...)
+func (w *transaction) run(query string, args []any) (result sql.Result, err error) {
+	switch prepared := w.s.prepared[query]; {
+	case w.failed != nil:
+	case prepared != nil:
+		result, w.failed = prepared.ExecContext(w.ctx, args...)
+	default:
+		result, w.failed = w.s.writer.ExecContext(w.ctx, query, args...)
 	}
-	return w.s.writer.ExecContext(w.ctx, query, args...)
+	return result, w.failed
 }
 
 // row asks for one row.
-func (w *transaction) row(query string, args ...any) *sql.Row {
+func (w *transaction) row(query string, args ...any) (row *sql.Row) {
 	if prepared := w.s.prepared[query]; prepared != nil {
-		return prepared.QueryRowContext(w.ctx, args...)
+		row = prepared.QueryRowContext(w.ctx, args...)
+	} else {
+		row = w.s.writer.QueryRowContext(w.ctx, query, args...)
 	}
-	return w.s.writer.QueryRowContext(w.ctx, query, args...)
+	w.failed = cmp.Or(w.failed, row.Err())
+	return row
 }
 
 // rows asks for any number of rows.
 func (w *transaction) rows(query string, args ...any) (*sql.Rows, error) {
-	return w.s.writer.QueryContext(w.ctx, query, args...)
+	rows, err := w.s.writer.QueryContext(w.ctx, query, args...)
+	w.failed = cmp.Or(w.failed, err)
+	return rows, err
 }
 
 // nextSeq gives the next place in the outbox. It does not go by the clock, which may be set back.
