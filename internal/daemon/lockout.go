@@ -69,7 +69,7 @@ func (h hashing) Hash(ctx context.Context, device, value string) (string, vaultc
 	return h.lookups.Hash(ctx, device, value)
 }
 
-// tokenPollEvery is how often it is looked whether somebody has made the token.
+// tokenPollEvery is how often the daemon checks whether somebody has made the token.
 const tokenPollEvery = 5 * time.Second
 
 // run keeps the token alive until ctx ends, once there is one.
