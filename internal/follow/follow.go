@@ -37,6 +37,7 @@ type Follower struct {
 	done        []Done     // of the journal, by name; shared with bookmarks, so never changed in place
 	left        []Position // of alerts.json's last files that were given up
 	since       time.Time
+	answered    bool      // Next has returned a batch
 	caughtUp    time.Time // when nothing was left that could be read; at first, when it was opened
 	moved       bool      // the bookmark has moved since Next returned it
 	lastProblem string
@@ -125,9 +126,9 @@ func (f *Follower) Next(ctx context.Context, lim Limits) (Batch, error) {
 			b.Since, b.Until = f.caughtUp, time.Time{}
 			f.collect(ctx, lim, &b)
 			full, spent := b.full(lim), f.opt.Now().Sub(begun)
-			quiet := f.opt.Quiet > 0 && spent >= f.opt.Quiet && !b.Until.IsZero()
+			quiet := f.opt.Quiet > 0 && (spent >= f.opt.Quiet || !f.answered) && !b.Until.IsZero()
 			if len(b.Items) > 0 || f.moved && (full || spent >= f.opt.Progress) || quiet {
-				f.moved = false
+				f.moved, f.answered = false, true
 				b.After = f.Position()
 				return b, nil
 			}

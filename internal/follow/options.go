@@ -50,7 +50,8 @@ type Options struct {
 	// down. Default 5 s.
 	Progress time.Duration
 	// Quiet is how long Next waits at most for something to come, before it returns an empty batch that says until when
-	// there was nothing; 0 is for ever.
+	// there was nothing; 0 is for ever. The first call does not wait so long: its caller learns at once that nothing is
+	// left from before.
 	Quiet time.Duration
 	// CaughtUp is when an earlier follower of the source had last read all that there was; by default it is now.
 	CaughtUp time.Time
