@@ -55,9 +55,12 @@ func (r *requests) add(n LogEntry, now time.Time) {
 		return
 	}
 	o, waits := r.byNumber[n.Number]
+	other, taken := r.known[n.ID]
 	switch {
 	case n.ID == "" && waits:
 		o.answered = true
+	case taken && waits: // its record came first, and was taken for that of another request: it stands for that one now
+		o.At, o.answered = other, true
 	case n.ID != "":
 		r.known[n.ID] = now
 		if waits {
@@ -126,7 +129,8 @@ func (r *requests) isKnown(record *alert.Record, cluster string) bool {
 // explain finds the request that a record with an unknown id is of, the nearest in time, and takes it: it explains no
 // second one. At first only a request will do that has been answered, and a record from an address that is known as
 // ours. With last, a request that was not answered will do as well, and an answered one explains a record from any
-// address: its record must have come by now, and no other one did.
+// address: its record must have come by now, and no other one did. A record that is nearest to a request without an
+// answer waits for that one: the failed request that it could take has a record of its own.
 func (r *requests) explain(a *alert.Alert, cluster string, last bool) (number string, ok bool) {
 	from := r.addresses[cluster]
 	ours := from[a.Record.RemoteAddress]
@@ -135,7 +139,7 @@ func (r *requests) explain(a *alert.Alert, cluster string, last bool) (number st
 	for _, o := range r.byKind[kindOf(cluster, a.Record.Operation, a.Record.Path)] {
 		switch {
 		case o.answered && (ours || last):
-		case !o.answered && last && (ours || len(from) == 0):
+		case !o.answered && (ours || len(from) == 0):
 		default:
 			continue
 		}
@@ -143,7 +147,7 @@ func (r *requests) explain(a *alert.Alert, cluster string, last bool) (number st
 			nearest, distance = o, d
 		}
 	}
-	if nearest == nil {
+	if nearest == nil || !nearest.answered && !last {
 		return "", false
 	}
 	r.close(nearest)
