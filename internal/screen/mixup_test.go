@@ -30,7 +30,9 @@ func (l *alike) Read(time.Time) (entries []LogEntry, since time.Time) {
 	return entries, time.Time{}
 }
 
-func (l *alike) Found(number, id string) { l.unread = append(l.unread, LogEntry{Number: number, ID: id}) }
+func (l *alike) Found(number, id string) {
+	l.unread = append(l.unread, LogEntry{Number: number, ID: id})
+}
 
 func (l *alike) send(number string) time.Time {
 	l.unread = append(l.unread, LogEntry{Sent: &Request{Number: number, Cluster: "prod", Operation: "update", Path: "sys/capabilities-accessor", At: l.now}})

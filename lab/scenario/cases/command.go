@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/tidwall/gjson"
 )
@@ -18,7 +19,11 @@ type command struct {
 	Exit      *int   `yaml:"exit"`
 	Says      Words  `yaml:"says"`
 	NeverSays Words  `yaml:"never_says"`
+	Retry     bool   `yaml:"retry"`
 }
+
+// retryFor is how long a command with retry is run again until it says what it has to.
+const retryFor = time.Minute
 
 func (c *command) do(ctx context.Context, p *stage) error {
 	args := strings.Fields(c.Run)
@@ -32,6 +37,10 @@ func (c *command) do(ctx context.Context, p *stage) error {
 		}
 	}
 	out, err := p.Service.Run(ctx, args[1:]...)
+	for began := time.Now(); c.Retry && err == nil && !c.Says.in(out.Stdout+out.Stderr) && time.Since(began) < retryFor; {
+		time.Sleep(250 * time.Millisecond)
+		out, err = p.Service.Run(ctx, args[1:]...)
+	}
 	if err != nil {
 		return err
 	}
