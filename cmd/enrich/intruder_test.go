@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -118,6 +119,26 @@ func audited(r vaultfake.Request) []string {
 	return lines
 }
 
+// audit writes the alerts about all requests to the fake so far, and then about each new one until the test ends.
+func (m *manager) audit(t *testing.T, fake *vaultfake.Server) {
+	t.Helper()
+	written := 0
+	catchUp := func() {
+		for _, r := range fake.Requests()[written:] {
+			write(t, m.alerts, audited(r)...)
+			written++
+		}
+	}
+	catchUp()
+	var auditing sync.WaitGroup
+	t.Cleanup(auditing.Wait)
+	auditing.Go(func() {
+		for ; t.Context().Err() == nil; time.Sleep(50 * time.Millisecond) { // the fake has nothing to wait on
+			catchUp()
+		}
+	})
+}
+
 // The daemon, commands beside it, one that is killed and a daemon that is killed ask Vault about tokens that live,
 // tokens that are gone, entities that are gone, and get no answer. Vault writes a record of each. Then somebody else
 // asks.
@@ -161,9 +182,7 @@ func TestOnlyTheIntruderIsTakenForOne(t *testing.T) {
 	}
 	release()
 	m.serve(t)
-	for _, r := range fake.Requests() {
-		write(t, m.alerts, audited(r)...)
-	}
+	m.audit(t, fake)
 	if n := len(fake.Requests()); n < 12 {
 		t.Errorf("only %d requests", n)
 	}

@@ -58,6 +58,8 @@ type PendingSuspect struct {
 	Cluster string
 	Until   time.Time
 	Own     bool // when it was judged: the token is ours
+
+	sentBefore int // how many requests we had sent when the alert came
 }
 
 // New returns a screen that knows what is noted. self is asked anew each time: tokens are renewed.
@@ -109,11 +111,13 @@ func (s *Screen) Judge(a *alert.Alert, cluster string, now time.Time) Verdict {
 	case !nobody:
 		return Foreign
 	}
-	if s.explain(a, cluster, false) {
+	s.explainWaiting()
+	w := PendingSuspect{Alert: a, Cluster: cluster, Until: now.Add(SuspectTimeout), sentBefore: s.requests.sent}
+	if s.explain(w, false) {
 		return Lookup
 	}
 	if verdict != Foreign {
-		s.suspects = append(s.suspects, PendingSuspect{Alert: a, Cluster: cluster, Until: now.Add(SuspectTimeout)})
+		s.suspects = append(s.suspects, w)
 	}
 	return verdict
 }
@@ -134,24 +138,44 @@ func (own Self) isPeer(actor alert.Actor) bool {
 	return actor.Accessor != "" && slices.Contains(own.Peers, actor.Accessor) || actor.EntityID != "" && slices.Contains(own.Peers, actor.EntityID)
 }
 
-// explain says whether a request of ours whose answer brought no id explains the record. s.mu is held.
-func (s *Screen) explain(a *alert.Alert, cluster string, last bool) bool {
-	if !s.requests.remember(a) { // its own request is not in the log: it would use up that of another record
+// explain says whether a request of ours explains the record. s.mu is held.
+func (s *Screen) explain(w PendingSuspect, last bool) bool {
+	if s.requests.isKnown(w.Alert.Record, w.Cluster) {
+		return true
+	}
+	if !s.requests.remember(w.Alert) { // its own request is not in the log: it would use up that of another record
 		return false
 	}
-	number, ok := s.requests.explain(a, cluster, last)
+	number, ok := s.requests.explain(w, last)
 	if ok {
-		s.log.Found(number, a.Record.RequestID)
+		s.log.Found(number, w.Alert.Record.RequestID)
 	}
 	return ok
+}
+
+// explainWaiting lets the suspects take their requests, in the order in which they came. A later record has more
+// requests to choose from, so it must not choose first. s.mu is held.
+func (s *Screen) explainWaiting() {
+	if !s.requests.changed {
+		return
+	}
+	for _, w := range s.suspects {
+		s.requests.isKnown(w.Alert.Record, w.Cluster) // learns our addresses
+	}
+	s.requests.changed = false
+	for _, w := range s.suspects {
+		s.explain(w, false)
+	}
 }
 
 // Restore takes up suspects that were waiting when the process before this one ended. However its clock stood, none
 // waits for longer than a new one.
 func (s *Screen) Restore(waiting []PendingSuspect, now time.Time) {
+	s.Read(now)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range waiting {
+		w.sentBefore = s.requests.sentUntil(w.kind(), w.Until.Add(-SuspectTimeout))
 		if most := now.Add(SuspectTimeout); w.Until.After(most) {
 			w.Until = most
 		}
@@ -166,11 +190,12 @@ func (s *Screen) Due(now time.Time) (intruders []PendingSuspect, settled []alert
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.reported, func(_ string, at time.Time) bool { return now.Sub(at) > 2*SuspectTimeout })
+	s.explainWaiting()
 	early := len(s.suspects) - MaxSuspects
 	waiting := s.suspects[:0]
 	for i, w := range s.suspects {
 		over := !w.Until.After(now) || i < early
-		ours := s.requests.isKnown(w.Alert.Record, w.Cluster) || s.explain(w.Alert, w.Cluster, over)
+		ours := s.explain(w, over)
 		if !ours && !over {
 			waiting = append(waiting, w)
 			continue

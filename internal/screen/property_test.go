@@ -1,0 +1,251 @@
+package screen
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+)
+
+const ourAddress = "10.0.0.1"
+
+// fate is what becomes of a request of ours.
+type fate string
+
+const (
+	succeeds     fate = "succeeds"
+	fails        fate = "fails"
+	losesAnswer  fate = "loses its answer"
+	neverArrives fate = "never arrives"
+)
+
+// exchange plays requests that differ only in their ids, their answers and their audit records, in simulated time.
+type exchange struct {
+	clock time.Duration // how far Vault's clock is ahead
+	lag   time.Duration // from Vault's audit log to the daemon
+	steps []step
+
+	screen  *Screen
+	now     time.Time
+	log     []LogEntry
+	read    int
+	accused map[string]time.Duration // request id: when
+}
+
+type step struct {
+	at time.Duration
+	do func()
+}
+
+func (e *exchange) Read(time.Time) ([]LogEntry, time.Time) {
+	fresh := e.log[e.read:]
+	e.read = len(e.log)
+	return fresh, time.Time{}
+}
+
+func (e *exchange) Found(number, id string) { e.log = append(e.log, LogEntry{Number: number, ID: id}) }
+
+func (e *exchange) at(at time.Duration, do func()) { e.steps = append(e.steps, step{at, do}) }
+
+// send plans a request of ours. It needs oneWay to reach Vault, and its answer needs as long.
+func (e *exchange) send(at, oneWay time.Duration, f fate) {
+	id := fmt.Sprintf("%d (at %s, %s)", len(e.steps), at, f)
+	e.at(at, func() {
+		e.log = append(e.log, LogEntry{Sent: &Request{Number: id, Cluster: "prod", Operation: "read", Path: "p", At: e.now}})
+	})
+	if answer, comes := map[fate]string{succeeds: id, fails: ""}[f]; comes {
+		e.at(at+2*oneWay, func() { e.Found(id, answer) })
+	}
+	if f != neverArrives {
+		e.audit(at+oneWay, id, ourAddress)
+	}
+}
+
+func (e *exchange) audit(at time.Duration, id, address string) {
+	e.at(at+e.lag, func() {
+		e.screen.Read(e.now)
+		for _, kind := range []string{"request", "response"} {
+			a := from(address, request("our-accessor", "", id, kind))
+			a.Timestamp, a.Record.Time = e.now, now.Add(at+e.clock)
+			e.screen.Judge(a, "prod", e.now)
+		}
+	})
+}
+
+// start plans a start of the daemon. It keeps only the log and the suspects. Its first request is about its own token.
+func (e *exchange) start(at time.Duration) {
+	e.at(at, func() {
+		var waiting []PendingSuspect
+		if e.screen != nil {
+			for _, w := range e.screen.suspects {
+				waiting = append(waiting, PendingSuspect{Alert: w.Alert, Cluster: w.Cluster, Until: w.Until})
+			}
+		}
+		e.screen, e.read = New(self, e), 0
+		e.screen.Restore(waiting, e.now)
+	})
+	e.send(at, time.Millisecond, succeeds)
+}
+
+func (e *exchange) play() map[string]time.Duration {
+	byTime := func(a, b step) int { return cmp.Compare(a.at, b.at) }
+	e.accused = make(map[string]time.Duration)
+	for at, end := time.Second, slices.MaxFunc(e.steps, byTime).at+2*SuspectTimeout; at < end; at += time.Second {
+		e.at(at, func() {
+			intruders, _ := e.screen.Due(e.now)
+			for _, w := range intruders {
+				e.accused[w.Alert.Record.RequestID] = at
+			}
+		})
+	}
+	slices.SortStableFunc(e.steps, byTime)
+	for _, s := range e.steps {
+		e.now = now.Add(s.at)
+		s.do()
+	}
+	return e.accused
+}
+
+// conditions are the values to draw from, in milliseconds.
+type conditions struct {
+	clock, lag, pause, oneWay []time.Duration
+	restarts                  bool
+}
+
+var (
+	// With these, each record is nearer in time to its own request than to any other, and our address is known.
+	calm = conditions{
+		clock: []time.Duration{0, 50, -50}, lag: []time.Duration{0, 1000, 20_000},
+		pause: []time.Duration{300, 1000, 20_000, 50_000}, oneWay: []time.Duration{1, 50},
+	}
+	rough = conditions{
+		clock: []time.Duration{0, 2000, -2000, 40_000, -40_000, 3_600_000, -3_600_000}, lag: []time.Duration{0, 1000, 20_000, 50_000},
+		pause: []time.Duration{1, 300, 1000, 20_000, 50_000}, oneWay: []time.Duration{1, 175, 2500}, restarts: true,
+	}
+)
+
+// draw draws series of requests with these fates, and restarts between them. It also returns a time within them.
+func (c conditions) draw(t *rapid.T, fates ...fate) (e *exchange, within time.Duration) {
+	one := func(name string, choices []time.Duration) time.Duration {
+		return rapid.SampledFrom(choices).Draw(t, name) * time.Millisecond
+	}
+	e = &exchange{lag: one("lag", c.lag), clock: one("clock", c.clock)}
+	e.start(0)
+	var end time.Duration
+	for range rapid.IntRange(1, 6).Draw(t, "series") {
+		f, pause, oneWay := rapid.SampledFrom(fates).Draw(t, "fate"), one("pause", c.pause), one("one way", c.oneWay)
+		for range rapid.SampledFrom([]int{1, 2, 10, int(min(150, 150*time.Second/pause))}).Draw(t, "requests") {
+			end += pause
+			e.send(end, oneWay, f)
+		}
+		if c.restarts && rapid.IntRange(0, 4).Draw(t, "restart") == 4 {
+			e.start(end)
+		}
+	}
+	return e, end * time.Duration(rapid.IntRange(1, 100).Draw(t, "percent")) / 100
+}
+
+func TestNoRequestOfOursIsAccused(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		e, _ := rough.draw(t, fails, succeeds, losesAnswer, neverArrives)
+		if accused := e.play(); len(accused) > 0 {
+			t.Fatalf("accused: %v", accused)
+		}
+	})
+}
+
+func TestAThiefAtAnotherAddressIsNamedWithinAMinute(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		e, at := calm.draw(t, fails, succeeds, losesAnswer, neverArrives)
+		e.audit(at, "thief", "10.9.9.9")
+		if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 || accused["thief"] > at+time.Minute {
+			t.Fatalf("the theft is at %s; accused: %v", at, accused)
+		}
+	})
+}
+
+func TestAThiefHidesBehindNoRequestThatReachedVault(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		e, at := rough.draw(t, fails, succeeds, losesAnswer)
+		e.audit(at, "thief", rapid.SampledFrom([]string{ourAddress, "10.9.9.9"}).Draw(t, "address"))
+		if accused := e.play(); len(accused) == 0 {
+			t.Fatalf("the theft at %s is not reported", at)
+		}
+	})
+}
+
+// Vault is 350 ms away, so each record is nearer in time to the next request than to its own.
+func TestALongFloodOfFailedLookupsIsNoIntruder(t *testing.T) {
+	t.Parallel()
+	e := &exchange{lag: time.Second}
+	e.start(0)
+	for at := time.Second; at < 3*time.Minute; at += 200 * time.Millisecond {
+		e.send(at, 175*time.Millisecond, fails)
+	}
+	if accused := e.play(); len(accused) > 0 {
+		t.Errorf("accused: %v", accused)
+	}
+}
+
+func TestLaterRequestsDoNotDelayTheReportOfAThief(t *testing.T) {
+	t.Parallel()
+	for _, f := range []fate{succeeds, fails, losesAnswer, neverArrives} {
+		e := &exchange{lag: 2 * time.Second}
+		e.start(0)
+		e.audit(time.Second, "thief", ourAddress)
+		for at := 5 * time.Second; at < 5*time.Minute; at += time.Second {
+			e.send(at, 600*time.Millisecond, f)
+		}
+		if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 || accused["thief"] > time.Minute {
+			t.Errorf("each later request %s; accused: %v", f, accused)
+		}
+	}
+}
+
+func TestARequestThatNeverArrivedHidesNoThiefMinutesLater(t *testing.T) {
+	t.Parallel()
+	e := new(exchange)
+	e.start(0)
+	e.send(time.Second, time.Millisecond, neverArrives)
+	for at := time.Second; at < 5*time.Minute; at += time.Second {
+		e.send(at, time.Millisecond, succeeds)
+	}
+	e.audit(recordAfter+2*time.Second, "thief", ourAddress)
+	if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 {
+		t.Errorf("accused: %v", accused)
+	}
+}
+
+func TestALostAnswerAmongManyErrorsIsNoIntruder(t *testing.T) {
+	t.Parallel()
+	for _, lag := range []time.Duration{time.Second, 50 * time.Second} {
+		e := &exchange{lag: lag}
+		e.start(0)
+		e.send(time.Second, time.Millisecond, losesAnswer)
+		for at := 20 * time.Second; at < 5*time.Minute; at += 20 * time.Second {
+			e.send(at, time.Millisecond, fails)
+		}
+		if accused := e.play(); len(accused) > 0 {
+			t.Errorf("records come after %s; accused: %v", lag, accused)
+		}
+	}
+}
+
+// Our record is nearer to the request that never arrived. If it took that one, the failed one would explain the thief.
+func TestOurRecordLeavesNoFailedRequestToAThief(t *testing.T) {
+	t.Parallel()
+	e := &exchange{lag: time.Second}
+	e.start(0)
+	e.send(time.Second, 175*time.Millisecond, fails)
+	e.send(1200*time.Millisecond, time.Millisecond, neverArrives)
+	e.audit(2*time.Second, "thief", "10.9.9.9")
+	if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 {
+		t.Errorf("accused: %v", accused)
+	}
+}
