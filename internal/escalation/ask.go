@@ -164,7 +164,7 @@ func (l *review) cools(a asking, in Input, after func(observe.Asked) bool) bool 
 // merge puts what was found now before what was found earlier by the same rules. What fails now does not hide what was
 // done earlier.
 func merge(now, earlier []observe.Signal) []observe.Signal {
-	merged := slices.Clone(now)
+	merged := append(make([]observe.Signal, 0, len(now)+len(earlier)), now...)
 	for _, old := range earlier {
 		if !slices.ContainsFunc(now, func(s observe.Signal) bool {
 			return old.Same && s.Rule == old.Rule && s.Row == old.Row && (s.Done || !old.Done)

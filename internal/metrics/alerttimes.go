@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"hash/maphash"
 	"sync"
 	"time"
 )
@@ -13,37 +14,42 @@ const maxAlertTimes = 20_000
 // that were under way: they are sent and seen without being measured.
 type alertTimes struct {
 	mu    sync.Mutex
-	byID  map[string]time.Time
-	order []string // a ring
+	seed  maphash.Seed
+	byID  map[uint64]int64 // hash of the event's id: Unix microseconds. Without pointers, the garbage collector skips it
+	order []uint64         // a ring
 	next  int
 }
 
-func newAlertTimes() *alertTimes { return &alertTimes{byID: make(map[string]time.Time)} }
+func newAlertTimes() *alertTimes {
+	return &alertTimes{seed: maphash.MakeSeed(), byID: make(map[uint64]int64)}
+}
 
 func (t *alertTimes) put(id string, at time.Time) {
+	key := maphash.String(t.seed, id)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.order) < maxAlertTimes {
-		t.order = append(t.order, id)
+		t.order = append(t.order, key)
 	} else {
 		delete(t.byID, t.order[t.next])
-		t.order[t.next] = id
+		t.order[t.next] = key
 		t.next = (t.next + 1) % maxAlertTimes
 	}
-	t.byID[id] = at
+	t.byID[key] = at.UnixMicro()
 }
 
 func (t *alertTimes) get(id string) (time.Time, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	found, ok := t.byID[id]
-	return found, ok
+	at, ok := t.byID[maphash.String(t.seed, id)]
+	return time.UnixMicro(at), ok
 }
 
 func (t *alertTimes) take(id string) (time.Time, bool) {
+	key := maphash.String(t.seed, id)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	found, ok := t.byID[id]
-	delete(t.byID, id)
-	return found, ok
+	at, ok := t.byID[key]
+	delete(t.byID, key)
+	return time.UnixMicro(at), ok
 }

@@ -42,6 +42,7 @@ type arrivals struct {
 	mu    sync.Mutex
 	open  map[[8]byte]sourceSet // by the first bytes of the key, which is a hash
 	order []opened              // oldest first
+	began time.Time             // when a line came while none was open
 	hours [2]tally              // the last whole stretch and the current one
 	until time.Time             // of the current one
 	count func(name string)
@@ -49,7 +50,7 @@ type arrivals struct {
 
 type opened struct {
 	key [8]byte
-	at  time.Time
+	at  time.Duration // since began
 }
 
 type tally [len(arrivalNames)]int
@@ -78,8 +79,11 @@ func (a *arrivals) arrived(source string, key alert.Key, at time.Time) {
 		if len(a.order) >= maxOpenLines {
 			a.close(maxOpenLines / 4)
 		}
+		if len(a.order) == 0 {
+			a.began = at
+		}
 		a.open[short] = by
-		a.order = append(a.order, opened{short, at})
+		a.order = append(a.order, opened{short, at.Sub(a.began)})
 	case before != by:
 		a.open[short] = before | by
 	}
@@ -88,7 +92,7 @@ func (a *arrivals) arrived(source string, key alert.Key, at time.Time) {
 // settle counts the lines that were waited for long enough. a.mu is held.
 func (a *arrivals) settle(now time.Time) {
 	n := 0
-	for n < len(a.order) && now.Sub(a.order[n].at) >= otherSourceWithin {
+	for n < len(a.order) && now.Sub(a.began)-a.order[n].at >= otherSourceWithin {
 		n++
 	}
 	if n > 0 {

@@ -99,7 +99,7 @@ func (s *state) remember(of habit, sum uint64, today uint16) bool {
 		}
 	}
 	if number < mostHabits[of] {
-		s.Habits = append(s.Habits, next)
+		s.Habits = append(roomForOne(s.Habits), next)
 	} else {
 		*s.forgot(of) = max(*s.forgot(of), dayOfHabit(s.Habits[oldest]))
 		s.Habits[oldest] = next

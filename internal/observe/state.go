@@ -55,7 +55,15 @@ func (s *state) insert(next deed) act {
 
 // put keeps the order of time. Most acts are the latest.
 func (s *state) put(a act) {
-	s.Acts = slices.Insert(s.Acts, s.until(a.At), a)
+	s.Acts = slices.Insert(roomForOne(s.Acts), s.until(a.At), a)
+}
+
+// roomForOne grows a full list by an eighth. append would double it, and these lists are most of the daemon's memory.
+func roomForOne[T any](list []T) []T {
+	if len(list) < cap(list) {
+		return list
+	}
+	return append(slices.Grow([]T(nil), len(list)+len(list)/8+2), list...)
 }
 
 // until is how many acts were not after a time.
@@ -82,7 +90,7 @@ func (s *state) placeNumber(p place) uint16 {
 			p.WhatNumber = known.WhatNumber
 		}
 	}
-	s.Places = append(s.Places, p)
+	s.Places = append(roomForOne(s.Places), p)
 	return uint16(n)
 }
 
