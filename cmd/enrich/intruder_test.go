@@ -114,6 +114,9 @@ func audited(r vaultfake.Request) []string {
 	for _, kind := range []string{"request", "response"} {
 		line := strings.NewReplacer(`\"operation\":\"update\"`, `\"operation\":\"`+operation+`\",\"remote_address\":\"127.0.0.1\"`, "response", kind, `"1.`, `"1.`+kind+"-").
 			Replace(ours(r.ID, r.Path, time.Now()))
+		if accessor, asks := r.Body["accessor"]; asks && accessor != "our-accessor" { // the fake knows no other
+			line = strings.Replace(line, `\"type\":\"response`, `\"error\":\"invalid accessor\",\"type\":\"response`, 1)
+		}
 		lines = append(lines, line)
 	}
 	return lines

@@ -8,9 +8,14 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"custom-vault/internal/alert"
 )
 
-const ourAddress = "10.0.0.1"
+const (
+	ourAddress = "10.0.0.1"
+	lookupPath = "auth/token/lookup-accessor"
+)
 
 // fate is what becomes of a request of ours.
 type fate string
@@ -19,8 +24,12 @@ const (
 	succeeds     fate = "succeeds"
 	fails        fate = "fails"
 	losesAnswer  fate = "loses its answer"
+	losesError   fate = "loses its error"
+	losesRecords fate = "fails, and its records are lost"
 	neverArrives fate = "never arrives"
 )
+
+var allFates = []fate{fails, succeeds, losesAnswer, losesError, losesRecords, neverArrives}
 
 // exchange plays requests that differ only in their ids, their answers and their audit records, in simulated time.
 type exchange struct {
@@ -32,6 +41,7 @@ type exchange struct {
 	now     time.Time
 	log     []LogEntry
 	read    int
+	since   time.Time
 	accused map[string]time.Duration // request id: when
 }
 
@@ -43,7 +53,7 @@ type step struct {
 func (e *exchange) Read(time.Time) ([]LogEntry, time.Time) {
 	fresh := e.log[e.read:]
 	e.read = len(e.log)
-	return fresh, time.Time{}
+	return fresh, e.since
 }
 
 func (e *exchange) Found(number, id string) { e.log = append(e.log, LogEntry{Number: number, ID: id}) }
@@ -54,22 +64,23 @@ func (e *exchange) at(at time.Duration, do func()) { e.steps = append(e.steps, s
 func (e *exchange) send(at, oneWay time.Duration, f fate) {
 	id := fmt.Sprintf("%d (at %s, %s)", len(e.steps), at, f)
 	e.at(at, func() {
-		e.log = append(e.log, LogEntry{Sent: &Request{Number: id, Cluster: "prod", Operation: "read", Path: "p", At: e.now}})
+		e.log = append(e.log, LogEntry{Sent: &Request{Number: id, Cluster: "prod", Operation: "read", Path: lookupPath, At: e.now}})
 	})
-	if answer, comes := map[fate]string{succeeds: id, fails: ""}[f]; comes {
+	if answer, comes := map[fate]string{succeeds: id, fails: "", losesRecords: ""}[f]; comes {
 		e.at(at+2*oneWay, func() { e.Found(id, answer) })
 	}
-	if f != neverArrives {
-		e.audit(at+oneWay, id, ourAddress)
+	if f != neverArrives && f != losesRecords {
+		e.audit(at+oneWay, id, ourAddress, f)
 	}
 }
 
-func (e *exchange) audit(at time.Duration, id, address string) {
+func (e *exchange) audit(at time.Duration, id, address string, f fate) {
 	e.at(at+e.lag, func() {
 		e.screen.Read(e.now)
 		for _, kind := range []string{"request", "response"} {
 			a := from(address, request("our-accessor", "", id, kind))
 			a.Timestamp, a.Record.Time = e.now, now.Add(at+e.clock)
+			a.Record.Path, a.Record.Response.Failed = lookupPath, kind == "response" && (f == fails || f == losesError)
 			e.screen.Judge(a, "prod", e.now)
 		}
 	})
@@ -151,29 +162,42 @@ func (c conditions) draw(t *rapid.T, fates ...fate) (e *exchange, within time.Du
 func TestNoRequestOfOursIsAccused(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		e, _ := rough.draw(t, fails, succeeds, losesAnswer, neverArrives)
+		e, _ := rough.draw(t, allFates...)
 		if accused := e.play(); len(accused) > 0 {
 			t.Fatalf("accused: %v", accused)
 		}
 	})
 }
 
-func TestAThiefAtAnotherAddressIsNamedWithinAMinute(t *testing.T) {
+func TestAThiefIsNamedWithinAMinute(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		e, at := calm.draw(t, fails, succeeds, losesAnswer, neverArrives)
-		e.audit(at, "thief", "10.9.9.9")
-		if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 || accused["thief"] > at+time.Minute {
-			t.Fatalf("the theft is at %s; accused: %v", at, accused)
-		}
-	})
+	running := rough
+	running.restarts, running.lag = false, calm.lag
+	for name, c := range map[string]struct {
+		conditions
+		ours    []fate
+		address string
+		theft   fate
+	}{
+		"who learns something at another address": {running, allFates, "10.9.9.9", succeeds},
+		"who learns something at our address":     {running, []fate{fails, succeeds, losesRecords}, ourAddress, succeeds},
+		"who learns nothing at another address":   {calm, []fate{fails, succeeds, losesAnswer, losesError, neverArrives}, "10.9.9.9", fails},
+	} {
+		t.Run(name, rapid.MakeCheck(func(t *rapid.T) {
+			e, at := c.draw(t, c.ours...)
+			e.audit(at, "thief", c.address, c.theft)
+			if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 || accused["thief"] > at+time.Minute {
+				t.Fatalf("the theft is at %s; accused: %v", at, accused)
+			}
+		}))
+	}
 }
 
 func TestAThiefHidesBehindNoRequestThatReachedVault(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		e, at := rough.draw(t, fails, succeeds, losesAnswer)
-		e.audit(at, "thief", rapid.SampledFrom([]string{ourAddress, "10.9.9.9"}).Draw(t, "address"))
+		e, at := rough.draw(t, fails, succeeds, losesAnswer, losesError)
+		e.audit(at, "thief", rapid.SampledFrom([]string{ourAddress, "10.9.9.9"}).Draw(t, "address"), rapid.SampledFrom([]fate{fails, succeeds}).Draw(t, "theft"))
 		if accused := e.play(); len(accused) == 0 {
 			t.Fatalf("the theft at %s is not reported", at)
 		}
@@ -183,13 +207,16 @@ func TestAThiefHidesBehindNoRequestThatReachedVault(t *testing.T) {
 // Vault is 350 ms away, so each record is nearer in time to the next request than to its own.
 func TestALongFloodOfFailedLookupsIsNoIntruder(t *testing.T) {
 	t.Parallel()
-	e := &exchange{lag: time.Second}
-	e.start(0)
-	for at := time.Second; at < 3*time.Minute; at += 200 * time.Millisecond {
-		e.send(at, 175*time.Millisecond, fails)
-	}
-	if accused := e.play(); len(accused) > 0 {
-		t.Errorf("accused: %v", accused)
+	for _, length := range []time.Duration{3 * time.Minute, 20 * time.Minute} {
+		e := &exchange{lag: time.Second}
+		e.start(0)
+		for at := time.Second; at < length; at += 200 * time.Millisecond {
+			e.send(at, 175*time.Millisecond, fails)
+		}
+		e.at(19*time.Minute, func() { e.since = now.Add(4 * time.Minute) }) // the log is full
+		if accused := e.play(); len(accused) > 0 {
+			t.Errorf("after %s, accused: %v", length, accused)
+		}
 	}
 }
 
@@ -198,7 +225,7 @@ func TestLaterRequestsDoNotDelayTheReportOfAThief(t *testing.T) {
 	for _, f := range []fate{succeeds, fails, losesAnswer, neverArrives} {
 		e := &exchange{lag: 2 * time.Second}
 		e.start(0)
-		e.audit(time.Second, "thief", ourAddress)
+		e.audit(time.Second, "thief", ourAddress, fails)
 		for at := 5 * time.Second; at < 5*time.Minute; at += time.Second {
 			e.send(at, 600*time.Millisecond, f)
 		}
@@ -216,7 +243,7 @@ func TestARequestThatNeverArrivedHidesNoThiefMinutesLater(t *testing.T) {
 	for at := time.Second; at < 5*time.Minute; at += time.Second {
 		e.send(at, time.Millisecond, succeeds)
 	}
-	e.audit(recordAfter+2*time.Second, "thief", ourAddress)
+	e.audit(recordAfter+2*time.Second, "thief", ourAddress, fails)
 	if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 {
 		t.Errorf("accused: %v", accused)
 	}
@@ -227,7 +254,7 @@ func TestALostAnswerAmongManyErrorsIsNoIntruder(t *testing.T) {
 	for _, lag := range []time.Duration{time.Second, 50 * time.Second} {
 		e := &exchange{lag: lag}
 		e.start(0)
-		e.send(time.Second, time.Millisecond, losesAnswer)
+		e.send(time.Second, time.Millisecond, losesError)
 		for at := 20 * time.Second; at < 5*time.Minute; at += 20 * time.Second {
 			e.send(at, time.Millisecond, fails)
 		}
@@ -244,8 +271,61 @@ func TestOurRecordLeavesNoFailedRequestToAThief(t *testing.T) {
 	e.start(0)
 	e.send(time.Second, 175*time.Millisecond, fails)
 	e.send(1200*time.Millisecond, time.Millisecond, neverArrives)
-	e.audit(2*time.Second, "thief", "10.9.9.9")
+	e.audit(2*time.Second, "thief", "10.9.9.9", fails)
 	if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 {
 		t.Errorf("accused: %v", accused)
+	}
+}
+
+func TestSomebodyWithoutATokenAtOurAddressCannotHaveUsAccused(t *testing.T) {
+	t.Parallel()
+	e := &exchange{lag: time.Second}
+	e.start(0)
+	e.send(10*time.Second, time.Millisecond, fails)
+	e.at(10500*time.Millisecond, func() {
+		a := request("", "", "anonymous", "request")
+		a.Record.Path, a.Record.HasAuth, a.Record.Auth = lookupPath, false, alert.Auth{}
+		e.screen.Read(e.now)
+		e.screen.Judge(a, "prod", e.now)
+	})
+	if accused := e.play(); len(accused) > 0 {
+		t.Errorf("accused: %v", accused)
+	}
+}
+
+func TestRecordsThatWereLostLongAgoHideNobodyAtAnotherAddress(t *testing.T) {
+	t.Parallel()
+	e := &exchange{lag: time.Second}
+	e.start(0)
+	e.send(time.Second, time.Millisecond, losesRecords)
+	for at := 20 * time.Second; at < 10*time.Minute; at += 30 * time.Second {
+		e.send(at, time.Millisecond, fails)
+	}
+	e.audit(5*time.Minute, "thief", "10.9.9.9", fails)
+	if accused := e.play(); len(accused) != 1 || accused["thief"] == 0 {
+		t.Errorf("accused: %v", accused)
+	}
+}
+
+func TestARequestUnderWayWhileTheLogCannotBeReadIsNoIntruder(t *testing.T) {
+	t.Parallel()
+	e := &exchange{lag: time.Second}
+	e.start(0)
+	e.send(10*time.Second, 175*time.Millisecond, fails)
+	e.at(10100*time.Millisecond, func() { e.since = e.now })
+	if accused := e.play(); len(accused) > 0 {
+		t.Errorf("accused: %v", accused)
+	}
+}
+
+// Otherwise a thief could fill the log, and have the daemon forget the time of the theft.
+func TestAWaitingThiefAddsNothingToTheLog(t *testing.T) {
+	t.Parallel()
+	e := new(exchange)
+	e.start(0)
+	e.send(time.Second, time.Second, losesRecords)
+	e.audit(2*time.Second, "thief", ourAddress, succeeds)
+	if accused := e.play(); accused["thief"] == 0 || len(e.log) != 4 || len(e.screen.requests.successes) > 0 {
+		t.Errorf("accused: %v; log: %v; left: %v", accused, e.log, e.screen.requests.successes)
 	}
 }

@@ -25,7 +25,8 @@ type RequestLog interface {
 	// Read gives what was noted since it was last called. All requests since a time are noted, or are in an earlier
 	// answer.
 	Read(now time.Time) (notes []LogEntry, since time.Time)
-	// Found notes the id of a request whose answer brought none: it was found in the audit log.
+	// Found notes the id of a request whose answer brought none: it was found in the audit log. An empty id takes that
+	// back.
 	Found(number, id string)
 }
 

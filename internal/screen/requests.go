@@ -2,17 +2,11 @@ package screen
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	"custom-vault/internal/alert"
-)
-
-// Bounds on the time between a request of ours and its audit record. Vault ends what takes it longer than 90 s
-// (DefaultMaxRequestDuration), also when we have given up long before. Clocks may differ by a minute.
-const (
-	recordBefore = time.Minute
-	recordAfter  = 2 * time.Minute
 )
 
 // maxAddresses bounds the addresses of ours that are remembered for a cluster.
@@ -25,18 +19,52 @@ func kindOf(cluster, operation, path string) kind {
 	return kind{cluster, operation, strings.Trim(path, "/")}
 }
 
-func (w PendingSuspect) kind() kind {
-	return kindOf(w.Cluster, w.Alert.Record.Operation, w.Alert.Record.Path)
-}
-
-// open is a request of ours whose id is not known: it is under way, or its answer was an error, or was lost.
+// open is a request of ours whose answer brought no id: it is under way, or its answer was an error, or was lost.
 type open struct {
-	Request
-	position int  // among all requests, in the order in which they were read
-	answered bool // so there is an audit record of it
+	kind
+	number    string
+	at        time.Time
+	position  int    // among all requests, in the order in which they were read
+	failed    bool   // Vault has answered, so there is an audit record of it
+	guess     string // id of the record that has taken this failed request
+	anonymous bool   // it has explained a record without a token
 }
 
-func (o *open) kind() kind { return kindOf(o.Cluster, o.Operation, o.Path) }
+// timeline holds the requests that no record has taken, each kind in the order of time.
+type timeline map[kind][]*open
+
+// indexAt returns the index of the first request that was not sent before a time.
+func indexAt(list []*open, at time.Time) int {
+	i, _ := slices.BinarySearchFunc(list, at, func(o *open, at time.Time) int { return o.at.Compare(at) })
+	return i
+}
+
+func (t timeline) between(k kind, earliest, latest time.Time) []*open {
+	return t[k][indexAt(t[k], earliest):indexAt(t[k], latest.Add(1))]
+}
+
+func (t timeline) add(o *open) {
+	t[o.kind] = slices.Insert(t[o.kind], indexAt(t[o.kind], o.at.Add(1)), o)
+}
+
+func (t timeline) remove(o *open) {
+	from := indexAt(t[o.kind], o.at)
+	if i := slices.Index(t[o.kind][from:], o); i >= 0 {
+		t.cut(o.kind, from+i, from+i+1)
+	}
+}
+
+func (t timeline) forget(before time.Time) {
+	for k, list := range t {
+		t.cut(k, 0, indexAt(list, before))
+	}
+}
+
+func (t timeline) cut(k kind, from, to int) {
+	if t[k] = slices.Delete(t[k], from, to); len(t[k]) == 0 {
+		delete(t, k)
+	}
+}
 
 // minute is a minute of Unix time, for one kind of request.
 type minute struct {
@@ -48,77 +76,87 @@ func minuteOf(k kind, t time.Time) minute { return minute{k, t.Truncate(time.Min
 
 // requests is what is known of our own requests.
 type requests struct {
-	known     map[string]time.Time // ids, and when they were sent
-	byNumber  map[string]*open
-	byKind    map[kind][]*open
-	failed    map[minute]bool            // when requests were sent that Vault answered with an error
-	sent      int                        // how many requests were read
-	changed   bool                       // a record that had no explanation may have one now
-	since     time.Time                  // all requests since then are known
-	addresses map[string]map[string]bool // by cluster: where Vault saw requests of ours come from
+	known      map[string]time.Time // ids, and when they were sent
+	guessed    map[string]*open     // ids of records that have taken a failed request
+	successes  map[string]struct{}  // ids of waiting suspects whose response shows a success
+	byNumber   map[string]*open
+	failed     timeline
+	unanswered timeline
+	failing    map[minute]bool            // when failed requests were sent
+	addresses  map[string]map[string]bool // by cluster: where Vault saw requests of ours come from
+	since      time.Time                  // all requests since then are known
+	sent       int                        // how many requests were read
+	changed    bool                       // a record that had no explanation may have one now
 }
 
 func newRequests() requests {
 	return requests{
-		known: make(map[string]time.Time), byNumber: make(map[string]*open), byKind: make(map[kind][]*open),
-		failed: make(map[minute]bool), addresses: make(map[string]map[string]bool),
+		known: make(map[string]time.Time), guessed: make(map[string]*open), successes: make(map[string]struct{}), byNumber: make(map[string]*open),
+		failed: make(timeline), unanswered: make(timeline), failing: make(map[minute]bool), addresses: make(map[string]map[string]bool),
 	}
 }
 
-func (r *requests) add(n LogEntry, now time.Time) {
-	if sent := n.Sent; sent != nil {
-		o := &open{Request: *sent, position: r.sent}
-		r.sent++
-		r.byNumber[sent.Number] = o
-		r.byKind[o.kind()] = append(r.byKind[o.kind()], o)
-		return
-	}
-	r.changed = true
-	o, waits := r.byNumber[n.Number]
-	other, taken := r.known[n.ID]
-	switch {
-	case n.ID == "" && waits:
-		o.answered = true
-		r.failed[minuteOf(o.kind(), o.At)] = true
-	case taken && waits: // its record came first, and was taken for that of another request: it stands for that one now
-		o.At, o.answered = other, true
-	case waits:
-		r.known[n.ID] = o.At
-		r.close(o)
-	case n.ID != "" && !taken:
-		r.known[n.ID] = now
-	}
+func (r *requests) addSent(sent *Request) {
+	o := &open{kind: kindOf(sent.Cluster, sent.Operation, sent.Path), number: sent.Number, at: sent.At, position: r.sent}
+	r.sent++
+	r.byNumber[o.number] = o
+	r.unanswered.add(o)
 }
 
-// close takes a request away from those whose id is not known.
-func (r *requests) close(o *open) {
-	delete(r.byNumber, o.Number)
-	k := o.kind()
-	left := r.byKind[k]
-	for i := range left {
-		if left[i] == o {
-			left = append(left[:i:i], left[i+1:]...)
-			break
+// setID notes the id of a request. For a failed request it is a guess, which an empty id takes back.
+func (r *requests) setID(number, id string, now time.Time) {
+	o := r.byNumber[number]
+	switch _, known := r.known[id]; {
+	case o == nil:
+		if id != "" && !known {
+			r.know(id, now)
 		}
-	}
-	if r.byKind[k] = left; len(left) == 0 {
-		delete(r.byKind, k)
+	case o.failed:
+		if r.release(o); id != "" && !known {
+			r.release(r.guessed[id])
+			r.failed.remove(o)
+			o.guess, r.guessed[id] = id, o
+		}
+	case id == "":
+		r.unanswered.remove(o)
+		o.failed, r.failing[minuteOf(o.kind, o.at)] = true, true
+		r.failed.add(o)
+	default:
+		r.unanswered.remove(o)
+		delete(r.byNumber, number)
+		r.know(id, o.at)
 	}
 }
 
-// forget forgets what was sent before a time.
+// know notes an id of ours. Its record may have come before the answer, and taken a failed request.
+func (r *requests) know(id string, sent time.Time) {
+	r.known[id] = sent
+	r.release(r.guessed[id])
+}
+
+// release gives a failed request back that a record has taken. o may be nil.
+func (r *requests) release(o *open) {
+	if o != nil && o.guess != "" {
+		delete(r.guessed, o.guess)
+		o.guess, r.changed = "", true
+		r.failed.add(o)
+	}
+}
+
+// forget forgets the requests that explain no record since a time.
 func (r *requests) forget(since time.Time) {
 	if !since.After(r.since) {
 		return
 	}
 	r.since = since
-	maps.DeleteFunc(r.known, func(_ string, at time.Time) bool { return at.Before(since) })
-	maps.DeleteFunc(r.failed, func(m minute, _ bool) bool { return m.start < minuteOf(m.kind, since).start })
-	for _, o := range r.byNumber {
-		if o.At.Before(since) {
-			r.close(o)
-		}
-	}
+	before := since.Add(-recordAfter)
+	old := func(_ string, o *open) bool { return o.at.Before(before) }
+	maps.DeleteFunc(r.byNumber, old)
+	maps.DeleteFunc(r.guessed, old)
+	maps.DeleteFunc(r.known, func(_ string, at time.Time) bool { return at.Before(before) })
+	maps.DeleteFunc(r.failing, func(m minute, _ bool) bool { return m.start < minuteOf(m.kind, before).start })
+	r.failed.forget(before)
+	r.unanswered.forget(before)
 }
 
 // remember says whether a record is from a time of which everything is known. What was done before may have been done
@@ -127,88 +165,22 @@ func (r *requests) remember(a *alert.Alert) bool {
 	return !a.Timestamp.Before(r.since) && (a.Record.Time.IsZero() || !a.Record.Time.Before(r.since))
 }
 
-// isKnown says whether the record is of a request whose id came with its answer, and learns from where it came.
+// isKnown says whether the id of a record is one of ours, and learns from where it came.
 func (r *requests) isKnown(record *alert.Record, cluster string) bool {
-	if _, known := r.known[record.RequestID]; !known {
+	if _, known := r.known[record.RequestID]; !known && (r.guessed[record.RequestID] == nil || r.succeeded(record)) {
 		return false
 	}
-	from := r.addresses[cluster]
-	if from == nil {
-		from = make(map[string]bool)
-		r.addresses[cluster] = from
+	if r.addresses[cluster] == nil {
+		r.addresses[cluster] = make(map[string]bool)
 	}
-	if len(from) < maxAddresses && !from[record.RemoteAddress] {
+	from := r.addresses[cluster]
+	if !from[record.RemoteAddress] {
+		for other := range from { // the next record brings back an address that is still in use
+			if len(from) >= maxAddresses {
+				delete(from, other)
+			}
+		}
 		from[record.RemoteAddress], r.changed = true, true
 	}
 	return true
-}
-
-// explain finds a request for a record with an unknown id, and takes it: it explains no second one.
-//
-// A failed request comes first, because it must have a record. At first it explains only a record from one of our
-// addresses. With last, the record has waited, and no other record has come for that request. Then a failed request
-// explains a record from any address, and a request without an answer explains one from our addresses.
-func (r *requests) explain(w PendingSuspect, last bool) (number string, ok bool) {
-	record, from := w.Alert.Record, r.addresses[w.Cluster]
-	ours := from[record.RemoteAddress]
-	if !ours && !last {
-		return "", false
-	}
-	// Vault's clock may be wrong. Ours is right for an alert that came at once.
-	for _, at := range []time.Time{record.Time, w.Alert.Timestamp} {
-		found, unanswered := r.candidates(w, at, last)
-		if found == nil && unanswered != nil && (ours || len(from) == 0) {
-			if !last {
-				return "", false
-			}
-			found = unanswered
-		}
-		if found != nil {
-			r.close(found)
-			r.known[record.RequestID] = found.At // its other records, and those of other audit devices
-			return found.Number, true
-		}
-	}
-	return "", false
-}
-
-// candidates returns the nearest failed request and the oldest request without an answer that fit a record of this
-// time, or nil. A request that was sent after the record had come does not fit.
-func (r *requests) candidates(w PendingSuspect, at time.Time, last bool) (failed, unanswered *open) {
-	k := w.kind()
-	earliest, latest := at.Add(-recordAfter), at.Add(recordBefore)
-	if last {
-		earliest = r.beforeSeries(k, at)
-	}
-	for _, o := range r.byKind[k] {
-		switch {
-		case o.position >= w.sentBefore || o.At.Before(earliest) || o.At.After(latest):
-		case o.answered && (failed == nil || at.Sub(o.At).Abs() < at.Sub(failed.At).Abs()):
-			failed = o
-		case !o.answered && (unanswered == nil || o.At.Before(unanswered.At)):
-			unanswered = o
-		}
-	}
-	return failed, unanswered
-}
-
-// beforeSeries returns the time of the earliest request that can explain a record. A series has a failed request in
-// each minute. In it, each record may have taken the request of the next record. That leaves the first request of the
-// series for the last record.
-func (r *requests) beforeSeries(k kind, at time.Time) time.Time {
-	earliest := at.Add(-recordAfter)
-	for t := at.Add(-time.Minute); r.failed[minuteOf(k, t)]; t = t.Add(-time.Minute) {
-		earliest = t.Truncate(time.Minute).Add(-recordBefore)
-	}
-	return earliest
-}
-
-// sentUntil returns the position after the last open request of a kind that was sent until a time.
-func (r *requests) sentUntil(k kind, t time.Time) (position int) {
-	for _, o := range r.byKind[k] {
-		if !o.At.After(t) {
-			position = o.position + 1
-		}
-	}
-	return position
 }

@@ -74,7 +74,12 @@ func (s *Screen) Read(now time.Time) {
 	defer s.mu.Unlock()
 	notes, since := s.log.Read(now)
 	for _, note := range notes {
-		s.requests.add(note, now)
+		if note.Sent != nil {
+			s.requests.addSent(note.Sent)
+		} else {
+			s.requests.setID(note.Number, note.ID, now)
+			s.requests.changed = true
+		}
 	}
 	s.requests.forget(since)
 }
@@ -102,23 +107,24 @@ func (s *Screen) Judge(a *alert.Alert, cluster string, now time.Time) Verdict {
 	}
 	// Such as we are with a token that is revoked. What a record that was cut does not tell any more is no such thing.
 	nobody := actor.Acting != alert.ActingToken && actor.Acting != alert.ActingUnknown && actor.Accessor+actor.EntityID == ""
-	verdict := Foreign
+	w := PendingSuspect{Alert: a, Cluster: cluster, Until: now.Add(SuspectTimeout), sentBefore: s.requests.sent}
 	switch {
 	case self.is(actor):
-		verdict = Suspect
+		return s.suspect(w, Suspect)
 	case asksLikeUs(a):
-		verdict = Stranger
-	case !nobody:
-		return Foreign
-	}
-	s.explainWaiting()
-	w := PendingSuspect{Alert: a, Cluster: cluster, Until: now.Add(SuspectTimeout), sentBefore: s.requests.sent}
-	if s.explain(w, false) {
+		return s.suspect(w, Stranger)
+	case nobody && s.requests.matchAnonymous(w):
 		return Lookup
 	}
-	if verdict != Foreign {
-		s.suspects = append(s.suspects, w)
+	return Foreign
+}
+
+// suspect lets a record wait with this verdict, unless a request of ours explains it at once. s.mu is held.
+func (s *Screen) suspect(w PendingSuspect, verdict Verdict) Verdict {
+	if s.explainWaiting(); s.explain(w, false) {
+		return Lookup
 	}
+	s.suspects = append(s.suspects, w)
 	return verdict
 }
 
@@ -143,14 +149,28 @@ func (s *Screen) explain(w PendingSuspect, last bool) bool {
 	if s.requests.isKnown(w.Alert.Record, w.Cluster) {
 		return true
 	}
-	if !s.requests.remember(w.Alert) { // its own request is not in the log: it would use up that of another record
+	id := w.Alert.Record.RequestID
+	if id == "" || !s.requests.remember(w.Alert) { // its own request is not in the log: it would use up that of another record
 		return false
 	}
-	number, ok := s.requests.explain(w, last)
-	if ok {
-		s.log.Found(number, w.Alert.Record.RequestID)
+	if s.requests.succeeded(w.Alert.Record) {
+		s.requests.successes[id] = struct{}{}
+		if wrong := s.requests.guessed[id]; wrong != nil { // the first record of the request did not show that
+			s.setID(wrong, "")
+		}
 	}
-	return ok
+	found := s.requests.match(w, last)
+	if found == nil {
+		return last && s.requests.forgotSeries(w)
+	}
+	s.setID(found, id)
+	return true
+}
+
+// setID notes which record a request explains, also for the next process. s.mu is held.
+func (s *Screen) setID(o *open, id string) {
+	s.requests.setID(o.number, id, o.at)
+	s.log.Found(o.number, id)
 }
 
 // explainWaiting lets the suspects take their requests, in the order in which they came. A later record has more
@@ -195,12 +215,13 @@ func (s *Screen) Due(now time.Time) (intruders []PendingSuspect, settled []alert
 	waiting := s.suspects[:0]
 	for i, w := range s.suspects {
 		over := !w.Until.After(now) || i < early
-		ours := s.explain(w, over)
+		ours := s.requests.isKnown(w.Alert.Record, w.Cluster) || over && s.explain(w, true)
 		if !ours && !over {
 			waiting = append(waiting, w)
 			continue
 		}
 		settled = append(settled, w.Alert.Key)
+		delete(s.requests.successes, w.Alert.Record.RequestID)
 		if !ours && s.isFirstReport(w.Alert, now) {
 			w.Own = s.self(w.Cluster).is(w.Alert.Record.Actor())
 			intruders = append(intruders, w)

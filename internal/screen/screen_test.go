@@ -330,7 +330,7 @@ func TestAClockOfVaultsThatIsWrongHidesNoneOfOurs(t *testing.T) {
 func TestNothingIsConcludedAboutWhatWasBeforeTheLog(t *testing.T) {
 	t.Parallel()
 	p := &pages{since: now}
-	p.sent("1", now.Add(-time.Minute), "old")
+	p.sent("1", now.Add(-recordAfter-time.Second), "old")
 	var alerts []*alert.Alert
 	for id, at := range map[string][2]time.Duration{
 		"before": {-time.Second, -time.Second}, "handed over late": {-time.Second, time.Second}, "of a clock that is ahead": {time.Second, -time.Second},
@@ -344,7 +344,7 @@ func TestNothingIsConcludedAboutWhatWasBeforeTheLog(t *testing.T) {
 	if got := judged(s, now, alerts...); !slices.Equal(got, []string{"after"}) {
 		t.Errorf("an intruder's are %q", got)
 	}
-	if n := len(s.requests.known) + len(s.requests.byNumber) + len(s.requests.byKind); n != 0 {
+	if n := len(s.requests.known) + len(s.requests.byNumber) + len(s.requests.unanswered); n != 0 {
 		t.Errorf("%d requests are remembered for ever", n)
 	}
 }
