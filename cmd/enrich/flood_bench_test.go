@@ -41,12 +41,15 @@ const (
 // whose alert a rule can act on. It tells how long it takes from that alert's line to the event with the decision, and
 // how many datagrams an event takes. In analysisd's place it writes each event back into alerts.json, once a second.
 func BenchmarkFlood(b *testing.B) {
-	for _, what := range []string{"notable", "all"} {
-		b.Run(what, func(b *testing.B) {
+	for _, c := range []struct {
+		name, what, rule string
+		level            int
+	}{{"notable", "notable", "100605", 3}, {"all", "all", "100605", 3}, {"notable, a rule can act on each", "notable", "100617", 14}} {
+		b.Run(c.name, func(b *testing.B) {
 			for b.Loop() {
-				f := newFlood(b, what)
-				f.run(b)
-				f.report(b, what)
+				f := newFlood(b, c.what)
+				f.run(b, c.rule, c.level)
+				f.report(b, c.name)
 			}
 		})
 	}
@@ -92,14 +95,14 @@ func (f *flood) alert(id, accessor, rule string, level int) string {
 		now.Format("2006-01-02T15:04:05.000-0700"), level, rule, id, accessor, id, now.UTC().Format(time.RFC3339Nano))
 }
 
-func (f *flood) run(b *testing.B) {
+func (f *flood) run(b *testing.B, rule string, level int) {
 	cmd := f.serve(b)
 	go f.receive()
 	begun, acted := time.Now(), 0
 	flushed := begun
 	for i := 0; i < unknown; i++ {
 		time.Sleep(time.Until(begun.Add(time.Duration(i) * floodTime / unknown)))
-		lines := []string{f.alert(fmt.Sprintf("1.%d", i), fmt.Sprintf("unknown-%05d", i), "100605", 3)}
+		lines := []string{f.alert(fmt.Sprintf("1.%d", i), fmt.Sprintf("unknown-%05d", i), rule, level)}
 		if time.Since(begun) > time.Duration(acted+1)*actEvery {
 			acted++
 			id := fmt.Sprintf("2.%d", acted)

@@ -79,7 +79,7 @@ func newClient(cfg Config, may permit) (*Client, error) {
 		TLSHandshakeTimeout:    cfg.TLSTimeout,
 		ResponseHeaderTimeout:  cfg.Timeout,
 		MaxResponseHeaderBytes: 64 << 10,
-		MaxIdleConnsPerHost:    8,
+		MaxIdleConnsPerHost:    64, // as many as a flood of lookups uses: a new one costs two round trips
 		IdleConnTimeout:        time.Minute,
 		DisableCompression:     true, // Vault does not compress, and a small body must not unpack to a large one
 	}

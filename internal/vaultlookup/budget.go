@@ -19,8 +19,9 @@ type Purpose struct {
 	Patient bool
 }
 
-// ruleAtOnce is how many questions for one rule may be under way at a cluster.
-const ruleAtOnce = 16
+// ruleAtOnce is how many questions for one rule may be under way at a cluster. With Vault 350 ms away, they serve more
+// than 50 new actors a second.
+const ruleAtOnce = 64
 
 // notAsked is why there is no answer where Vault was not asked.
 const notAsked vaultclient.Failure = "not asked"
