@@ -166,15 +166,21 @@ func (a Approval) outcome() string {
 	}
 }
 
-// intent is the response that people have approved. What the alert has waited for them does not make it older.
-func (a Approval) intent() (response.Intent, error) {
+// triggerAt is the trigger when the approval ends. The time that people took does not make the alert older.
+func (a Approval) triggerAt(end time.Time) response.Trigger {
 	trigger := a.Trigger
+	trigger.Evidence.WaitedMS += end.Sub(a.Asked).Milliseconds()
+	return trigger
+}
+
+// intent is the response that people have approved.
+func (a Approval) intent() (response.Intent, error) {
+	trigger := a.triggerAt(a.Ended)
 	consent := response.Consent{Approval: a.ID, Proposal: a.Proposal.Hash()}
 	for _, answer := range a.Answers {
 		consent.By = append(consent.By, answer.By.Name)
 	}
 	trigger.Consent, trigger.Plan = &consent, response.NewPlanID()
-	trigger.Evidence.WaitedMS += a.Ended.Sub(a.Asked).Milliseconds()
 	return response.NewApproved(a.ID, a.Proposal.Cluster, trigger, a.Ended)
 }
 

@@ -351,6 +351,22 @@ func TestAChangedPlanIsAskedAboutAnew(t *testing.T) {
 	}
 }
 
+func TestAReplacedApprovalKeepsTheTimeThatPeopleTook(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.asks(t, "eve", nil)
+	w.now, w.Targets[0].Nodes[0].Name = w.now.Add(10*time.Minute), "vault-a"
+	w.reviewWaiting(t)
+	w.now = w.now.Add(time.Minute)
+	if _, err := w.Answer(t.Context(), alice, w.waiting(t)[0], true, ""); err != nil {
+		t.Fatal(err)
+	}
+	intent, _ := w.intent(t)
+	if waited := gjson.Get(intent.Detail, "evidence.waited_ms").Int(); waited != (11 * time.Minute).Milliseconds() {
+		t.Errorf("the alert has waited %d ms for people, want 11 minutes", waited)
+	}
+}
+
 func TestOneApprovalSettlesTheOthers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

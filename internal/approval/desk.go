@@ -165,7 +165,7 @@ func (d *Desk) overtaken(a Approval, now time.Time) (Change, error) {
 		a.State, a.Ended = Replaced, now
 		return Change{At: now, Approval: &a}, nil
 	}
-	fresh := New(d.Targets[at], a.Trigger, d.Terms(a.Proposal.Action), now)
+	fresh := New(d.Targets[at], a.triggerAt(now), d.Terms(a.Proposal.Action), now)
 	if fresh.Proposal.Hash() == a.Proposal.Hash() {
 		return Change{}, nil
 	}
