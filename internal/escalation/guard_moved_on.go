@@ -21,9 +21,17 @@ type Closure struct {
 }
 
 // Covers says whether the cluster was sealed after what an alert tells of.
-func (c Closure) Covers(a *alert.Alert) bool {
-	seen := EvidenceTime(a)
+func (c Closure) Covers(a *alert.Alert) bool { return c.After(EvidenceTime(a)) }
+
+// After says whether the cluster was sealed after evidence of a time.
+func (c Closure) After(seen time.Time) bool {
 	return !c.At.IsZero() && !seen.After(c.At) && (c.Since.IsZero() || seen.Before(c.Since))
+}
+
+// UnreadAfter says whether unread lines may still show that the cluster was sealed after evidence of a time. They
+// cannot if Vault has served without a break since then.
+func (s State) UnreadAfter(seen time.Time) bool {
+	return s.CatchingUp && (s.Closed.Since.IsZero() || seen.Before(s.Closed.Since))
 }
 
 // holdMovedOn: the cluster was sealed as a whole after the evidence, so the attacker was stopped, and only somebody

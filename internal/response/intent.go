@@ -31,7 +31,7 @@ func (r *Responder) handleIntent(ctx context.Context, intent Intent) error {
 		return r.drop(ctx, intent, trigger, err.Error())
 	}
 	plan := r.newPlan(intent, authority, target)
-	if err := r.awaitOldAlerts(ctx, plan); err != nil {
+	if err := r.awaitOldAlerts(ctx, plan, intent.Created); err != nil {
 		return err
 	}
 	lasts := r.PlanTime
@@ -153,7 +153,7 @@ func (r *Responder) resume(ctx context.Context, kept Plan) error {
 		}
 	}
 	if begun := r.Now(); begun.Before(plan.Deadline) {
-		if err := r.awaitOldAlerts(ctx, plan); err != nil {
+		if err := r.awaitOldAlerts(ctx, plan, plan.Started); err != nil {
 			return err
 		}
 		plan.Deadline = plan.Deadline.Add(r.Now().Sub(begun))

@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/internal/alert"
 	"custom-vault/internal/escalation"
 	. "custom-vault/internal/response"
+	"custom-vault/internal/store"
 )
 
 // The daemon was stopped for a while. What happened meanwhile is still being read.
@@ -48,6 +50,40 @@ func TestOldEvidenceWaitsUntilWhatCameAfterItIsRead(t *testing.T) {
 					t.Errorf("%+v", last)
 				}
 			})
+		})
+	}
+}
+
+// The intent comes long after the start: people took their time to say yes, or the alert is deep in the backlog.
+func TestALateIntentWaitsForTheBacklogToo(t *testing.T) {
+	t.Parallel()
+	for want, sealed := range map[string]bool{"held": true, "dispatched sealed": false} {
+		in(t, []*agent{obeys()}, func(t *testing.T, w *world) {
+			stolen := time.Now()
+			time.Sleep(time.Minute)
+			r := New(w.config)
+			time.Sleep(2 * SettleTime)
+			w.state.CatchingUp, w.state.StaleAfter = true, time.Since(stolen)+SettleTime/2 // the wait must not count
+			intent, err := NewIntent(alert.Key{1}, "prod", Trigger{Decision: decision(), Evidence: evidence("001", stolen)}, time.Now())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := w.store.Commit(t.Context(), store.Commit{At: time.Now(), Intents: []Intent{intent}}); err != nil {
+				t.Fatal(err)
+			}
+			if sealed {
+				time.AfterFunc(SettleTime/3, func() {
+					w.change(func() {
+						w.state.CatchingUp, w.state.Closed = false, escalation.Closure{At: stolen.Add(time.Second), Open: true}
+					})
+				})
+			}
+			if _, err := step(t.Context(), r); err != nil {
+				t.Fatal(err)
+			}
+			if got := w.states(t); got != want {
+				t.Errorf("the events say %s, want %s", got, want)
+			}
 		})
 	}
 }
