@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/escalation"
 	"custom-vault/internal/event"
 	"custom-vault/internal/outbox"
 	"custom-vault/internal/permission"
@@ -44,6 +45,7 @@ type Approval struct {
 	Needed   int               `json:"needed"`             // people who have to say yes
 	AskedBy  *Person           `json:"asked_by,omitempty"` // nil: a rule asks
 	Answers  []Answer          `json:"answers,omitempty"`
+	Unread   bool              `json:"unread,omitempty"` // newer alerts are unread, and may show a seal since
 	Trigger  response.Trigger  `json:"-"`
 }
 
@@ -73,6 +75,36 @@ func New(target response.Target, trigger response.Trigger, terms Terms, now time
 	return Approval{
 		ID: idOf(proposal, now), Proposal: proposal, State: Waiting, Asked: now, Deadline: now.Add(terms.Within), Needed: terms.Needed, Trigger: trigger,
 	}
+}
+
+// Question is the approval as later decisions see it.
+func (a Approval) Question() escalation.Question {
+	q := escalation.Question{ID: a.ID, Action: a.Proposal.Action, Subject: a.Proposal.Subject, Seen: a.Trigger.Evidence.Time(), Until: a.Deadline}
+	if q.Action == escalation.Revoke {
+		q.Token = a.Trigger.Whom.Token()
+	}
+	if a.State == Denied {
+		q.Denied = a.Ended
+	}
+	return q
+}
+
+// Under returns the approval with what the state of its cluster says about unread alerts.
+func (a Approval) Under(state escalation.State) Approval {
+	a.Unread = state.UnreadAfter(a.Trigger.Evidence.Time())
+	return a
+}
+
+// Settles says whether a yes also answers another question about the same act and cluster. Only a seal stops everybody.
+// While unread alerts may still cancel it, a question about newer evidence keeps waiting.
+func (a Approval) Settles(other Approval) bool {
+	newer := other.Trigger.Evidence.Time().After(a.Trigger.Evidence.Time())
+	return a.Proposal.Action == escalation.Seal && (!a.Unread || !newer)
+}
+
+// moot says whether the approval asks for a seal that has happened since the evidence, or since the question.
+func (a Approval) moot(closed escalation.Closure) bool {
+	return a.Proposal.Action == escalation.Seal && (closed.After(a.Trigger.Evidence.Time()) || closed.At.After(a.Asked))
 }
 
 // Detail is the approval as the store keeps it, with the trigger.
@@ -190,7 +222,7 @@ func (a Approval) Event(instead string) (outbox.Message, error) {
 	q := event.Question{
 		Approval: event.Approval{ID: a.ID, Action: p.Action.String(), State: string(a.State), Needed: a.Needed, Plan: p.Hash()},
 		Act:      p.Action, Until: a.Deadline, AlertID: p.AlertID, Agent: a.Trigger.Agent, Cluster: p.Cluster, Incident: p.Incident,
-		Deed: p.Deed, Rule: p.Rule, Instead: instead,
+		Deed: p.Deed, Rule: p.Rule, Instead: instead, Unread: a.Unread,
 	}
 	for _, node := range p.Nodes {
 		q.Nodes = append(q.Nodes, nodeText(node))

@@ -49,6 +49,7 @@ type world struct {
 	dir    string
 	now    time.Time
 	terms  Terms
+	state  escalation.State
 }
 
 func newWorld(t *testing.T) *world {
@@ -62,9 +63,10 @@ func newWorld(t *testing.T) *world {
 		People: permission.Table{
 			{ID: aliceID, Approve: escalation.Seal}, {ID: oncall, Group: true, Approve: escalation.Seal}, {ID: carolID, Approve: escalation.Revoke, May: permission.Rights()},
 		},
-		Terms:  func(escalation.Action) Terms { return w.terms },
-		NameOf: func(uid uint32) string { return map[uint32]string{aliceID: "alice", bobID: "bob"}[uid] },
-		Now:    func() time.Time { return w.now },
+		Terms:        func(escalation.Action) Terms { return w.terms },
+		NameOf:       func(uid uint32) string { return map[uint32]string{aliceID: "alice", bobID: "bob"}[uid] },
+		Now:          func() time.Time { return w.now },
+		ClusterState: func(context.Context, string) (escalation.State, error) { return w.state, nil },
 	}
 	w.open(t)
 	return w
@@ -93,6 +95,7 @@ func (w *world) asks(t *testing.T, subject string, by *Person) string {
 	trigger := response.Trigger{
 		Decision: escalation.Decision{Action: escalation.Notify, Wanted: escalation.Seal, Asks: escalation.Seal, Rule: "r", Severity: 14},
 		AlertID:  "1.2", AlertKey: subject, Agent: event.Agent{ID: "001"}, Subject: subject, Name: subject, Deed: subject + " read secret/x", Incident: "inc-1",
+		Evidence: response.Evidence{Alerted: w.now},
 	}
 	a := New(w.config.Targets[0], trigger, w.terms, w.now)
 	a.AskedBy = by
@@ -420,14 +423,12 @@ func TestTheLedgerHasEachAnswer(t *testing.T) {
 func TestWhatIsSealedNeedsNoApproval(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	sealed := w.now.Add(-time.Minute)
-	w.config.SealedAt = func(string) time.Time { return sealed }
-	w.open(t)
+	w.state.Closed.At = w.now.Add(-time.Minute)
 	id := w.asks(t, "eve", nil)
 	if w.reviewWaiting(t); len(w.waiting(t)) != 1 {
 		t.Fatal("a seal from before the question has ended it")
 	}
-	sealed = w.now.Add(time.Minute)
+	w.state.Closed.At = w.now.Add(time.Minute)
 	w.now = w.now.Add(2 * time.Minute)
 	if _, err := w.Answer(t.Context(), alice, id, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), "somebody has sealed the cluster") {
 		t.Error(err)

@@ -32,7 +32,7 @@ type Change struct {
 	At       time.Time
 	Approval *Approval        // as it is now
 	Instead  *Approval        // that takes its place
-	Intent   *response.Intent // the response that was approved; all others that wait for the same are settled
+	Intent   *response.Intent // the response that was approved; see Approval.Settles for the others that wait
 	Events   []outbox.Message
 }
 
@@ -43,9 +43,9 @@ type Config struct {
 	People  permission.Table
 	Terms   func(escalation.Action) Terms
 	NameOf  func(uid uint32) string
-	// SealedAt is when a cluster was last known to be sealed as a whole; nil: nobody knows.
-	SealedAt func(cluster string) time.Time
-	Halted   func() bool // nothing is carried out now; nil: never
+	// ClusterState says when a cluster was last sealed, and whether alerts are unread.
+	ClusterState func(ctx context.Context, cluster string) (escalation.State, error)
+	Halted       func() bool // nothing is carried out now; nil: never
 
 	Now    func() time.Time
 	Report report.Func
@@ -60,9 +60,6 @@ type Desk struct{ Config }
 func NewDesk(cfg Config) *Desk {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
-	}
-	if cfg.SealedAt == nil {
-		cfg.SealedAt = func(string) time.Time { return time.Time{} }
 	}
 	if cfg.Halted == nil {
 		cfg.Halted = func() bool { return false }
@@ -83,13 +80,18 @@ const maxWhy = 500
 // that asks about the new plan, and the error is ErrReplaced.
 func (d *Desk) Answer(ctx context.Context, who unixsocket.Peer, id string, yes bool, why string) (now Approval, err error) {
 	said := Answer{By: d.person(who), Yes: yes, Why: display.Visible(display.Clip(why, maxWhy)), At: d.Now()}
+	states, err := d.states(ctx)
+	if err != nil {
+		return Approval{}, err
+	}
 	var refused error // though something was kept
 	err = d.Store.ChangeApproval(ctx, id, func(a Approval) (Change, error) {
+		a = a.Under(states[a.Proposal.Cluster])
 		now, refused = a, nil
 		if err := d.People.Check(who, permission.Approving(a.Proposal.Action)); err != nil {
 			return Change{}, err
 		}
-		change, err := d.overtaken(a, said.At)
+		change, err := d.overtaken(a, states[a.Proposal.Cluster], said.At)
 		if !yes && change.Approval != nil && change.Approval.State == Replaced {
 			change = Change{} // whoever refuses one plan is not asked about the next
 		}
@@ -123,6 +125,19 @@ func (d *Desk) Answer(ctx context.Context, who unixsocket.Peer, id string, yes b
 	return now, refused
 }
 
+// states reads how each cluster stands. That reads the store, so it comes before a transaction.
+func (d *Desk) states(ctx context.Context) (map[string]escalation.State, error) {
+	states := make(map[string]escalation.State, len(d.Targets))
+	for _, target := range d.Targets {
+		state, err := d.ClusterState(ctx, target.Name)
+		if err != nil {
+			return nil, fmt.Errorf("read the state of cluster %s: %w", target.Name, err)
+		}
+		states[target.Name] = state
+	}
+	return states, nil
+}
+
 // person names who is at the other end.
 func (d *Desk) person(who unixsocket.Peer) Person {
 	p := permission.PersonOf(who)
@@ -148,11 +163,11 @@ func (d *Desk) changeOf(a Approval, at time.Time) (Change, error) {
 
 // overtaken is the change to an approval that has waited too long, whose cluster is sealed, or whose plan would be
 // another one now. It is the zero value for any other one.
-func (d *Desk) overtaken(a Approval, now time.Time) (Change, error) {
+func (d *Desk) overtaken(a Approval, state escalation.State, now time.Time) (Change, error) {
 	if a.State != Waiting {
 		return Change{}, nil
 	}
-	if a.Proposal.Action == escalation.Seal && d.SealedAt(a.Proposal.Cluster).After(a.Asked) {
+	if a.moot(state.Closed) {
 		a.State, a.Ended = Moot, now
 		return Change{At: now, Approval: &a}, nil
 	}
@@ -165,7 +180,7 @@ func (d *Desk) overtaken(a Approval, now time.Time) (Change, error) {
 		a.State, a.Ended = Replaced, now
 		return Change{At: now, Approval: &a}, nil
 	}
-	fresh := New(d.Targets[at], a.triggerAt(now), d.Terms(a.Proposal.Action), now)
+	fresh := New(d.Targets[at], a.triggerAt(now), d.Terms(a.Proposal.Action), now).Under(state)
 	if fresh.Proposal.Hash() == a.Proposal.Hash() {
 		return Change{}, nil
 	}
@@ -195,14 +210,21 @@ func (d *Desk) Run(ctx context.Context) error {
 
 func (d *Desk) reviewWaiting(ctx context.Context) error {
 	waiting, err := d.Store.WaitingApprovals(ctx)
+	if err != nil || len(waiting) == 0 {
+		return err
+	}
+	states, err := d.states(ctx)
+	if err != nil {
+		return err
+	}
 	for _, a := range waiting {
-		if change, failed := d.overtaken(a, d.Now()); failed != nil || change.Approval == nil {
+		if change, failed := d.overtaken(a, states[a.Proposal.Cluster], d.Now()); failed != nil || change.Approval == nil {
 			err = errors.Join(err, failed)
 			continue
 		}
 		now := a
 		failed := d.Store.ChangeApproval(ctx, a.ID, func(a Approval) (Change, error) { // somebody may have answered since
-			change, err := d.overtaken(a, d.Now())
+			change, err := d.overtaken(a, states[a.Proposal.Cluster], d.Now())
 			if change.Approval != nil {
 				now = *change.Approval
 			}
@@ -217,4 +239,14 @@ func (d *Desk) reviewWaiting(ctx context.Context) error {
 }
 
 // Waiting gives the approvals that wait for an answer.
-func (d *Desk) Waiting(ctx context.Context) ([]Approval, error) { return d.Store.WaitingApprovals(ctx) }
+func (d *Desk) Waiting(ctx context.Context) ([]Approval, error) {
+	states, err := d.states(ctx)
+	if err != nil {
+		return nil, err
+	}
+	waiting, err := d.Store.WaitingApprovals(ctx)
+	for i, a := range waiting {
+		waiting[i] = a.Under(states[a.Proposal.Cluster])
+	}
+	return waiting, err
+}

@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/display"
 	"custom-vault/internal/escalation"
+	"custom-vault/internal/event"
 )
 
 // List is approvals that wait.
@@ -69,6 +70,9 @@ func (a Approval) sheet(now time.Time) display.Sheet {
 			names = append(names, answer.By.Name)
 		}
 		s.Say("approved", fmt.Sprintf("by %d of %d people%s", len(names), a.Needed, listed(names)))
+	}
+	if a.Unread {
+		s.Say("caution", event.UnreadAlerts)
 	}
 	s.Say("answer", "enrich approve "+a.ID)
 	s.Say("", "enrich deny "+a.ID+" --why REASON")

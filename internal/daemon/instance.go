@@ -153,10 +153,10 @@ func (inst *instance) workers() error {
 	})
 	inst.approvals = approval.NewDesk(approval.Config{
 		Store: inst.store, Targets: pipeline.TargetsOf(inst.cfg), People: inst.people, NameOf: nameOf, Report: inst.report,
-		Terms:    func(act escalation.Action) approval.Terms { return pipeline.TermsOf(inst.cfg, act) },
-		SealedAt: func(cluster string) time.Time { return inst.seals.Status(cluster).Closed },
-		Halted:   func() bool { halted, err := halt.On(inst.cfg.HaltFiles()...); return halted || err != nil },
-		Changed:  func() { inst.stepWritten(); inst.responder.Wake() },
+		Terms:        func(act escalation.Action) approval.Terms { return pipeline.TermsOf(inst.cfg, act) },
+		ClusterState: inst.pipeline.ClusterState,
+		Halted:       func() bool { halted, err := halt.On(inst.cfg.HaltFiles()...); return halted || err != nil },
+		Changed:      func() { inst.stepWritten(); inst.responder.Wake() },
 	})
 	return nil
 }

@@ -10,6 +10,8 @@ type Question struct {
 	ID      string
 	Action  Action
 	Subject string
+	Token   string    `json:",omitempty"` // that would be revoked; empty for other acts
+	Seen    time.Time `json:",omitzero"`  // the time of the evidence
 	Until   time.Time // they can answer until then
 	Denied  time.Time // when somebody said no; zero: it waits
 }
@@ -18,9 +20,14 @@ type Question struct {
 // did, and an attacker must not be able to wear people down.
 const DenialHolds = time.Hour
 
-// mostQuestions is how many may wait because of one cluster. Whoever makes others trip rules could drown the one
-// question that matters; the first ones are as good a reason to seal.
-const mostQuestions = 5
+// How many questions about one act may wait for a cluster. Whoever makes others trip rules could drown the one question
+// that matters.
+const (
+	// mostAlike bounds those about a seal, where the first ones are as good a reason, and those about one actor's tokens.
+	mostAlike = 5
+	// mostQuestions bounds those about all actors. A yes about one of them does not stop another.
+	mostQuestions = 25
+)
 
 // asksPeople reports whether an act is held back by nothing but that people have to approve it, so that they are asked.
 func (in Input) asksPeople(action Action, held []Held) bool {
@@ -36,22 +43,26 @@ func (in Input) notAsked(action Action) string {
 	if in.State.NoCarrier && action == Seal {
 		return "nobody is asked, since no agent could be told: wazuh.api has no addresses"
 	}
-	waiting := 0
+	waiting, alike := 0, 0
 	for _, q := range in.State.Questions {
 		switch {
 		case q.Action != action:
+		case !q.Seen.IsZero() && in.State.Closed.After(q.Seen): // what happens after a seal is a new attack
 		case !q.Denied.IsZero():
 			if q.Subject == in.Seen.Subject && in.Now.Sub(q.Denied) < DenialHolds {
 				return fmt.Sprintf("somebody said no at %s (approval %s)", stamp(q.Denied), q.ID)
 			}
 		case !in.Now.Before(q.Until):
-		case q.Subject == in.Seen.Subject:
+		case q.Subject == in.Seen.Subject && (q.Token == "" || q.Token == tokenOf(in)):
 			return fmt.Sprintf("people can answer until %s (approval %s)", stamp(q.Until), q.ID)
 		default:
 			waiting++
+			if action == Seal || q.Subject == in.Seen.Subject {
+				alike++
+			}
 		}
 	}
-	if waiting >= mostQuestions {
+	if alike >= mostAlike || waiting >= mostQuestions {
 		return fmt.Sprintf("%d questions about this cluster wait for an answer already", waiting)
 	}
 	return ""

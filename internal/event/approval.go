@@ -42,7 +42,11 @@ type Question struct {
 	Rule     string // that asks for the act
 	Instead  string // id of the approval whose place this one takes, since the plan has changed
 	By, Why  string // who has answered last, and why
+	Unread   bool   // see UnreadAlerts
 }
+
+// UnreadAlerts warns whoever is asked while the daemon reads a backlog.
+const UnreadAlerts = "custom-vault has not read all newer alerts yet: somebody may have sealed and unsealed Vault since"
 
 // Asked makes the event about how an approval stands: at first, and after each answer.
 func Asked(q Question) Event {
@@ -83,6 +87,9 @@ func (q Question) account() account {
 	a := account{
 		lead: fmt.Sprintf("custom-vault asks a person whether to %s. Until somebody approves it, the attacker may still have access", act),
 		why:  why, next: answer,
+	}
+	if q.Unread {
+		a.lead += ". " + UnreadAlerts
 	}
 	if q.Instead != "" {
 		a.did = fmt.Sprintf("This replaces approval %s, because the configuration of the cluster has changed", q.Instead)

@@ -39,7 +39,7 @@ func (p *Pipeline) addApproval(j *job, d *Decided, snap *snapshot) {
 	if at < 0 { // guards hold what belongs to no cluster
 		return
 	}
-	asked := approval.New(targets[at], d.trigger(snap.now), TermsOf(p.cfg, act), snap.now)
+	asked := approval.New(targets[at], d.trigger(snap.now), TermsOf(p.cfg, act), snap.now).Under(d.Input.State)
 	message, err := asked.Event("")
 	if err != nil {
 		p.report(report.Failure("keep: a question to people about a response could not be encoded; nobody is asked", err, report.Fields{"alert": d.Alert.ID}))
@@ -47,7 +47,7 @@ func (p *Pipeline) addApproval(j *job, d *Decided, snap *snapshot) {
 	}
 	message.Alert = d.Alert.Key
 	j.commit.Approvals, j.commit.Events = append(j.commit.Approvals, asked), append(j.commit.Events, message)
-	snap.markAsked(d.Cluster, escalation.Question{ID: asked.ID, Action: act, Subject: asked.Proposal.Subject, Until: asked.Deadline})
+	snap.markAsked(d.Cluster, asked.Question())
 }
 
 // markAsked notes a question of this batch: the next alert of the same subject finds it waiting.

@@ -1,16 +1,19 @@
 package pipeline
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/approval"
 	"custom-vault/internal/config"
 	"custom-vault/internal/escalation"
+	"custom-vault/internal/event"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/permission"
 	"custom-vault/internal/unixsocket"
 )
 
@@ -36,6 +39,19 @@ func (w *world) questions(t *testing.T) []approval.Approval {
 	return waiting
 }
 
+func (w *world) desk() *approval.Desk {
+	return approval.NewDesk(approval.Config{
+		Store: w.store, Targets: TargetsOf(w.cfg), Terms: func(a escalation.Action) approval.Terms { return TermsOf(w.cfg, a) },
+		NameOf: func(uint32) string { return "root" }, Now: w.clock.now, ClusterState: w.ClusterState,
+	})
+}
+
+func (w *world) answer(t *testing.T, a approval.Approval, yes bool) error {
+	t.Helper()
+	_, err := w.desk().Answer(t.Context(), unixsocket.Peer{Login: unixsocket.NoLogin}, a.ID, yes, "")
+	return err
+}
+
 // A decision that only the mode holds back asks people, once for each who acted, and not again for a while when
 // somebody has said no.
 func TestPeopleAreAskedOnceBecauseOfEachActor(t *testing.T) {
@@ -58,11 +74,7 @@ func TestPeopleAreAskedOnceBecauseOfEachActor(t *testing.T) {
 	if got := len(w.questions(t)); got != 2 {
 		t.Errorf("%d questions about two actors", got)
 	}
-	desk := approval.NewDesk(approval.Config{
-		Store: w.store, Targets: TargetsOf(w.cfg), Terms: func(a escalation.Action) approval.Terms { return TermsOf(w.cfg, a) },
-		NameOf: func(uint32) string { return "root" }, Now: w.clock.now, People: permission.Table{},
-	})
-	if _, err := desk.Answer(t.Context(), unixsocket.Peer{Login: unixsocket.NoLogin}, asked[0].ID, false, "it was me"); err != nil {
+	if err := w.answer(t, asked[0], false); err != nil {
 		t.Fatal(err)
 	}
 	if d := w.reads(t, "4", "bobs-token").Decided[0].Decision; d.Asks != escalation.Record || !strings.Contains(d.Held[0].Reason, "somebody said no") {
@@ -119,6 +131,100 @@ func TestWhatElseHoldsBackAsksNobody(t *testing.T) {
 			}
 			if told != c.asks {
 				t.Errorf("%d events ask, want %d", told, c.asks)
+			}
+		})
+	}
+}
+
+// A backlog has a theft, then the operators' seal and unseal, then another theft.
+func TestAQuestionFromBeforeASealHidesNoNewAttack(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		thief  string
+		denied bool
+	}{"the same actor": {"bob", false}, "another actor": {"eve", false}, "after a no": {"bob", true}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, asksPeople)
+			w.deps.Seals = new(told)
+			w.handle(t, readsAt("1", "bob", 39))
+			old := w.questions(t)[0]
+			if c.denied {
+				if err := w.answer(t, old, false); err != nil {
+					t.Fatal(err)
+				}
+			}
+			w.handle(t, sealedByRoot("2"), readsAt("3", c.thief, 44))
+			if err := w.answer(t, old, true); !errors.Is(err, approval.ErrOver) {
+				t.Errorf("a yes to the old question: %v", err)
+			}
+			asked := w.questions(t)
+			if len(asked) != 1 || asked[0].Proposal.AlertID != "1.3" {
+				t.Fatalf("waiting: %+v", asked)
+			}
+			if err := w.answer(t, asked[0], true); err != nil || len(w.intents(t)) != 1 {
+				t.Errorf("no seal follows: %v", err)
+			}
+		})
+	}
+}
+
+func TestPeopleAreWarnedOfUnreadAlerts(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, asksPeople)
+	w.catchingUp.Store(true)
+	w.handle(t, readsAt("1", "bob", 39))
+	if !strings.Contains(fmt.Sprint(w.outbox(t)), event.UnreadAlerts) {
+		t.Error("no event warns")
+	}
+	for _, unread := range []bool{true, false} {
+		w.catchingUp.Store(unread)
+		var shown strings.Builder
+		asked, err := w.desk().Waiting(t.Context())
+		if err := errors.Join(err, approval.List(asked).Write(&shown, w.clock.now())); err != nil || strings.Contains(shown.String(), "caution") != unread {
+			t.Errorf("unread %t: %v\n%s", unread, err, &shown)
+		}
+	}
+}
+
+// The journal is ahead of alerts.json, which may have a seal between the two thefts.
+func TestAYesSettlesNoNewerQuestionWhileAlertsAreUnread(t *testing.T) {
+	t.Parallel()
+	for unread, want := range map[bool]int{true: 1, false: 0} {
+		w := newWorld(t, asksPeople)
+		w.catchingUp.Store(unread)
+		w.handle(t, readsAt("1", "bob", 39))
+		w.clock.pass(time.Second)
+		w.handle(t, readsAt("2", "eve", 44))
+		if err := w.answer(t, w.questions(t)[0], true); err != nil || len(w.questions(t)) != want {
+			t.Errorf("unread %t: %d wait, want %d: %v", unread, len(w.questions(t)), want, err)
+		}
+	}
+}
+
+func TestEachTokenHasItsOwnQuestionAndAnswer(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ actors, tokens, want int }{
+		"two actors": {2, 1, 2}, "two tokens of one": {1, 2, 2}, "many tokens of two": {2, 7, 10}, "many actors": {30, 1, 25},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, revokesReaders(t, config.ModeApprove))
+			w.deps.Resolver = entities{w.vault}
+			for round := range 2 { // the second one asks nothing new
+				var lines []string
+				for i := range c.actors * c.tokens {
+					lines = append(lines, readAt(fmt.Sprint(round, "-", i), fmt.Sprint("user", i/c.tokens, ".", i), 39))
+				}
+				w.handle(t, lines...)
+			}
+			for _, q := range w.questions(t) {
+				if err := w.answer(t, q, true); err != nil {
+					t.Error(err)
+				}
+			}
+			if got := len(w.intentsTo(t, escalation.Revoke)); got != c.want {
+				t.Errorf("%d revocations, want %d", got, c.want)
 			}
 		})
 	}

@@ -134,6 +134,32 @@ func (v *vault) Ask(_ context.Context, _ string, a *alert.Alert, _ vaultlookup.P
 	}
 }
 
+// entities is a vault in which the accessors bob.1 and bob.2 belong to the entity bob.
+type entities struct{ *vault }
+
+func (e entities) Ask(ctx context.Context, cluster string, a *alert.Alert, purpose vaultlookup.Purpose) identity.Identity {
+	who := e.vault.Ask(ctx, cluster, a, purpose)
+	id, _, _ := strings.Cut(who.Accessor, ".")
+	who.Entity = &identity.Entity{ID: id, Confirmed: true}
+	return who
+}
+
+// readAt is a single read at a second of the minute in which lineOf's are.
+func readAt(name, accessor string, second int) string {
+	return strings.ReplaceAll(lineOf(name, "100611", 3, accessor), "14:39:39Z", fmt.Sprintf("14:39:%02dZ", second))
+}
+
+// revokesReaders adds a rule that revokes a token for a single read.
+func revokesReaders(t testing.TB, mode config.Mode) func(*config.Config) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "rules.yml")
+	const text = `rules: [{name: reader, when: 'rule.id == "100611"', severity: 14, action: revoke, cooldown: 10m}]`
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return func(c *config.Config) { c.Decide.Rules, c.Decide.Revoke = append(c.Decide.Rules, file), mode }
+}
+
 // faulty is a store that fails when it is told to.
 type faulty struct {
 	*store.Store
@@ -275,12 +301,17 @@ func (w *world) outbox(t testing.TB) map[string]string {
 	return events
 }
 
-// intents takes all intents that wait.
+// intents takes all intents to seal that wait.
 func (w *world) intents(t testing.TB) []response.Intent {
+	t.Helper()
+	return w.intentsTo(t, escalation.Seal)
+}
+
+func (w *world) intentsTo(t testing.TB, act escalation.Action) []response.Intent {
 	t.Helper()
 	var all []response.Intent
 	for {
-		intent, ok, err := w.store.NextIntent(t.Context(), response.SealsOf("prod"))
+		intent, ok, err := w.store.NextIntent(t.Context(), response.Lane{Cluster: "prod", Action: act.String()})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"custom-vault/internal/alert"
+	"custom-vault/internal/escalation"
 	"custom-vault/internal/wazuh"
 )
 
@@ -26,6 +27,9 @@ func EvidenceOf(a *alert.Alert, waited time.Duration) Evidence {
 	}
 	return e
 }
+
+// Time is when it happened.
+func (e Evidence) Time() time.Time { return escalation.EvidenceTime(e.alert()) }
 
 // alert is the alert as far as it was kept.
 func (e Evidence) alert() *alert.Alert {

@@ -1,5 +1,7 @@
 package response
 
+import "cmp"
+
 // Whom is the token and the entity that a response is about, as far as they are known.
 type Whom struct {
 	Accessor     string `json:"accessor,omitempty"`      // raw
@@ -8,3 +10,6 @@ type Whom struct {
 	Namespace    string `json:"namespace,omitempty"`     // of the entity, as the audit log has it: team1/; empty: the root one
 	Host         string `json:"host,omitempty"`          // the Wazuh agent on the machine that the requests came from; empty: none is known
 }
+
+// Token tells the token from the actor's other ones.
+func (w Whom) Token() string { return cmp.Or(w.Accessor, w.AccessorHash) }

@@ -50,8 +50,12 @@ func (w *transaction) ask(a approval.Approval) error {
 
 // WaitingApprovals returns those that wait for an answer, the oldest first.
 func (s *Store) WaitingApprovals(ctx context.Context) ([]approval.Approval, error) {
-	details, err := list(ctx, s, "approvals", func(detail *string) []any { return []any{detail} },
-		`SELECT detail FROM approvals WHERE state='waiting' ORDER BY asked, id`)
+	return s.approvals(ctx, `SELECT detail FROM approvals WHERE state='waiting' ORDER BY asked, id`)
+}
+
+// approvals returns those whose details a query selects.
+func (s *Store) approvals(ctx context.Context, query string, args ...any) ([]approval.Approval, error) {
+	details, err := list(ctx, s, "approvals", func(detail *string) []any { return []any{detail} }, query, args...)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +126,7 @@ func (w *transaction) save(a approval.Approval, at time.Time) error {
 	return w.record(a.Entry(at))
 }
 
-// settle ends the other approvals that wait for the same response to the same cluster.
+// settle ends the other approvals that a yes answers, too.
 func (w *transaction) settle(approved approval.Approval) error {
 	rows, err := w.rows(`SELECT detail FROM approvals WHERE state='waiting' AND cluster=$1 AND action=$2`,
 		approved.Proposal.Cluster, approved.Proposal.Action.String())
@@ -135,6 +139,9 @@ func (w *transaction) settle(approved approval.Approval) error {
 		if err != nil {
 			return err
 		}
+		if !approved.Settles(other) {
+			continue
+		}
 		other.State, other.Ended = approval.Settled, approved.Ended
 		if err := w.save(other, approved.Ended); err != nil {
 			return err
@@ -145,8 +152,11 @@ func (w *transaction) settle(approved approval.Approval) error {
 
 // Questions gives what people were asked about a cluster: what waits, and what was denied since a time.
 func (s *Store) Questions(ctx context.Context, cluster string, since time.Time) ([]escalation.Question, error) {
-	return list(ctx, s, "approvals of "+cluster, func(q *escalation.Question) []any {
-		return []any{&q.ID, (*action)(&q.Action), &q.Subject, (*unixMillis)(&q.Until), (*unixMillis)(&q.Denied)}
-	}, `SELECT id, action, subject, deadline, ended FROM approvals
+	asked, err := s.approvals(ctx, `SELECT detail FROM approvals
   WHERE cluster=$1 AND (state='waiting' OR state='denied' AND ended>=$2) ORDER BY asked`, cluster, millis(since))
+	var questions []escalation.Question
+	for _, a := range asked {
+		questions = append(questions, a.Question())
+	}
+	return questions, err
 }
