@@ -221,7 +221,7 @@ func TestOnlyASealThatLastsLetsItsRuleRest(t *testing.T) {
 	} {
 		in.State.PlanRunning, in.State.Closed = c.running, c.closed
 		d := Decide(set, in)
-		if left := LeftToResponse(set, in, d); (d.Action == Seal) != c.acts || left != c.left {
+		if left := LeftToResponse(set, in, d) == Seal; (d.Action == Seal) != c.acts || left != c.left {
 			t.Errorf("%s: left to the response %t, %+v", name, left, d)
 		}
 	}

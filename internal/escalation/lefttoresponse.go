@@ -1,13 +1,16 @@
 package escalation
 
-// LeftToResponse says whether a decision would be to seal, or to ask people about it, if no response was under way for
-// the cluster. Whether that one covers the alert is known when it has ended.
-func LeftToResponse(rules *RuleSet, in Input, d Decision) bool {
+// LeftToResponse is the highest act that would be carried out, or that people would be asked about, if no seal was under
+// way for the cluster; Record: none. Whether that seal covers the alert is known when it has ended.
+func LeftToResponse(rules *RuleSet, in Input, d Decision) Action {
 	if !in.State.PlanRunning || d.Action == Seal {
-		return false
+		return Record
 	}
 	in.State.PlanRunning, in.State.SealedLately = false, false
 	in.State.SealBudget = max(in.State.SealBudget, 1) // what the response has taken is given back if it fails
 	otherwise := Decide(rules, in)
-	return otherwise.Action == Seal || otherwise.Asks == Seal
+	if otherwise.Carried() {
+		return max(otherwise.Action, otherwise.Asks)
+	}
+	return otherwise.Asks
 }

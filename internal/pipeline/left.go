@@ -9,8 +9,8 @@ import (
 	"custom-vault/internal/store"
 )
 
-// maxLeft is how many alerts of a cluster wait for the end of its response. The oldest evidence is given up first: a
-// seal that covers the latest one covers it, too.
+// maxLeft is how many alerts of a cluster wait for the end of its response, for each act. The oldest evidence is
+// given up first: a seal that covers the latest one covers it, too.
 const maxLeft = 16
 
 const (
@@ -20,18 +20,21 @@ const (
 	askedWithin = 5 * time.Second
 )
 
-// leaveToResponse lets an alert wait that would lead to a seal if none was under way for its cluster. That one may turn
-// out not to cover it: it fails, or Vault is unsealed and robbed again before the plan has ended. Of each subject the
-// latest alert waits.
+// leaveToResponse lets an alert wait that would lead to an act if no seal was under way for its cluster. The seal may
+// turn out not to cover it: it fails, or Vault is unsealed and robbed again before the plan has ended. Of the alerts
+// that ask for the same, the latest one waits.
 func (p *Pipeline) leaveToResponse(d Decided) {
 	at := escalation.EvidenceTime(d.Alert)
-	left := d.Rule != "" && !d.hasActed() && escalation.LeftToResponse(p.deps.Rules, d.Input, d.Decision)
+	if d.Rule != "" && !d.hasActed() {
+		d.postponed = escalation.LeftToResponse(p.deps.Rules, d.Input, d.Decision)
+	}
+	left := d.postponed != escalation.Record
 	covered := false // by a later alert that waits
 	p.forgetLeft(func(l Decided) bool {
 		if l.Alert.Key == d.Alert.Key {
 			return true
 		}
-		alike := left && l.Cluster == d.Cluster && l.Seen.Subject == d.Seen.Subject
+		alike := left && d.postponesSame(&l)
 		later := escalation.EvidenceTime(l.Alert).After(at)
 		covered = covered || alike && later
 		return alike && !later
@@ -45,13 +48,20 @@ func (p *Pipeline) leaveToResponse(d Decided) {
 	sortByEvidence(p.left)
 	kept := 0
 	for _, l := range slices.Backward(slices.Clone(p.left)) {
-		if l.Cluster != d.Cluster {
+		if l.Cluster != d.Cluster || l.postponed != d.postponed {
 			continue
 		}
 		if kept++; kept > maxLeft {
 			p.forgetLeft(func(other Decided) bool { return other.Alert.Key == l.Alert.Key })
 		}
 	}
+}
+
+// postponesSame says whether two alerts wait for the same act because of the same subject. Each token has its own
+// revocation.
+func (d *Decided) postponesSame(other *Decided) bool {
+	return d.Cluster == other.Cluster && d.Seen.Subject == other.Seen.Subject && d.postponed == other.postponed &&
+		(d.postponed != escalation.Revoke || d.whom().Token() == other.whom().Token())
 }
 
 // hasActed says whether an earlier decision about the alert has led to a response: then it is left to its own.

@@ -184,3 +184,40 @@ func TestAnAlertIsNotLeftToItsOwnResponse(t *testing.T) {
 		t.Errorf("%d wait for the response, %d in all", len(w.left), w.waits(t))
 	}
 }
+
+func TestRevocationsFollowASealThatFails(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []config.Mode{config.ModeArmed, config.ModeApprove} {
+		w := newWorld(t, revokesReaders(t, mode))
+		w.deps.Resolver = entities{w.vault}
+		w.handle(t, readsAt("1", "bob", 39))
+		plan := w.beginPlan(t)
+		w.handle(t, readAt("2", "eve.1", 40), readAt("3", "eve.2", 41))
+		w.restart(t)
+		if w.handle(t, readAt("4", "eve.2", 42)); w.waits(t) != 2 {
+			t.Errorf("%s: %d alerts wait for two tokens", mode, w.waits(t))
+		}
+		w.endPlan(t, plan, response.PlanFailed, w.clock.now())
+		w.decideLeft(t.Context())
+		if n := len(w.intentsTo(t, escalation.Revoke)) + len(w.questions(t)); n != 2 || w.waits(t) != 0 {
+			t.Errorf("%s: %d revocations or questions, want 2; %d wait", mode, n, w.waits(t))
+		}
+	}
+}
+
+func TestWaitingRevocationsDriveOutNoSeal(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, revokesReaders(t, config.ModeArmed))
+	w.handle(t, readsAt("1", "bob", 39))
+	plan := w.beginPlan(t)
+	lines := []string{readsAt("2", "eve", 40), readAt("3", "eve", 41)}
+	for i := range maxLeft {
+		lines = append(lines, readAt(fmt.Sprint("a", i), fmt.Sprint("thief-", i), 42))
+	}
+	w.handle(t, lines...)
+	w.endPlan(t, plan, response.PlanFailed, w.clock.now())
+	w.decideLeft(t.Context())
+	if n := len(w.intents(t)); n != 1 {
+		t.Errorf("%d seals, want 1", n)
+	}
+}

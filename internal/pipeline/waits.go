@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"encoding/json"
 	"time"
 
@@ -33,6 +34,7 @@ type keptWait struct {
 	Decision  escalation.Decision `json:"decision"`
 	Subject   string              `json:"subject,omitempty"` // of its incident; empty: it has none
 	Published bool                `json:"told"`              // by an event
+	Postponed escalation.Action   `json:"postponed,omitempty"`
 
 	Seen   observe.Observations `json:"seen"`
 	Recent [4]observe.Span      `json:"recent"` // what Seen's own JSON leaves out, and rules go by
@@ -43,7 +45,7 @@ type keptWait struct {
 
 func kept(d *Decided) keptWait {
 	k := keptWait{
-		Alert: d.Alert, Verdict: d.Verdict, Identity: d.Identity, Decision: d.Decision, Published: d.Event != nil, Seen: d.Seen,
+		Alert: d.Alert, Verdict: d.Verdict, Identity: d.Identity, Decision: d.Decision, Published: d.Event != nil, Postponed: d.postponed, Seen: d.Seen,
 		Recent: [4]observe.Span{d.Seen.Last1m, d.Seen.Last5m, d.Seen.Last10m, d.Seen.Last1h}, Usual: d.Seen.Usual, New: d.Seen.New, Shape: d.Seen.Pattern,
 	}
 	if d.Incident != nil {
@@ -89,7 +91,9 @@ func (p *Pipeline) restoreWaits() {
 		case wait.Awaits == awaitsIdentity:
 			p.late.add(p.takeUp(&k, now), wait.Since)
 		case wait.Awaits == awaitsResponse:
-			p.left = append(p.left, p.takeUp(&k, now))
+			d := p.takeUp(&k, now)
+			d.postponed = cmp.Or(k.Postponed, escalation.Seal) // earlier builds postponed only seals
+			p.left = append(p.left, d)
 		case p.accepted(now).Hold(k.Alert.Timestamp):
 			p.unproved = append(p.unproved, p.takeUp(&k, now))
 		default: // too old to act on
