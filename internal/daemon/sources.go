@@ -16,6 +16,9 @@ import (
 // journal has nothing from before that alerts.json does not have, too.
 func (inst *instance) openSourcesOnce(ctx context.Context, since time.Duration) (alerts, journal *follow.Follower, err error) {
 	inst.monitor.clearSourceErrors() // those of followers before; these report their own
+	if err := inst.pipeline.TakeOver(ctx); err != nil {
+		return nil, nil, err
+	}
 	if err := inst.seals.Load(ctx); err != nil {
 		return nil, nil, err
 	}

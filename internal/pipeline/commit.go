@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -19,16 +20,17 @@ const maxPending = 3
 type pendingCommits []*pendingCommit
 
 type pendingCommit struct {
+	commit  store.Commit
 	keys    map[alert.Key]bool // of its alerts, which the store may not know yet
 	writing sync.WaitGroup
 	err     error // its own, or that of a commit before it
 }
 
 // add runs write as soon as the commits before it are on the disk.
-func (q *pendingCommits) add(alerts []store.Alert, write func() error) {
-	next, before := &pendingCommit{keys: make(map[alert.Key]bool, len(alerts))}, slices.Clone(*q)
-	for i := range alerts {
-		next.keys[alerts[i].Key] = true
+func (q *pendingCommits) add(c store.Commit, write func() error) {
+	next, before := &pendingCommit{commit: c, keys: make(map[alert.Key]bool, len(c.Alerts))}, slices.Clone(*q)
+	for i := range c.Alerts {
+		next.keys[c.Alerts[i].Key] = true
 	}
 	next.writing.Go(func() {
 		if next.err = before.wait(0); next.err == nil {
@@ -52,6 +54,17 @@ func (q *pendingCommits) wait(but int) error {
 	return nil
 }
 
+// drain waits for all commits, and returns those that are not on the disk.
+func (q *pendingCommits) drain() (failed []store.Commit) {
+	for _, c := range *q {
+		if c.writing.Wait(); c.err != nil {
+			failed = append(failed, c.commit)
+		}
+	}
+	*q = nil
+	return failed
+}
+
 func (q *pendingCommits) have(key alert.Key) bool {
 	return slices.ContainsFunc(*q, func(c *pendingCommit) bool { return c.keys[key] })
 }
@@ -69,12 +82,25 @@ func (p *Pipeline) commit(ctx context.Context, j *job) error {
 	if err := p.pending.wait(maxPending - 1); err != nil {
 		return err
 	}
-	p.pending.add(c.Alerts, func() error {
+	p.pending.add(c, func() error {
 		if p.write(ctx, c) == nil {
 			return nil
 		}
 		return p.retry(ctx, func() error { return p.write(ctx, c) })
 	})
+	return nil
+}
+
+// TakeOver stores what the pipeline before a reload has decided and could not store. It must succeed before the
+// bookmarks are read for Run. The memory knows those decisions, so an alert that was read again would rest in its own
+// cooldown.
+func (p *Pipeline) TakeOver(ctx context.Context) error {
+	for len(p.unstored) > 0 {
+		if err := p.write(ctx, p.unstored[0]); err != nil {
+			return fmt.Errorf("store the decisions from before the reload: %w", err)
+		}
+		p.unstored = slices.Delete(p.unstored, 0, 1)
+	}
 	return nil
 }
 

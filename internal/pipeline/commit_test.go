@@ -3,9 +3,12 @@ package pipeline
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 
+	"custom-vault/internal/config"
+	"custom-vault/internal/escalation"
 	"custom-vault/internal/store"
 )
 
@@ -107,5 +110,37 @@ func TestADecisionIsStoredThoughThePipelineEnds(t *testing.T) {
 	}
 	if err := w.process(ctx, w.backlogOf("1", readsAt("1", "bob", 39))); err != nil || len(w.intents(t)) != 1 {
 		t.Errorf("the intent is lost: %v", err)
+	}
+}
+
+func TestAReloadOnAFullDiskLosesNoDecision(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, revokesReaders(t, config.ModeArmed))
+	ctx, reload := context.WithCancel(t.Context())
+	defer reload()
+	w.deps.Store = gated{w.store, func(store.Commit) error { return errFault }}
+	w.report = func(happened any) {
+		if d, ok := happened.(*Decided); ok && d.Decision.Carried() {
+			reload()
+		}
+	}
+	theft := readAt("2", "bob", 39)
+	w.processWithRetry(ctx, w.backlogOf("pending"))
+	w.processWithRetry(ctx, w.backlogOf("theft", theft))
+	if err := w.Run(ctx); err != nil { // which only ends
+		t.Fatal(err)
+	}
+	if New(w.cfg, w.deps).TakeOver(t.Context()) == nil {
+		t.Error("the next pipeline begins while the disk is full")
+	}
+	var stored []string
+	w.deps.Store = gated{w.store, func(c store.Commit) error { stored = append(stored, c.Bookmarks["alerts"]); return nil }}
+	w.Pipeline = New(w.cfg, w.deps)
+	if err := w.TakeOver(t.Context()); err != nil || !slices.Equal(stored, []string{"pending", "theft"}) {
+		t.Errorf("stored %q: %v", stored, err)
+	}
+	w.handle(t, theft) // the journal has it, too
+	if n := len(w.intentsTo(t, escalation.Revoke)); n != 1 {
+		t.Errorf("%d revocations, want 1", n)
 	}
 }

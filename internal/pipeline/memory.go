@@ -29,7 +29,8 @@ type Memory struct {
 	newcomers map[string]*newcomers // by cluster
 	held      held
 
-	restored []store.Wait // alerts that waited when the process before ended; taken by the first pipeline
+	unstored []store.Commit // what the pipeline before could not store, in its order; see TakeOver
+	restored []store.Wait   // alerts that waited when the process before ended; taken by the first pipeline
 }
 
 // Restore remembers alerts that waited when the process before ended, before the first pipeline is made.

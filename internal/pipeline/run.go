@@ -40,7 +40,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	jobs, better := make(chan *job), make(chan []answer) // unbuffered: work waits in files, not in memory
 	p.catchingUp.Store(true)
 	p.restoreWaits()
-	defer func() { _ = p.pending.wait(0) }() // what is not kept is read again
+	defer func() { p.unstored = append(p.pending.drain(), p.unstored...) }()
 	readers, reading := errgroup.WithContext(ctx)
 	readers.Go(func() error { return p.retryLookups(reading, better) })
 	copying := make(chan func())
@@ -130,9 +130,14 @@ func (p *Pipeline) partsOf(ctx context.Context, copying chan<- func()) func() (o
 	}
 }
 
-// processWithRetry goes on with a batch until it is kept or ctx ends; then it is read again after the restart.
-func (p *Pipeline) processWithRetry(ctx context.Context, j *job) (kept bool) {
-	return p.retry(ctx, func() error { return p.process(ctx, j) }) == nil
+// processWithRetry goes on with a batch until it is stored or ctx ends. If it is decided by then, the next pipeline
+// stores it. After a restart it is read again.
+func (p *Pipeline) processWithRetry(ctx context.Context, j *job) (decided bool) {
+	err := p.retry(ctx, func() error { return p.process(ctx, j) })
+	if err != nil && j.step == stepDecided {
+		p.unstored = append(p.unstored, j.commit)
+	}
+	return j.step == stepDecided
 }
 
 // retry tries something with the store until it succeeds or ctx ends.
