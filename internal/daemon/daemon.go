@@ -239,6 +239,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	inst.monitor.setCurrent(inst)
 	d.logNotify(d.options.Manager.Ready("following alerts; sealing is " + SealMode(inst.cfg)))
 	running, ctx := errgroup.WithContext(ctx)
+	running.Go(func() error { inst.watchReadiness(ctx); return nil }) // status waits for it, so it does not wait for Vault
 	inst.firstLogin(ctx)
 	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(), "journal": inst.cfg.Wazuh.JournalDir()}).Info("serve: following")
 	running.Go(func() error {
@@ -253,7 +254,6 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { return inst.approvals.Run(ctx) })
 	running.Go(func() error { return inst.lockouts.Run(ctx) })
 	running.Go(func() error { inst.seals.Run(ctx); return nil })
-	running.Go(func() error { inst.watchReadiness(ctx); return nil })
 	running.Go(func() error { inst.watchHosts(ctx); return nil })
 	running.Go(func() error { inst.runDrills(ctx); return nil })
 	running.Go(func() error { limitMemory(ctx); return nil })

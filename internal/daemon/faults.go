@@ -40,6 +40,9 @@ func (i *inspection) refresh(ctx context.Context, cfg config.Config, age time.Du
 	}
 }
 
+// done says whether the probes have run.
+func (i *inspection) done() bool { return i.found.Load() != nil }
+
 // last never waits for the probes: the metrics and a daemon that ends have no time for them.
 func (i *inspection) last() []health.Found {
 	if found := i.found.Load(); found != nil {

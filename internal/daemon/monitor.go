@@ -40,6 +40,8 @@ type monitor struct {
 	closed       map[string]string // endpoints at which nobody is answered, and why
 	refused      string            // why the configuration was not read anew
 	readiness    readiness
+	loaded       time.Time // when the instance began
+	analysisd    health.Contact
 	unsaved      bool // the store does not know of the last change of the board yet
 
 	retention health.Retention
@@ -64,7 +66,8 @@ func newMonitor(version, configFile string) *monitor {
 // setCurrent says which instance runs from now on.
 func (m *monitor) setCurrent(inst *instance) {
 	m.mu.Lock()
-	m.instance = inst
+	m.instance, m.loaded = inst, time.Now()
+	m.readiness, m.analysisd = readiness{}, health.Contact{} // it checks them anew
 	for _, receiver := range inst.receivers {
 		m.Notifies(receiver.Name())
 	}
@@ -91,6 +94,16 @@ func (m *monitor) publisherGoesOn(to outbox.Destination) {
 	defer m.mu.Unlock()
 	if h := m.publishers[to]; h != nil {
 		h.beat()
+	}
+}
+
+// noteContact notes that a publisher has reached its destination, and whether an event has left.
+func (m *monitor) noteContact(to outbox.Destination, sent bool) {
+	m.publisherGoesOn(to)
+	if to == outbox.Analysisd {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.analysisd = health.Contact{Connected: true, Sent: sent || m.analysisd.Sent}
 	}
 }
 

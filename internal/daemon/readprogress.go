@@ -29,10 +29,12 @@ func (p *readProgress) setReadUntil(source string, until time.Time) {
 }
 
 // alertsReadUntil is how far alerts.json was handled; the zero time if it was not yet.
-func (p *readProgress) alertsReadUntil() time.Time {
+func (p *readProgress) alertsReadUntil() time.Time { return p.readUntil(follow.Alerts) }
+
+func (p *readProgress) readUntil(source follow.Source) time.Time {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.until[follow.Alerts]
+	return p.until[source]
 }
 
 // setCaughtUp notes when followers that end had last read all that there was.

@@ -60,9 +60,9 @@ func (m *monitor) Report(what any) {
 	case pipeline.Heartbeat:
 		m.pipeline.beat()
 	case publish.Heartbeat:
-		m.publisherGoesOn(what.To)
+		m.noteContact(what.To, false)
 	case publish.Sent:
-		m.publisherGoesOn(what.To)
+		m.noteContact(what.To, true)
 	case publish.GivenUp:
 		m.publisherGoesOn(what.To)
 	case publish.Refused:

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/follow"
 	"custom-vault/internal/halt"
 	"custom-vault/internal/health"
+	"custom-vault/internal/lockout"
 	"custom-vault/internal/orderkey"
 	"custom-vault/internal/response"
 	"custom-vault/internal/vaultclient"
@@ -23,6 +24,7 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 	m.mu.Lock()
 	inst, troubles := m.instance, maps.Clone(m.sourceErrors)
 	f := health.Standing{At: time.Now(), Started: m.started, Refused: m.refused, Retention: m.retention}
+	f.Loaded, f.Analysisd, f.Starting = m.loaded, m.analysisd, inst == nil || !inst.inspection.done()
 	f.Responding.NoLogin, f.Responding.NoAPI, f.Responding.Unready, f.Responding.Looked = m.readiness.noLogin, m.readiness.noAPI, m.readiness.unready, m.readiness.checked
 	f.Dated = slices.Collect(maps.Values(m.recordsAhead))
 	for name, why := range m.closed {
@@ -41,12 +43,14 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 	for _, source := range []follow.Source{follow.Alerts, follow.Journal} {
 		f.Sources = append(f.Sources, health.Source{
 			Name: string(source), Unread: inst.unread(ctx, source), Trouble: troubles[source].why, Since: troubles[source].since,
+			Read: inst.progress.readUntil(source).After(f.Loaded),
 		})
 	}
 	f.Receivers = inst.receiverStandings()
 	f.Stray = inst.stray()
 	f.Clashes = inst.rules.refresh(inst.cfg, f.At)
 	f.Inspected = inst.inspection.last()
+	f.Unheard = inst.unheard() // before what the nodes say, so that no answer falls between the two
 	f.Clusters = inst.clusterStandings()
 	f.Sealers = m.sealerStandings(inst.cfg)
 	for _, cluster := range inst.cfg.Clusters {
@@ -69,7 +73,7 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 	if armed(inst.cfg.Decide) {
 		f.Responding.Untried = inst.trial.missing()
 	}
-	f.Responding.Overdue = inst.lockouts.Overdue()
+	f.Responding.OverdueKnown, f.Responding.Overdue = inst.lockouts.OverdueKnown(), inst.lockouts.Overdue()
 	f.Responding.OrderKey = orderkey.Check(inst.cfg.Wazuh.API.OrderKeyFile)
 	halted, err := halt.On(inst.cfg.HaltFiles()...)
 	if f.Responding.Halted = halted; err != nil {
@@ -183,6 +187,7 @@ func (inst *instance) clusterStandings() []health.Cluster {
 	for _, cluster := range inst.cfg.Clusters {
 		if v, ok := inst.resolvers.clusters[cluster.Name]; ok {
 			f := v.facts(cluster)
+			f.ResponderUntried = errors.Is(v.stops.ready(), lockout.ErrNotYet)
 			f.Responder = v.stops.missing(wantsStops(inst.cfg.Decide))
 			if c := inst.canaries[cluster.Name]; c != nil {
 				trip := c.Trip()
@@ -197,6 +202,16 @@ func (inst *instance) clusterStandings() []health.Cluster {
 		}
 	}
 	return facts
+}
+
+// unheard are the clusters with a node of which nothing is known yet.
+func (inst *instance) unheard() (names []string) {
+	for _, cluster := range inst.cfg.Clusters {
+		if len(inst.seals.Words(cluster.Name))+len(inst.seals.Silent(cluster.Name)) < len(cluster.Nodes) {
+			names = append(names, cluster.Name)
+		}
+	}
+	return names
 }
 
 // silent says why nodes do not tell whether they are sealed.

@@ -4,13 +4,18 @@ import (
 	"context"
 	"os"
 	"slices"
+	"time"
 
 	"custom-vault/internal/control"
 	"custom-vault/internal/health"
 	"custom-vault/internal/store"
+	"custom-vault/internal/wait"
 )
 
-// Status implements control.Service.
+// checkingPoll is how often Status looks whether the first checks have ended.
+const checkingPoll = 100 * time.Millisecond
+
+// Status implements control.Service. Right after a start or a reload it waits for the first checks.
 func (d *Daemon) Status(ctx context.Context) (control.Status, error) {
 	inst := d.monitor.current()
 	if inst == nil {
@@ -18,6 +23,9 @@ func (d *Daemon) Status(ctx context.Context) (control.Status, error) {
 	}
 	inst.inspection.refresh(ctx, inst.cfg, inspectForPeople)
 	f, faults := inst.monitor.refresh(ctx, inst.log)
+	for asked := f.At; f.Checking(faults) && f.At.Sub(asked) < health.AnswerWithin && wait.For(ctx, checkingPoll); {
+		f, faults = inst.monitor.refresh(ctx, inst.log)
+	}
 	s := control.Status{
 		Healthy: health.Healthy(faults), Faults: faults, Version: d.options.Version, PID: os.Getpid(), Started: f.Started, Config: d.options.ConfigPath,
 		Seal: f.Responding.Seal, Halted: f.Responding.Halted, Publish: inst.cfg.Publish.What, Suspects: f.Suspects,

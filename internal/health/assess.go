@@ -96,33 +96,6 @@ func Assess(f Standing) []Found {
 // adder adds a fault to what was found. The caller may say since when it is so.
 type adder func(code Code, of, format string, args ...any) *Found
 
-// Unsure reports whether the facts cannot tell yet that a fault is over which was there before a restart or a reload.
-func (f Standing) Unsure(code Code, of string) bool {
-	switch code {
-	case HookSilent, AlertsSilent:
-		return f.Arrivals.Both == 0 && f.Arrivals.AlertsOnly+f.Arrivals.JournalOnly < enoughLines
-	case RecordsAhead:
-		return f.At.Sub(f.Started) < aheadFor && slices.ContainsFunc(f.Clocks, func(c Clock) bool { return c.Cluster == of })
-	case SilentLog, EventsSilent, HoneySilent:
-		return slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == of && c.Canary != nil && !tested(code, *c.Canary) })
-	case NotUnderstood: // the lines before a restart are not counted any more
-		return f.At.Sub(f.Started) < recently
-	case SealerExpiring, SealerNotRenewed: // it reports once a day
-		return slices.ContainsFunc(f.Sealers, func(s Sealer) bool { return s.name() == of && !s.Heard })
-	case APINotPermitted, AgentAway, AgentTooOld, AgentDisabled, AgentUnseen:
-		return !f.Responding.Looked && f.Responding.mayAct()
-	case StoreTooBig:
-		return !f.Retention.Done && f.Store.Bytes > f.StoreMost
-	case ResponderToken, EntityOverdue: // Vault is asked first
-		return f.At.Sub(f.Started) < passing
-	case TokenInvalid, TokenUnfit, TokenExpiring, TokenProblem, VaultUnreachable, VaultNodeAway:
-		at := slices.IndexFunc(f.Clusters, func(c Cluster) bool { return c.Name == of })
-		return at >= 0 && !f.Clusters[at].Asked() && f.Clusters[at].Own.Problem == ""
-	default:
-		return false
-	}
-}
-
 func assessStore(f Standing, add adder) {
 	if f.StoreFailing != "" {
 		add(StoreFailing, "", "the store cannot be written or read: %s", f.StoreFailing)

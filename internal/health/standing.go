@@ -21,6 +21,8 @@ import (
 // Standing is how the daemon stands at one moment.
 type Standing struct {
 	At, Started time.Time
+	Loaded      time.Time // when the present configuration came into force
+	Starting    bool      // not even the files and the store were looked at under it
 
 	Sources    []Source
 	Arrivals   Arrivals
@@ -39,12 +41,14 @@ type Standing struct {
 	Clusters  []Cluster
 	Unasked   []Cluster // that we have no token for: only whether their nodes answer is known
 	Sealed    []string  // clusters whose nodes say that they are sealed
+	Unheard   []string  // clusters with a node that has not answered yet, and does not count as silent yet
 	NoSources []string  // clusters without sources
 	Clocks    []Clock   // one for each cluster
 	Dated     []Dating  // audit records that came from the future
 
 	Away      queuesocket.Refusal // why analysisd takes no events; empty: it does
 	AwaySince time.Time
+	Analysisd Contact
 
 	Receivers []Receiver // besides Wazuh
 
@@ -54,6 +58,9 @@ type Standing struct {
 	Refused    string // why the configuration was not read anew; empty: it is the one in the file
 	Closed     []Endpoint
 }
+
+// Contact is what a publisher has achieved under the present configuration.
+type Contact struct{ Connected, Sent bool }
 
 // Receiver is a destination besides Wazuh.
 type Receiver struct {
@@ -85,6 +92,7 @@ type Dating struct {
 type Source struct {
 	Name    string // alerts, journal
 	Unread  int64  // bytes behind the place that was committed
+	Read    bool   // to its end, under the present configuration
 	Trouble string // why it cannot be read
 	Since   time.Time
 }
@@ -116,25 +124,28 @@ type Cluster struct {
 	OwnUnknown bool         // it has never told how our own token shows in its audit log
 	Canary     *canary.Trip // the last test of the alarm chain; nil: there are none
 	Responder  string       // why tokens cannot be revoked there, though they are to be; empty: they can, or nobody wants it
+
+	ResponderUntried bool // Vault has not said yet whether it takes the token for that
 }
 
 // Responding is what the responder may do, and last did.
 type Responding struct {
-	Seal        string // armed, approve, observe, off
-	ArmedNode   string // the only manager node that acts; empty: every one
-	Node        string // of the last alert; empty: not known
-	Halted      bool
-	HaltUnknown string             // why the halt file could not be looked at
-	Untried     string             // file that has no report about the rules, though acts are armed; empty: it has one, or none are
-	NoLogin     string             // why the Wazuh API lets nobody in who could tell an agent to seal
-	NoAPI       string             // why it does not answer
-	Unready     []Unready          // nodes that could not be told to seal
-	Looked      bool               // it was looked for those since the start
-	Overdue     string             // why an entity stays disabled whose time is over; empty: none does
-	Drills      []response.Outcome // how the last drill of each cluster ended
-	Undrilled   []string           // clusters that are not sealed until a drill succeeds
-	OrderKey    error              // why orders are not signed: it wraps fs.ErrNotExist where there is no key
-	Last        []response.Outcome // how the last plan of each cluster ended
+	Seal         string // armed, approve, observe, off
+	ArmedNode    string // the only manager node that acts; empty: every one
+	Node         string // of the last alert; empty: not known
+	Halted       bool
+	HaltUnknown  string             // why the halt file could not be looked at
+	Untried      string             // file that has no report about the rules, though acts are armed; empty: it has one, or none are
+	NoLogin      string             // why the Wazuh API lets nobody in who could tell an agent to seal
+	NoAPI        string             // why it does not answer
+	Unready      []Unready          // nodes that could not be told to seal
+	Looked       bool               // it was looked for those since the start
+	Overdue      string             // why an entity stays disabled whose time is over; empty: none does
+	OverdueKnown bool               // the daemon has checked that
+	Drills       []response.Outcome // how the last drill of each cluster ended
+	Undrilled    []string           // clusters that are not sealed until a drill succeeds
+	OrderKey     error              // why orders are not signed: it wraps fs.ErrNotExist where there is no key
+	Last         []response.Outcome // how the last plan of each cluster ended
 }
 
 // Sealer is what vault-seal on an agent last reported about its token.

@@ -46,6 +46,7 @@ func (d *Desk) Run(ctx context.Context) error {
 				why = "an entity whose time is over stays disabled for now: " + err.Error()
 			}
 			d.overdue.Set(why)
+			d.looked.Store(true)
 		}
 		_ = d.revokeLateOrphans(ctx) // what has failed is tried at the next look
 		wait.For(ctx, pollEvery)

@@ -7,6 +7,7 @@ package lockout
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"custom-vault/internal/identity"
@@ -110,6 +111,7 @@ type Config struct {
 type Desk struct {
 	Config
 	overdue *report.Trouble // an entity stays disabled whose time is over
+	looked  atomic.Bool     // Run has set overdue
 	checked map[string]bool // see livesOn; Run alone has it
 }
 
@@ -129,6 +131,9 @@ func New(cfg Config) *Desk {
 	}
 	return &Desk{Config: cfg, checked: make(map[string]bool), overdue: report.NewTrouble(cfg.Report, cfg.Now, "response", "entities that were disabled for a time are enabled again")}
 }
+
+// OverdueKnown says whether Run has checked yet what Overdue tells.
+func (d *Desk) OverdueKnown() bool { return d.looked.Load() }
 
 // Overdue says why an entity stays disabled whose time is over; empty: none does.
 func (d *Desk) Overdue() string { return d.overdue.Reason() }

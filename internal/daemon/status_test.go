@@ -1,0 +1,108 @@
+package daemon
+
+import (
+	"context"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"custom-vault/internal/health"
+	"custom-vault/internal/systemd"
+	"custom-vault/test/vaultfake"
+)
+
+func TestARefusedLoginShowsInTheFirstStatusAndAfterARestart(t *testing.T) {
+	t.Parallel()
+	var answering sync.Mutex // the API hangs while the test holds it
+	m, vault := newManager(t), vaultfake.ForTest(t, vaultfake.Good)
+	api := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		answering.Lock()
+		defer answering.Unlock()
+		time.Sleep(2 * checkingPoll) // slower than a status that does not wait
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(http.StatusUnauthorized)
+		fmt.Fprint(w, `{"title":"Unauthorized","detail":"Invalid credentials"}`)
+	}))
+	defer api.Close()
+	write := func(name, text string) { must(t, os.WriteFile(m.path(name), []byte(text), 0o600)) }
+	write("vault.pem", string(vault.CAPEM))
+	write("api.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: api.Certificate().Raw})))
+	write("token", vaultfake.OwnToken)
+	write("password", "secret")
+	write("config.yml", fmt.Sprintf(`
+wazuh: {home: %[1]s/ossec, api: {addresses: ["%[2]s"], ca_file: %[1]s/api.pem, user: custom-vault, password_file: %[1]s/password}}
+store: {dir: %[1]s/state}
+control: {socket: %[1]s/control}
+log: {file: ""}
+clusters:
+  - name: prod
+    ca_file: %[1]s/vault.pem
+    token_file: %[1]s/token
+    nodes: [{name: vault-1, address: "%[3]s", agent: "001"}]
+    sources: [{agent: "001", location: /var/log/vault_audit.log, kind: audit}]
+decide: {seal: armed, halt_file: %[1]s/halt}
+`, m.dir, api.URL, vault.URL))
+	refused := func(f health.Fault) bool { return f.Code == health.APILoginRefused }
+	m.serve(func(d *Daemon) {
+		for { // more than once only on a machine that takes seconds for the check
+			s, err := d.Status(t.Context())
+			must(t, err)
+			if slices.ContainsFunc(s.Faults, refused) {
+				return
+			}
+			if up := time.Since(s.Started); up < health.AnswerWithin || up > patience {
+				t.Errorf("faults after %s: %+v", up, s.Faults)
+				return
+			}
+			time.Sleep(checkingPoll)
+		}
+	})
+	answering.Lock()
+	defer answering.Unlock()
+	m.serve(func(d *Daemon) {
+		inst := d.monitor.current()
+		inst.inspection.refresh(t.Context(), inst.cfg, 0)
+		if f, faults := d.monitor.refresh(t.Context(), d.log); f.Responding.NoAPI == "" && !slices.ContainsFunc(faults, refused) {
+			t.Errorf("faults after the restart: %+v", faults)
+		}
+	})
+}
+
+func TestKeptFaultsEndOnAQuietSystem(t *testing.T) {
+	t.Parallel()
+	m := newManager(t)
+	m.configure("")
+	m.serve(func(d *Daemon) {
+		for code, of := range map[health.Code]string{health.SourceUnreadable: "journal", health.AnalysisdAway: "", health.EntityOverdue: "", health.APIUnreachable: ""} {
+			d.monitor.board.Restore([]health.Saved{{Fault: health.Fault{Code: code, Of: of}}})
+		}
+		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(checkingPoll) {
+			if s, err := d.Status(t.Context()); err == nil && s.Healthy {
+				return
+			}
+		}
+		t.Errorf("faults: %+v", d.monitor.board.Save())
+	})
+}
+
+// serve runs a daemon for as long as a function takes.
+func (m *manager) serve(meanwhile func(*Daemon)) {
+	m.t.Helper()
+	d, err := New(m.t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: io.Discard})
+	must(m.t, err)
+	ctx, end := context.WithCancel(m.t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- d.Run(ctx) }()
+	m.hears(m.notify, "READY=1")
+	meanwhile(d)
+	end()
+	must(m.t, <-ended)
+	must(m.t, d.Close())
+}
