@@ -173,6 +173,18 @@ func TestTheDaemonsStateIsKnown(t *testing.T) {
 	}
 }
 
+// The publisher after a reload was never refused, so it reports only that an event has left.
+func TestAnEventThatLeavesEndsAnOutage(t *testing.T) {
+	t.Parallel()
+	m := New("v1", nil)
+	m.Report(publish.Refused{To: outbox.Analysisd, Err: &queuesocket.SendError{Refusal: queuesocket.RefusalDown}})
+	m.Report(publish.Sent{To: outbox.Analysisd})
+	var f health.Standing
+	if m.AddStanding(&f); f.Away != "" {
+		t.Errorf("analysisd is still %s", f.Away)
+	}
+}
+
 func TestLinesByOneWayOnly(t *testing.T) {
 	t.Parallel()
 	c := &clock{at: start}

@@ -49,6 +49,7 @@ func (m *Metrics) reportPublisher(what any) {
 	switch what := what.(type) {
 	case publish.Sent:
 		m.sentEvent(what)
+		m.wasAccepted(publish.Accepted{To: what.To}) // after a reload the publisher does not know of the refusal
 	case publish.GivenUp:
 		m.gaveUp(what)
 	case publish.GaveUpOld:
