@@ -5,6 +5,7 @@ package declared
 
 import (
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -65,6 +66,7 @@ type Known struct {
 	Ceremony  bool   `expr:"ceremony" doc:"The request is part of a declared ceremony."`
 	Responder bool   `expr:"responder" doc:"The actor is a declared responder."`
 	Protected bool   `expr:"protected" doc:"The actor is in declared.protected, or the maker of its token is there by id or accessor: custom-vault must not stop it."`
+	Unnamed   bool   `json:",omitempty" expr:"unnamed" doc:"declared.protected lists names, and Vault has not said yet which name the actor's entity has."`
 }
 
 // Place is what they say of where a request came from and went to, whoever it was.
@@ -130,6 +132,8 @@ func (d *Declared) Of(who identity.Identity, record *alert.Record) Known {
 	return known
 }
 
+var entityID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+
 // keyWork begins the lines of the server's log about work with unseal keys.
 var keyWork = []string{"root generation ", "rekey ", "security barrier rekeyed"}
 
@@ -139,6 +143,9 @@ func (d *Declared) OfAlert(a *alert.Alert, who identity.Identity, maker string) 
 	known := d.Of(who, a.Record)
 	if _, id, _ := strings.Cut(maker, ":"); id != "" && slices.Contains(d.Protected, Who(id)) {
 		known.Protected = true
+	}
+	if n := who.Entity; !known.Protected && n != nil && n.Name == "" && !n.Confirmed && !n.Gone && who.MayImprove() {
+		known.Unnamed = slices.ContainsFunc(d.Protected, func(w Who) bool { return !entityID.MatchString(string(w)) })
 	}
 	if line := a.Operational; line != nil && slices.ContainsFunc(keyWork, func(words string) bool { return strings.HasPrefix(line.Message, words) }) {
 		known.Ceremony = slices.ContainsFunc(d.Ceremonies, func(c Ceremony) bool { return c.at(a.Timestamp) })

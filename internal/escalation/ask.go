@@ -181,7 +181,7 @@ func signalsOf(in Input, matched []asking) []observe.Signal {
 		return nil
 	}
 	var signals []observe.Signal
-	signal := observe.Signal{Done: happened(in.Alert), Same: in.Alert.Record != nil}
+	signal := observe.Signal{Done: happened(in.Alert), Same: in.Alert.Record != nil, Excused: in.State.Maintenance != "" || in.Declared.Protected}
 	add := func(rule, row, family string, severity int) {
 		if signals == nil {
 			signal.Channels = channelsOf(in)

@@ -2,6 +2,7 @@ package escalation
 
 import (
 	"slices"
+	"time"
 
 	"custom-vault/internal/observe"
 )
@@ -10,6 +11,8 @@ import (
 const (
 	corroborates = 12 // least severity
 	keysUsed     = 15 // severity from which an anonymous caller has shown that he has the keys
+
+	othersWithin = 15 * time.Minute // age up to which a signal about somebody else counts
 )
 
 // holdCorroboration: a seal is an outage, and the tool of whoever wants one. So it takes two signals that somebody
@@ -24,7 +27,7 @@ func holdCorroboration(in Input, action Action) (string, bool) {
 			continue
 		}
 		for _, other := range in.Asking.Around {
-			if counts(other) && other.Family != found.Family && twoChannels(found, other) {
+			if counts(other) && related(found, other) && other.Family != found.Family && twoChannels(found, other) {
 				return "", false
 			}
 		}
@@ -34,6 +37,12 @@ func holdCorroboration(in Input, action Action) (string, bool) {
 
 func counts(s observe.Signal) bool {
 	return s.Done && s.Severity >= corroborates && (!s.Anonymous || s.Severity >= keysUsed)
+}
+
+// related says whether an earlier signal may be part of the same attack. Excused work is not. If the present alert is
+// excused itself, another guard says so.
+func related(found, earlier observe.Signal) bool {
+	return (earlier.Same || earlier.Age <= othersWithin) && (!earlier.Excused || found.Excused)
 }
 
 // twoChannels reports whether each of two signals is known by a way of its own.

@@ -1,6 +1,10 @@
 package escalation
 
-// holdProtected: operators have named whom no response may touch, such as the account for emergencies.
-func holdProtected(in Input, _ Action) (string, bool) {
+// holdProtected: operators have named whom no response may touch, such as the account for emergencies. A seal waits
+// until Vault has named the entity. The other acts ask Vault again before they touch somebody.
+func holdProtected(in Input, action Action) (string, bool) {
+	if action == Seal && in.Declared.Unnamed {
+		return "Vault has not said yet which name the actor has, so it may be in declared.protected", true
+	}
 	return "the actor is protected (declared.protected)", in.Declared.Protected
 }

@@ -1,7 +1,7 @@
 package escalation
 
-// LeftToResponse is the highest act that would be carried out, or that people would be asked about, if no seal was under
-// way for the cluster; Record: none. Whether that seal covers the alert is known when it has ended.
+// LeftToResponse is the highest act that would be carried out, or that people would be asked about, if no seal was
+// under way for the cluster; Record: none. Whether that seal covers the alert is known when it has ended.
 func LeftToResponse(rules *RuleSet, in Input, d Decision) Action {
 	if !in.State.PlanRunning || d.Action == Seal {
 		return Record

@@ -23,7 +23,8 @@ const DenialHolds = time.Hour
 // How many questions about one act may wait for a cluster. Whoever makes others trip rules could drown the one question
 // that matters.
 const (
-	// mostAlike bounds those about a seal, where the first ones are as good a reason, and those about one actor's tokens.
+	// mostAlike bounds those about a seal, where the first ones are as good a reason, and those about one actor's
+	// tokens.
 	mostAlike = 5
 	// mostQuestions bounds those about all actors. A yes about one of them does not stop another.
 	mostQuestions = 25

@@ -6,7 +6,8 @@ import (
 	"custom-vault/internal/observe"
 )
 
-// Remember keeps what a decision's rules have found and asked for.
+// Remember keeps what a decision's rules have found and asked for. An alert that is stale or dated ahead leaves no
+// signal.
 func Remember(findings *observe.Findings, in Input, d Decision) {
 	at := EvidenceTime(in.Alert)
 	var asked []observe.Asked
@@ -23,5 +24,14 @@ func Remember(findings *observe.Findings, in Input, d Decision) {
 			asked = append(asked, next)
 		}
 	}
+	if len(d.Found) > 0 && !timely(in) {
+		d.Found = nil
+	}
 	findings.Keep(in.State.Cluster, in.Seen.Subject, at, d.Found, asked)
+}
+
+func timely(in Input) bool {
+	_, stale := holdStale(in, Record)
+	_, ahead := holdClockSkew(in, Record)
+	return !stale && !ahead
 }

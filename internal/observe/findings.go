@@ -145,7 +145,7 @@ func keep[T any](list []T, next T, most int, alike func(a, b T) bool) []T {
 
 // keepFinding puts a finding at the end, in place of what is like it. Where there are too many, what was only tried
 // goes first, then the oldest. What was only tried takes the place of nothing that happened: otherwise somebody would
-// hide what he has done by an attempt that fails, and others could by theirs.
+// hide what he has done by an attempt that fails, and others could by theirs. The same goes for what is excused.
 func keepFinding(found []finding, next finding, most int, alike func(a, b finding) bool) []finding {
 	happened := func(old finding) bool { return old.Done && next.at.Sub(old.at) < Memory }
 	place := slices.IndexFunc(found, func(old finding) bool { return alike(old, next) })
@@ -153,7 +153,7 @@ func keepFinding(found []finding, next finding, most int, alike func(a, b findin
 		place = max(0, slices.IndexFunc(found, func(old finding) bool { return !happened(old) }))
 	}
 	if place >= 0 {
-		if !next.Done && happened(found[place]) {
+		if old := found[place]; happened(old) && (!next.Done || next.Excused && !old.Excused) {
 			return found
 		}
 		found = slices.Delete(found, place, place+1)

@@ -18,6 +18,9 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 	state.OurToken = in.Verdict == screen.Suspect || in.Verdict == screen.Peer
 	state.ForeignSource = in.Foreign()
 	state.Host = p.deps.HostAt(event.SourceOf(in.Alert.Record))
+	if state.Maintenance == "" { // its record may come when the window has ended
+		state.Maintenance = snap.maintenanceAt(&p.cfg.Declared, escalation.EvidenceTime(in.Alert))
+	}
 	out := Decided{Observed: in}
 	out.Input = escalation.Input{
 		Alert: in.Alert, Identity: in.Identity, Seen: in.Seen, State: state, Now: snap.now, Waited: snap.now.Sub(in.Arrived),
@@ -65,9 +68,19 @@ func (p *Pipeline) eventOf(d Decided, snap *snapshot) *event.Event {
 	return &e
 }
 
-// leadsToIntent says whether a response is to follow, unless an earlier decision about the same alert led to one.
+// leadsToIntent says whether a response is to follow. An alert that is decided again leads only to a higher one.
 func (d *Decided) leadsToIntent() bool {
-	return d.Decision.Carried() && (d.before == nil || !d.before.Decision.Carried())
+	return d.Decision.Carried() && d.Decision.Action > d.carriedBefore()
+}
+
+// carriedBefore is the highest act that an earlier decision about the alert has led to; Record: none.
+func (d *Decided) carriedBefore() (highest escalation.Action) {
+	for before := d.before; before != nil; before = before.before {
+		if before.Decision.Carried() {
+			highest = max(highest, before.Decision.Action)
+		}
+	}
+	return highest
 }
 
 // eventAgain makes the event about an alert that is decided again, by what it has waited for.
@@ -93,6 +106,9 @@ func (d *Decided) intent(now time.Time) (intent response.Intent, ok bool, err er
 		return intent, err == nil, err
 	}
 	intent, err = response.NewIntent(d.Alert.Key, d.Cluster, d.trigger(now), now)
+	if d.carriedBefore() != escalation.Record {
+		intent = intent.Raised()
+	}
 	return intent, err == nil, err
 }
 

@@ -9,8 +9,8 @@ import (
 	"custom-vault/internal/store"
 )
 
-// maxLeft is how many alerts of a cluster wait for the end of its response, for each act. The oldest evidence is
-// given up first: a seal that covers the latest one covers it, too.
+// maxLeft is how many alerts of a cluster wait for the end of its response, for each act. The oldest evidence is given
+// up first: a seal that covers the latest one covers it, too.
 const maxLeft = 16
 
 const (
@@ -25,11 +25,11 @@ const (
 // that ask for the same, the latest one waits.
 func (p *Pipeline) leaveToResponse(d Decided) {
 	at := escalation.EvidenceTime(d.Alert)
-	if d.Rule != "" && !d.hasActed() {
+	if d.Rule != "" {
 		d.postponed = escalation.LeftToResponse(p.deps.Rules, d.Input, d.Decision)
 	}
-	left := d.postponed != escalation.Record
-	covered := false // by a later alert that waits
+	left := d.postponed > d.carriedBefore() // no alert waits for its own response
+	covered := false                        // by a later alert that waits
 	p.forgetLeft(func(l Decided) bool {
 		if l.Alert.Key == d.Alert.Key {
 			return true
@@ -62,16 +62,6 @@ func (p *Pipeline) leaveToResponse(d Decided) {
 func (d *Decided) postponesSame(other *Decided) bool {
 	return d.Cluster == other.Cluster && d.Seen.Subject == other.Seen.Subject && d.postponed == other.postponed &&
 		(d.postponed != escalation.Revoke || d.whom().Token() == other.whom().Token())
-}
-
-// hasActed says whether an earlier decision about the alert has led to a response: then it is left to its own.
-func (d *Decided) hasActed() bool {
-	for before := d.before; before != nil; before = before.before {
-		if before.Decision.Carried() {
-			return true
-		}
-	}
-	return false
 }
 
 func sortByEvidence(left []Decided) {

@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
+	"custom-vault/internal/declared"
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/event"
 	"custom-vault/internal/halt"
@@ -26,6 +27,21 @@ type snapshot struct {
 	silences    []escalation.Silence
 	unordered   map[alert.Key]unordered // alerts that report a seal which custom-vault has not ordered
 	foreignPlan *foreignPlan            // of another manager; nil: none was met
+
+	maintenance struct { // the last answer of maintenanceAt
+		at     time.Time
+		window string
+	}
+}
+
+// maintenanceAt is the maintenance window at a time, to the second. To find it takes long, and the alerts of a batch
+// mostly have the same time.
+func (snap *snapshot) maintenanceAt(d *declared.Declared, at time.Time) string {
+	last := &snap.maintenance
+	if at = at.Truncate(time.Second); !at.Equal(last.at) {
+		last.at, last.window = at, d.Open(at)
+	}
+	return last.window
 }
 
 // takeSnapshot reads what deciding about the batch needs.

@@ -79,6 +79,12 @@ func NewIntent(about alert.Key, cluster string, trigger Trigger, created time.Ti
 	}.Summed(), nil
 }
 
+// Raised gives the intent an id of its own, for an alert that has led to a lower act before.
+func (n Intent) Raised() Intent {
+	n.ID += "-" + n.Action.String()
+	return n.Summed()
+}
+
 // NewApproved makes the intent of a response that people have approved. The same approval always has the same one.
 func NewApproved(approval, cluster string, trigger Trigger, created time.Time) (Intent, error) {
 	detail, err := trigger.Detail()

@@ -77,6 +77,17 @@ rules:
       - {actor: {kind: machine}, new: {network_3d: true}}
       - {outside: true, actor: {kind: machine}, new: {network_3d: true}, declared: {job: ci}}
 
+  - name: root-outside
+    description: A token with the policy root comes from outside the declared networks. After a use of the unseal keys, this is the second sign for a seal.
+    row: F8
+    when: outside and "root" in actor.policies
+    severity: 12
+    action: record
+    reasons: ["a root token comes from {address}, outside the declared networks"]
+    references: [T1078.004]
+    matches: [{outside: true, actor: {policies: [root]}}]
+    ignores: [{actor: {policies: [root]}}, {outside: true, actor: {policies: [admin]}}]
+
   - name: ownerless-token-outside
     description: >
       A token without an entity, made more than an hour ago, turns up in a new network outside the declared ones. Innocent if somebody has
@@ -1058,14 +1069,22 @@ rules:
       - {around: [{row: A1, done: true}, {row: B2, done: true, age: 16m}], actor: {kind: root}}
 
   - name: new-root-outside
-    description: S2. Somebody used unseal keys outside a declared ceremony, and uses a root token from outside the declared networks.
-    when: any(around, .row in ["B3", "B4"] and .severity >= 15 and .done) and outside and actor.kind == "root" and not declared.ceremony
+    description: >
+      S2. Somebody used unseal keys outside a declared ceremony. A root token comes from outside the declared networks, within 15 minutes,
+      or it was made since then.
+    when: >
+      outside and actor.kind == "root" and not declared.ceremony
+      and any(around, .row in ["B3", "B4"] and .severity >= 15 and .done and not .excused and (.age <= duration("15m") or actor.age <= .age + duration("1m")))
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody used unseal keys, and somebody uses a root token from {address}, outside the declared networks"]
-    matches: [{around: [{row: B3, severity: 15, done: true}], outside: true, actor: {kind: root}}]
+    matches:
+      - {around: [{row: B3, severity: 15, done: true, age: 15m}], outside: true, actor: {kind: root, age: 9h}}
+      - {around: [{row: B3, severity: 15, done: true, age: 2h}], outside: true, actor: {kind: root, age: 2h}}
     ignores:
+      - {around: [{row: B3, severity: 15, done: true, age: 2h}], outside: true, actor: {kind: root, age: 9h}}
+      - {around: [{row: B3, severity: 15, done: true, excused: true}], outside: true, actor: {kind: root}}
       - {around: [{row: B4, severity: 15}], outside: true, actor: {kind: root}}
       - {around: [{row: B3, severity: 12, done: true}], outside: true, actor: {kind: root}}
       - {around: [{row: B2, severity: 15, done: true}], outside: true, actor: {kind: root}}
