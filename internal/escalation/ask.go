@@ -162,10 +162,13 @@ func (l *review) cools(a asking, in Input, after func(observe.Asked) bool) bool 
 }
 
 // merge puts what was found now before what was found earlier by the same rules. What fails now does not hide what was
-// done earlier.
+// done earlier. Excused work shows only beside more of it, where a guard holds back every act.
 func merge(now, earlier []observe.Signal) []observe.Signal {
 	merged := append(make([]observe.Signal, 0, len(now)+len(earlier)), now...)
 	for _, old := range earlier {
+		if old.Excused && !now[0].Excused {
+			continue
+		}
 		if !slices.ContainsFunc(now, func(s observe.Signal) bool {
 			return old.Same && s.Rule == old.Rule && s.Row == old.Row && (s.Done || !old.Done)
 		}) {

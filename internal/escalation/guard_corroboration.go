@@ -27,7 +27,7 @@ func holdCorroboration(in Input, action Action) (string, bool) {
 			continue
 		}
 		for _, other := range in.Asking.Around {
-			if counts(other) && related(found, other) && other.Family != found.Family && twoChannels(found, other) {
+			if counts(other) && (other.Same || other.Age <= othersWithin) && other.Family != found.Family && twoChannels(found, other) {
 				return "", false
 			}
 		}
@@ -37,12 +37,6 @@ func holdCorroboration(in Input, action Action) (string, bool) {
 
 func counts(s observe.Signal) bool {
 	return s.Done && s.Severity >= corroborates && (!s.Anonymous || s.Severity >= keysUsed)
-}
-
-// related says whether an earlier signal may be part of the same attack. Excused work is not. If the present alert is
-// excused itself, another guard says so.
-func related(found, earlier observe.Signal) bool {
-	return (earlier.Same || earlier.Age <= othersWithin) && (!earlier.Excused || found.Excused)
 }
 
 // twoChannels reports whether each of two signals is known by a way of its own.

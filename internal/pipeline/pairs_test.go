@@ -86,14 +86,17 @@ func TestWhichPairsOfSignalsSeal(t *testing.T) {
 		story    []doing
 		seals    int
 	}{
-		"one actor, hours apart":               {nothing, []doing{blinds, {6 * time.Hour, "admin", addsPlugin, 0}}, 1},
-		"two actors, minutes apart":            {nothing, []doing{blinds, {time.Minute, "ci", addsPlugin, 0}}, 1},
-		"an old copy in between":               {nothing, []doing{blinds, {0, "admin", removesAudit, -48 * time.Hour}, takesPower}, 1},
-		"a new root token from outside":        {elsewhere, []doing{{0, "holder", generatesRoot, 0}, {time.Minute, "root", readsAsRoot, 0}}, 1},
-		"both after maintenance":               {ending, []doing{{time.Minute, "admin", removesAudit, 0}, takesPower}, 1},
-		"a root token from outside alone":      {elsewhere, []doing{{0, "root", readsAsRoot, 0}}, 0},
-		"the day after maintenance":            {ending, []doing{blinds, takesPower, {18 * time.Hour, "admin", takesSnapshot, 0}}, 0},
-		"a root token after maintenance":       {ending, []doing{blinds, takesPower, {time.Hour, "admin", readsAsRoot, 0}, {0, "admin", takesSnapshot, 0}}, 0},
+		"one actor, hours apart":          {nothing, []doing{blinds, {6 * time.Hour, "admin", addsPlugin, 0}}, 1},
+		"two actors, minutes apart":       {nothing, []doing{blinds, {time.Minute, "ci", addsPlugin, 0}}, 1},
+		"an old copy in between":          {nothing, []doing{blinds, {0, "admin", removesAudit, -48 * time.Hour}, takesPower}, 1},
+		"a new root token from outside":   {elsewhere, []doing{{0, "holder", generatesRoot, 0}, {time.Minute, "root", readsAsRoot, 0}}, 1},
+		"both after maintenance":          {ending, []doing{{time.Minute, "admin", removesAudit, 0}, takesPower}, 1},
+		"a root token from outside alone": {elsewhere, []doing{{0, "root", readsAsRoot, 0}}, 0},
+		"the day after maintenance":       {ending, []doing{blinds, takesPower, {18 * time.Hour, "admin", takesSnapshot, 0}}, 0},
+		"root from home after maintenance": {
+			declared.Declared{Windows: ending.Windows, Networks: elsewhere.Networks},
+			[]doing{{0, "root", removesAudit, 0}, {0, "root", addsPlugin, 0}, {time.Hour, "root", readsAsRoot, 0}}, 0,
+		},
 		"maintenance that is read late":        {ending, []doing{{time.Minute, "admin", removesAudit, -time.Minute}, {0, "admin", addsPlugin, -time.Minute}}, 0},
 		"the first is dated ahead":             {nothing, []doing{{0, "other", removesAudit, 8 * time.Hour}, {6 * time.Hour, "admin", addsPlugin, 0}}, 0},
 		"the first is a protected actor's":     {protected, []doing{blinds, {time.Minute, "ci", addsPlugin, 0}}, 0},

@@ -1074,7 +1074,7 @@ rules:
       or it was made since then.
     when: >
       outside and actor.kind == "root" and not declared.ceremony
-      and any(around, .row in ["B3", "B4"] and .severity >= 15 and .done and not .excused and (.age <= duration("15m") or actor.age <= .age + duration("1m")))
+      and any(around, .row in ["B3", "B4"] and .severity >= 15 and .done and (.age <= duration("15m") or actor.age <= .age + duration("1m")))
     severity: 15
     action: seal
     cooldown: 1h
@@ -1084,7 +1084,6 @@ rules:
       - {around: [{row: B3, severity: 15, done: true, age: 2h}], outside: true, actor: {kind: root, age: 2h}}
     ignores:
       - {around: [{row: B3, severity: 15, done: true, age: 2h}], outside: true, actor: {kind: root, age: 9h}}
-      - {around: [{row: B3, severity: 15, done: true, excused: true}], outside: true, actor: {kind: root}}
       - {around: [{row: B4, severity: 15}], outside: true, actor: {kind: root}}
       - {around: [{row: B3, severity: 12, done: true}], outside: true, actor: {kind: root}}
       - {around: [{row: B2, severity: 15, done: true}], outside: true, actor: {kind: root}}
