@@ -34,11 +34,23 @@ func (w PendingSuspect) follows(o *open) bool { return o.position < w.sentBefore
 // succeeded says whether Vault has told somebody about a token. No failed request explains such a record. Other paths
 // do not count: there a 404 or a 204 brings no id, and its record shows no error.
 func (r *requests) succeeded(record *alert.Record) bool {
-	if _, seen := r.successes[record.RequestID]; seen {
+	if r.outcomes[record.RequestID] == alert.Done {
 		return true
 	}
+	return asksAboutToken(record) && (record.Cut || record.Outcome() == alert.Done)
+}
+
+func asksAboutToken(record *alert.Record) bool {
 	path := strings.Trim(record.Path, "/")
-	return (path == "auth/token/lookup-accessor" || path == "sys/capabilities-accessor") && (record.Cut || record.Outcome() == alert.Done)
+	return path == "auth/token/lookup-accessor" || path == "sys/capabilities-accessor"
+}
+
+// mayStall says whether a record may be the beginning of a lookup that has timed out and will still succeed: a request
+// without an answer is as near to it as the failed one.
+func (r *requests) mayStall(w PendingSuspect, at time.Time, failed *open) bool {
+	distance := at.Sub(failed.at).Abs()
+	return asksAboutToken(w.Alert.Record) && w.Alert.Record.Outcome() == alert.Asked && r.outcomes[w.Alert.Record.RequestID] != alert.Failed &&
+		slices.ContainsFunc(r.unanswered.between(w.kind(), at.Add(-distance), at.Add(min(distance, recordBefore))), w.follows)
 }
 
 // match finds a request for a record with an unknown id, or nil.
@@ -59,7 +71,7 @@ func (r *requests) match(w PendingSuspect, last bool) *open {
 			if last && ours {
 				earliest = r.beforeSeries(w.kind(), at)
 			}
-			if o := nearest(r.failed.between(w.kind(), earliest, latest), at, w.follows); o != nil {
+			if o := nearest(r.failed.between(w.kind(), earliest, latest), at, w.follows); o != nil && (!ours || !r.mayStall(w, at, o)) {
 				return o
 			}
 		}

@@ -75,14 +75,16 @@ func (e *exchange) send(at, oneWay time.Duration, f fate) {
 }
 
 func (e *exchange) audit(at time.Duration, id, address string, f fate) {
+	e.record(at, id, address, "request", false)
+	e.record(at, id, address, "response", f == fails || f == losesError)
+}
+
+func (e *exchange) record(at time.Duration, id, address, kind string, failed bool) {
 	e.at(at+e.lag, func() {
+		a := from(address, request("our-accessor", "", id, kind))
+		a.Timestamp, a.Record.Time, a.Record.Path, a.Record.Response.Failed = e.now, now.Add(at+e.clock), lookupPath, failed
 		e.screen.Read(e.now)
-		for _, kind := range []string{"request", "response"} {
-			a := from(address, request("our-accessor", "", id, kind))
-			a.Timestamp, a.Record.Time = e.now, now.Add(at+e.clock)
-			a.Record.Path, a.Record.Response.Failed = lookupPath, kind == "response" && (f == fails || f == losesError)
-			e.screen.Judge(a, "prod", e.now)
-		}
+		e.screen.Judge(a, "prod", e.now)
 	})
 }
 
@@ -325,7 +327,20 @@ func TestAWaitingThiefAddsNothingToTheLog(t *testing.T) {
 	e.start(0)
 	e.send(time.Second, time.Second, losesRecords)
 	e.audit(2*time.Second, "thief", ourAddress, succeeds)
-	if accused := e.play(); accused["thief"] == 0 || len(e.log) != 4 || len(e.screen.requests.successes) > 0 {
-		t.Errorf("accused: %v; log: %v; left: %v", accused, e.log, e.screen.requests.successes)
+	if accused := e.play(); accused["thief"] == 0 || len(e.log) != 4 || len(e.screen.requests.outcomes) > 0 {
+		t.Errorf("accused: %v; log: %v; left: %v", accused, e.log, e.screen.requests.outcomes)
+	}
+}
+
+func TestALookupThatVaultAnswersAMinuteLateIsNoIntruder(t *testing.T) {
+	t.Parallel()
+	e := &exchange{lag: 2 * time.Second}
+	e.start(0)
+	e.send(time.Second, time.Millisecond, neverArrives) // its records follow
+	e.record(time.Second, "slow", ourAddress, "request", false)
+	e.record(time.Minute, "slow", ourAddress, "response", false)
+	e.send(2*time.Second, time.Millisecond, fails)
+	if accused := e.play(); len(accused) > 0 {
+		t.Errorf("accused: %v", accused)
 	}
 }

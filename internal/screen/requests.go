@@ -76,9 +76,9 @@ func minuteOf(k kind, t time.Time) minute { return minute{k, t.Truncate(time.Min
 
 // requests is what is known of our own requests.
 type requests struct {
-	known      map[string]time.Time // ids, and when they were sent
-	guessed    map[string]*open     // ids of records that have taken a failed request
-	successes  map[string]struct{}  // ids of waiting suspects whose response shows a success
+	known      map[string]time.Time     // ids, and when they were sent
+	guessed    map[string]*open         // ids of records that have taken a failed request
+	outcomes   map[string]alert.Outcome // Done or Failed, for the ids of responses that wait as suspects
 	byNumber   map[string]*open
 	failed     timeline
 	unanswered timeline
@@ -91,7 +91,7 @@ type requests struct {
 
 func newRequests() requests {
 	return requests{
-		known: make(map[string]time.Time), guessed: make(map[string]*open), successes: make(map[string]struct{}), byNumber: make(map[string]*open),
+		known: make(map[string]time.Time), guessed: make(map[string]*open), outcomes: make(map[string]alert.Outcome), byNumber: make(map[string]*open),
 		failed: make(timeline), unanswered: make(timeline), failing: make(map[minute]bool), addresses: make(map[string]map[string]bool),
 	}
 }

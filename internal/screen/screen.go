@@ -154,13 +154,16 @@ func (s *Screen) explain(w PendingSuspect, last bool) bool {
 		return false
 	}
 	if s.requests.succeeded(w.Alert.Record) {
-		s.requests.successes[id] = struct{}{}
+		s.requests.outcomes[id] = alert.Done
 		if wrong := s.requests.guessed[id]; wrong != nil { // the first record of the request did not show that
 			s.setID(wrong, "")
 		}
 	}
 	found := s.requests.match(w, last)
 	if found == nil {
+		if w.Alert.Record.Type == "response" && !s.requests.succeeded(w.Alert.Record) {
+			s.requests.outcomes[id] = alert.Failed
+		}
 		return last && s.requests.forgotSeries(w)
 	}
 	s.setID(found, id)
@@ -221,7 +224,7 @@ func (s *Screen) Due(now time.Time) (intruders []PendingSuspect, settled []alert
 			continue
 		}
 		settled = append(settled, w.Alert.Key)
-		delete(s.requests.successes, w.Alert.Record.RequestID)
+		delete(s.requests.outcomes, w.Alert.Record.RequestID)
 		if !ours && s.isFirstReport(w.Alert, now) {
 			w.Own = s.self(w.Cluster).is(w.Alert.Record.Actor())
 			intruders = append(intruders, w)
