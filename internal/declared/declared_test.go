@@ -153,7 +153,7 @@ func TestWindowsOpenInTheirZone(t *testing.T) {
 		{"0 22 * * sat", 4 * time.Hour, "2026-11-29T00:59:59Z", true},
 		{"0 22 * * 6", 4 * time.Hour, "2026-11-29T01:00:00Z", false},
 		{"0 22 * * 6", time.Hour, "2026-07-04T20:30:00Z", true},  // 22:30 in summer
-		{"30 2 * * *", time.Hour, "2026-03-29T01:00:00Z", false}, // there is no 2:30 in that night
+		{"30 2 * * *", time.Hour, "2026-03-29T01:00:00Z", true},  // there is no 2:30 in that night, so it opens at the jump
 		{"0 0 1 * mon", time.Hour, "2026-11-29T23:30:00Z", true}, // a Monday, and not the first
 		{"*/15 8-10 * jan-mar 0-7", 90 * time.Second, "2026-02-03T08:16:29Z", true},
 		{"*/15 8-10 * jan-mar 0-7", 90 * time.Second, "2026-02-03T08:16:30Z", false},
@@ -175,6 +175,51 @@ func TestWindowsOpenInTheirZone(t *testing.T) {
 	for _, bad := range []string{"", "* * * *", "60 * * * *", "* 24 * * *", "* * 0 * *", "* * * foo *", "5-1 * * * *", "*/0 * * * *", "* * * * * *"} {
 		if err := new(Cron).UnmarshalText([]byte(bad)); err == nil {
 			t.Errorf("%q was taken", bad)
+		}
+	}
+}
+
+func TestAChangeOfTheClocksNeitherDropsNorRepeatsAWindow(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		zone   string
+		cron   Cron
+		length int    // minutes
+		from   string // the first of two days, in UTC
+		first  string
+		times  int
+	}{
+		{"Europe/Berlin", "0 2 * * sun", 30, "2027-03-27", "01:00", 1},
+		{"Europe/Berlin", "0 2 * * sun", 30, "2027-10-30", "00:00", 1},
+		{"Europe/Berlin", "59 2 * * sun", 10, "2027-03-27", "01:00", 1},
+		{"Europe/Berlin", "59 2 * * sun", 10, "2027-10-30", "00:59", 1},
+		{"Europe/Berlin", "1 3 * * sun", 10, "2027-03-27", "01:01", 1},
+		{"Europe/Berlin", "0 3 * * sun", 10, "2027-10-30", "02:00", 1},
+		{"Europe/Berlin", "30 * * * *", 10, "2027-03-27", "00:30", 48},
+		{"Europe/Berlin", "30 * * * *", 10, "2027-10-30", "00:30", 48},
+		{"Europe/Berlin", "30 0-23 * * *", 10, "2027-10-30", "00:30", 48},
+		{"Europe/Berlin", "30 */2 * * sun", 10, "2027-10-30", "22:30", 12},
+		{"America/Santiago", "0 0 * * sun", 10, "2023-09-02", "04:00", 1},     // skips midnight
+		{"Australia/Lord_Howe", "45 1 * * sun", 10, "2023-04-01", "14:45", 1}, // repeats half an hour
+		{"Etc/GMT+5", "0 2 * * sun", 10, "2027-03-27", "07:00", 1},            // never changes
+	} {
+		var zone Zone
+		if err := zone.UnmarshalText([]byte(c.zone)); err != nil {
+			t.Fatal(err)
+		}
+		from, err := time.Parse(time.DateOnly, c.from)
+		if err != nil {
+			t.Fatal(err)
+		}
+		d := Declared{Windows: []Window{{Name: "w", Cron: c.cron, Zone: zone, Length: time.Duration(c.length) * time.Minute}}}
+		var open []string
+		for at := from; at.Sub(from) < 48*time.Hour; at = at.Add(time.Minute) {
+			if d.Open(at) != "" {
+				open = append(open, at.Format(clock))
+			}
+		}
+		if len(open) != c.times*c.length || open[0] != c.first {
+			t.Errorf("%+v: minutes open: %d, from %v", c, len(open), open[:min(1, len(open))])
 		}
 	}
 }

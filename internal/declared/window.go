@@ -29,11 +29,11 @@ func (d *Declared) Open(at time.Time) string {
 }
 
 // holds looks for a beginning within the window's length. It goes by minutes of true time, so a change of the clocks
-// neither lengthens a window nor opens it twice.
+// does not change the length.
 func (w Window) holds(at time.Time) bool {
 	minute := at.Truncate(time.Minute)
 	for back := time.Duration(0); back < min(w.Length, MaxWindow); back += time.Minute {
-		if begin := minute.Add(-back); at.Sub(begin) < w.Length && w.Cron.begins(begin.In(w.Zone.location())) {
+		if begin := minute.Add(-back); at.Sub(begin) < w.Length && w.Cron.due(begin.In(w.Zone.location())) {
 			return true
 		}
 	}
@@ -114,7 +114,38 @@ func (f field) value(text string) (int, bool) {
 	return value, err == nil && value >= f.low && value <= f.top
 }
 
-// begins reports whether it begins in a minute. As in crontab(5), where both days are limited, either will do.
+// due reports whether it begins in a minute of true time. What a change of the clocks skips begins at the jump. What
+// the change repeats begins only the first time, unless the schedule is for every hour.
+func (c Cron) due(at time.Time) bool {
+	changed, _ := at.ZoneBounds()
+	_, offset := at.Zone()
+	_, former := changed.Add(-time.Second).Zone()
+	jump := time.Duration(offset-former) * time.Second
+	if at.Before(changed.Add(-jump)) && !c.hourly() {
+		return false
+	}
+	if at.Equal(changed) {
+		unchanged := at.In(time.FixedZone("", former))
+		for skipped := time.Duration(0); skipped < jump; skipped += time.Minute {
+			if c.begins(unchanged.Add(skipped)) && !c.hourly() {
+				return true
+			}
+		}
+	}
+	return c.begins(at)
+}
+
+// hourly reports whether the schedule is for every hour. A change of the clocks leaves its rhythm as it is.
+func (c Cron) hourly() bool {
+	parts := strings.Fields(string(c))
+	if len(parts) != len(fields) {
+		return false
+	}
+	hours, err := fields[1].parse(parts[1])
+	return err == nil && hours == 1<<24-1
+}
+
+// begins reports whether it names a time on the clock. As in crontab(5), where both days are limited, either will do.
 func (c Cron) begins(at time.Time) bool {
 	parts := strings.Fields(string(c))
 	if len(parts) != len(fields) {
