@@ -46,7 +46,7 @@ func newRulesLint() *cobra.Command {
 					return cli.Usage(err)
 				}
 				for _, doubt := range doubts {
-					cli.Warn(cmd.ErrOrStderr(), name+": "+doubt)
+					cli.Warn(cmd.ErrOrStderr(), doubt)
 				}
 				if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s is good: %s\n", name, holds); err != nil {
 					return cli.Failed(err)

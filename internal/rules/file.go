@@ -80,7 +80,7 @@ func check(document *strictyaml.Document, at string, rule Rule, before []Rule) {
 	if rule.When == "" {
 		fail(".when", "is missing")
 	}
-	if rule.Family != "" && (len(rule.Family) != 1 || !strings.Contains("ABCDEF", rule.Family)) {
+	if rule.Family != "" && !slices.Contains(families, rule.Family) {
 		fail(".family", "%q is none of A, B, C, D, E, F", rule.Family)
 	}
 	if rule.Row != "" && !rowName.MatchString(rule.Row) {

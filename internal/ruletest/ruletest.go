@@ -57,7 +57,8 @@ func Run(ctx context.Context, out io.Writer, only *regexp.Regexp, names []string
 // Lint reads a set, a file of rules or a file of tests, and says how much is in it. Doubts are what is odd, and may be
 // meant so.
 func Lint(name string) (holds string, doubts []string, err error) {
-	if text, isTests := testsIn(name); isTests {
+	text, isTests := testsIn(name)
+	if isTests {
 		file, err := parse(name, text)
 		return fmt.Sprintf("%d tests", len(file.Tests)), nil, err
 	}
@@ -65,7 +66,14 @@ func Lint(name string) (holds string, doubts []string, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	return display.Count(len(set.Rules), "rule"), set.Doubts(), nil
+	for _, odd := range rules.OddValues(text) {
+		odd.File = name
+		doubts = append(doubts, odd.String())
+	}
+	for _, doubt := range set.Doubts() {
+		doubts = append(doubts, name+": "+doubt)
+	}
+	return display.Count(len(set.Rules), "rule"), doubts, nil
 }
 
 // testFile tells a file of tests from one of rules.
