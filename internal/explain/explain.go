@@ -22,7 +22,7 @@ type Alert struct {
 	Event    json.RawMessage              `json:"event,omitempty"`   // as it is published, where it is
 	Rules    []escalation.Evaluation      `json:"rules,omitempty"`   // how each has seen the alert
 	Against  map[string][]escalation.Held `json:"against,omitempty"` // guards that hold an action back, or would
-	Notes    []string                     `json:"notes,omitempty"`   // what is another today than when the daemon decided
+	Notes    []string                     `json:"notes,omitempty"`   // what is assumed, or has changed since the daemon decided
 }
 
 func decided(d pipeline.Decided) Alert {
@@ -43,7 +43,7 @@ func Published(d pipeline.Decided) (Alert, error) {
 // Replayed is what became of an alert, with how each rule has seen it.
 func Replayed(why *replay.Explanation) Alert {
 	out := decided(why.Decided)
-	out.Rules, out.Against = why.Rules, make(map[string][]escalation.Held)
+	out.Rules, out.Notes, out.Against = why.Rules, why.Notes, make(map[string][]escalation.Held)
 	for action, held := range why.Against {
 		out.Against[action.String()] = held
 	}

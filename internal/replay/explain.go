@@ -9,7 +9,6 @@ import (
 	"custom-vault/internal/alert"
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/grounds"
-	"custom-vault/internal/identity"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/recorded"
 )
@@ -19,6 +18,7 @@ type Explanation struct {
 	Decided pipeline.Decided
 	Rules   []escalation.Evaluation
 	Against map[escalation.Action][]escalation.Held // guards that hold each act back, or would
+	Notes   []string                                // what it assumes
 }
 
 // Why tells why something was decided, by what the decision went by and the rules that decided.
@@ -34,10 +34,11 @@ func Why(rules *escalation.RuleSet, in escalation.Input) *Explanation {
 // last alert. It returns nil where there is none.
 func (t Trial) Explain(ctx context.Context, lines *recorded.Lines, id string) (*Explanation, error) {
 	var present batch
+	var noted assumed
 	var why *Explanation
 	asked := false
 	opts := Options{Config: t.Config, Rules: t.Rules[0], Meaning: t.Meaning}
-	opts.Who = func(a *alert.Alert, _ identity.Identity) (identity.Identity, bool) { return present.whoActed(a) }
+	opts.Who = t.who(&present, &noted)
 	opts.Recall = func(key alert.Key) (grounds.Grounds, bool) { return present.recall(key) }
 	opts.Explain = func(in escalation.Input) {
 		if asked && why == nil {
@@ -53,7 +54,7 @@ func (t Trial) Explain(ctx context.Context, lines *recorded.Lines, id string) (*
 		if why == nil || len(decided) == 0 {
 			return fmt.Errorf("nothing was decided about alert %s: it is about custom-vault itself, or it is like others from a place that clusters[].sources does not list", a.ID)
 		}
-		why.Decided = decided[0]
+		why.Decided, why.Notes = decided[0], noted.notes(t.Config.Declared)
 		return nil
 	}
 	var last *alert.Alert // is decided on when it is known whether another one follows
@@ -86,6 +87,7 @@ func (t Trial) Explain(ctx context.Context, lines *recorded.Lines, id string) (*
 // first.
 func (e *Explanation) WriteRules(w io.Writer) error {
 	var p page
+	p.notes(e.Notes)
 	p.line("guards that hold a response back, or would if a rule asked for it:")
 	for action := escalation.Seal; action >= escalation.Revoke; action-- {
 		p.guards(action, e.Against[action])
@@ -100,6 +102,12 @@ func (e *Explanation) WriteRules(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, p.String())
 	return err
+}
+
+func (p *page) notes(notes []string) {
+	for _, note := range notes {
+		p.line("note: %s", note)
+	}
 }
 
 func (p *page) guards(action escalation.Action, held []escalation.Held) {
@@ -163,6 +171,7 @@ func (e *Explanation) WriteWhyNot(w io.Writer, action escalation.Action) error {
 	} else {
 		p.line("no guard holds it back")
 	}
+	p.notes(e.Notes)
 	_, err := fmt.Fprint(w, p.String())
 	return err
 }

@@ -23,8 +23,13 @@ func (t Trial) RunFiles(ctx context.Context, files []string, warn func(string), 
 		return Report{}, exit.With(exit.Usage, err)
 	}
 	defer lines.Close()
-	defer terminal.ShowProgress(progress, lines.HowFar)()
-	return t.Run(ctx, lines)
+	stop := terminal.ShowProgress(progress, lines.HowFar)
+	report, err := t.Run(ctx, lines)
+	stop()
+	if len(report.Unmatched) > 0 {
+		warn(unmatchedText(report.Unmatched))
+	}
+	return report, err
 }
 
 // ExplainFile is Explain for an alert in a file. warn gets the lines that cannot be read.

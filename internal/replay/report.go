@@ -20,6 +20,7 @@ type Report struct {
 	To         time.Time   `json:"to,omitzero" doc:"Time of the last alert."`
 	Alerts     int         `json:"alerts" doc:"Number of alerts about Vault."`
 	Known      int         `json:"known" doc:"Number of alerts for which the daemon's store says who acted. For the others the audit record says it."`
+	Unmatched  []string    `json:"unmatched,omitempty" doc:"Names, roles and accessors in the section declared that could not apply to alerts that the store lacks."`
 	AsSet      bool        `json:"as_set,omitempty" doc:"true: an action counts as armed only if the configuration arms it now, and armed it when the daemon handled the alert."`
 	Unreadable int         `json:"unreadable,omitempty" doc:"Number of lines and files that could not be read."`
 	Faults     []Fault     `json:"faults,omitempty" doc:"The first 100 of these lines and files."`

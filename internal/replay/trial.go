@@ -12,7 +12,6 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/grounds"
-	"custom-vault/internal/identity"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/recorded"
 )
@@ -32,12 +31,8 @@ type Trial struct {
 // Run decides about all lines, one after the other.
 func (t Trial) Run(ctx context.Context, lines *recorded.Lines) (Report, error) {
 	var present batch
-	who := func(a *alert.Alert, recorded identity.Identity) (identity.Identity, bool) {
-		if known, ok := present.whoActed(a); ok {
-			return known, true
-		}
-		return confirmed(recorded, t.findsHashed()), true
-	}
+	var noted assumed
+	who := t.who(&present, &noted)
 	recall := func(key alert.Key) (grounds.Grounds, bool) { return present.recall(key) }
 	counts := newCounts(t.Since)
 	var replays []*Replay
@@ -93,7 +88,7 @@ func (t Trial) Run(ctx context.Context, lines *recorded.Lines) (Report, error) {
 		return Report{}, err
 	}
 	report := counts.report(results, lines)
-	report.AsSet = t.AsSet
+	report.AsSet, report.Unmatched = t.AsSet, noted.unmatched(t.Config.Declared)
 	return report, nil
 }
 

@@ -1,0 +1,75 @@
+package replay
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"custom-vault/internal/alert"
+	"custom-vault/internal/declared"
+	"custom-vault/internal/identity"
+)
+
+// assumed is what a trial has taken from audit records, because the store did not say who acted.
+type assumed struct {
+	actor  bool // a record counted as Vault's answer
+	hashed bool // such a record had only the hash of its accessor
+}
+
+// who answers from the store, or else takes the record as confirmed and notes that.
+func (t Trial) who(present *batch, noted *assumed) Who {
+	return func(a *alert.Alert, recorded identity.Identity) (identity.Identity, bool) {
+		if known, ok := present.whoActed(a); ok {
+			return known, true
+		}
+		if recorded.Rung == identity.RungRecord {
+			noted.actor = true
+			noted.hashed = noted.hashed || recorded.Accessor == "" && recorded.AccessorHash != ""
+		}
+		return confirmed(recorded, t.findsHashed()), true
+	}
+}
+
+// The forms in which Vault makes them. The id of a namespace may follow.
+var (
+	entityID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.\w+)?$`)
+	accessor = regexp.MustCompile(`^[0-9A-Za-z]{24}(\.\w+)?$`)
+)
+
+// unmatched lists the declarations that name somebody by what only Vault knows.
+func (a assumed) unmatched(d declared.Declared) []string {
+	if !a.actor {
+		return nil
+	}
+	var names []string
+	named := slices.Concat(d.Protected, d.Responders)
+	for _, ceremony := range d.Ceremonies {
+		named = append(named, ceremony.Who...)
+	}
+	for _, job := range d.Jobs {
+		named = append(named, declared.Who(job.Entity), declared.Who(job.Role))
+	}
+	for _, who := range named {
+		if name := string(who); name != "" && !entityID.MatchString(name) && (a.hashed || !accessor.MatchString(name)) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// notes say what an explanation assumes.
+func (a assumed) notes(d declared.Declared) (notes []string) {
+	if a.actor {
+		notes = append(notes, "Vault was not asked: where the daemon's store does not say who acted, the audit record counts as confirmed, as in enrich replay")
+	}
+	if names := a.unmatched(d); len(names) > 0 {
+		notes = append(notes, unmatchedText(names))
+	}
+	return notes
+}
+
+func unmatchedText(names []string) string {
+	return "the declarations of " + strings.Join(names, ", ") + " do not apply to alerts that the daemon's store lacks: only Vault knows names of entities, roles " +
+		"and hashed accessors. The daemon may decide otherwise. Declare the id of the entity to try them here"
+}
