@@ -12,7 +12,7 @@ import (
 )
 
 // replayReport is the file in the store's folder into which people have enrich replay --report write what the rules
-// would have done. The daemon only looks whether it is about the rules that are armed.
+// would have done. The daemon only looks whether it has tried the rules that are armed.
 const replayReport = "replay.json"
 
 // maxReport bounds it, in bytes.
@@ -49,15 +49,22 @@ func (t *trial) missing() string {
 	return t.path
 }
 
-// reportsOn says whether a report has a result of a set of rules. What cannot be read is none.
+// reportsOn says whether a report has tried a set of rules on at least one alert. What cannot be read is none.
 func reportsOn(path, hash string) bool {
 	file, err := os.Open(path)
 	if err != nil {
 		return false
 	}
 	defer file.Close()
-	var report struct{ Results []struct{ Hash string } } // of a replay.Report
+	var report struct { // of a replay.Report
+		Alerts  int
+		Decided *int // nil: an earlier version wrote it
+		Results []struct{ Hash string }
+	}
 	if err := json.NewDecoder(io.LimitReader(file, maxReport)).Decode(&report); err != nil {
+		return false
+	}
+	if report.Alerts == 0 || report.Decided != nil && *report.Decided == 0 {
 		return false
 	}
 	return slices.ContainsFunc(report.Results, func(r struct{ Hash string }) bool { return r.Hash == hash })

@@ -22,7 +22,7 @@ func TestArmedRulesAreTriedOnceTheirReportIsThere(t *testing.T) {
 		}
 	}
 	reportOn := func(hashes ...string) string {
-		report := replay.Report{V: 1}
+		report := replay.Report{V: 1, Alerts: 1, Decided: 1}
 		for _, hash := range hashes {
 			report.Results = append(report.Results, replay.Result{Hash: hash})
 		}
@@ -42,6 +42,9 @@ func TestArmedRulesAreTriedOnceTheirReportIsThere(t *testing.T) {
 		{"a report about both", func() { write(reportOn("another", "the armed set's")) }, true},
 		{"something else", func() { write("no report at all") }, false},
 		{"a report about these", func() { write(reportOn("the armed set's")) }, true},
+		{"only foreign lines", func() { write(`{"alerts":16,"decided":0,"results":[{"hash":"the armed set's"}]}`) }, false},
+		{"no alerts", func() { write(`{"alerts":0,"results":[{"hash":"the armed set's"}]}`) }, false},
+		{"an earlier version's report", func() { write(`{"alerts":16,"results":[{"hash":"the armed set's"}]}`) }, true},
 		{"removed", func() { os.Remove(path) }, false},
 	} {
 		step.do()

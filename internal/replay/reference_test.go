@@ -21,7 +21,8 @@ func TestThePageNamesEveryKey(t *testing.T) {
 	}{
 		"tests": {"yaml", []part{{"", reflect.TypeFor[TestFile]()}, {"tests[].", reflect.TypeFor[Test]()}, {"tests[].people[].", reflect.TypeFor[Person]()}}},
 		"report": {"json", []part{
-			{"", reflect.TypeFor[Report]()}, {"faults[].", reflect.TypeFor[Fault]()}, {"results[].", reflect.TypeFor[Result]()}, {"results[].done[].", reflect.TypeFor[Outcome]()},
+			{"", reflect.TypeFor[Report]()}, {"foreign_places[].", reflect.TypeFor[Origin]()},
+			{"faults[].", reflect.TypeFor[Fault]()}, {"results[].", reflect.TypeFor[Result]()}, {"results[].done[].", reflect.TypeFor[Outcome]()},
 			{"results[].done[].first.", reflect.TypeFor[Sight]()}, {"results[].matched[].", reflect.TypeFor[RuleCount]()}, {"difference.", reflect.TypeFor[Difference]()},
 		}},
 	} {

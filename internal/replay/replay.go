@@ -30,6 +30,7 @@ type Replay struct {
 	learns   bool // each place that lines come from is a source of the one cluster
 	now      time.Time
 	past     *past
+	foreign  bool // the pipeline has set the last alert apart: it came from no source
 }
 
 // Options is what a replay goes by.
@@ -61,13 +62,20 @@ func New(opts Options) *Replay {
 	nobody := func(string) screen.Self { return screen.Self{} }
 	r.deps = pipeline.Deps{
 		Store: r.past, Resolver: resolver{opts.Who}, Screen: screen.New(nobody, screen.NopRequestLog{}), Rules: opts.Rules, Meaning: opts.Meaning,
-		Now: func() time.Time { return r.now }, Memory: pipeline.NewMemory(), Explain: opts.Explain,
+		Now: func() time.Time { return r.now }, Memory: pipeline.NewMemory(), Explain: opts.Explain, Report: r.hear,
 	}
 	if opts.Recall != nil {
 		r.deps.Recall = opts.recall
 	}
 	r.pipeline = pipeline.New(r.cfg, r.deps)
 	return r
+}
+
+// hear takes what the pipeline reports.
+func (r *Replay) hear(what any) {
+	if _, ok := what.(pipeline.Foreign); ok {
+		r.foreign = true
+	}
 }
 
 // Next decides about an alert at the time that it has, and after all before it.
@@ -77,6 +85,7 @@ func (r *Replay) Next(ctx context.Context, a *alert.Alert) ([]pipeline.Decided, 
 		r.learn(a)
 	}
 	r.setClock(a.Timestamp)
+	r.foreign = false
 	result, err := r.pipeline.DryRun(ctx, []pipeline.Line{{Source: "replay", Parsed: &own}})
 	if err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/alert"
+	"custom-vault/internal/config"
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/recorded"
@@ -21,6 +22,9 @@ type Report struct {
 	Alerts     int         `json:"alerts" doc:"Number of alerts about Vault."`
 	Known      int         `json:"known" doc:"Number of alerts for which the daemon's store says who acted. For the others the audit record says it."`
 	Unmatched  []string    `json:"unmatched,omitempty" doc:"Names, roles and accessors in the section declared that could not apply to alerts that the store lacks."`
+	Decided    int         `json:"decided" doc:"Number of alerts that came from a source and that the rules decided about. With 0, the daemon does not count the rules as tried."`
+	Foreign    int         `json:"foreign,omitempty" doc:"Number of alerts whose lines look like Vault's and came from no source of a cluster. They never lead to a response."`
+	Places     []Origin    `json:"foreign_places,omitempty" doc:"The first 100 places that these lines came from. The place with the most alerts comes first."`
 	AsSet      bool        `json:"as_set,omitempty" doc:"true: an action counts as armed only if the configuration arms it now, and armed it when the daemon handled the alert."`
 	Unreadable int         `json:"unreadable,omitempty" doc:"Number of lines and files that could not be read."`
 	Faults     []Fault     `json:"faults,omitempty" doc:"The first 100 of these lines and files."`
@@ -39,6 +43,13 @@ type Result struct {
 	Otherwise int         `json:"otherwise,omitempty" doc:"With as_set: number of alerts about which the daemon had decided something else."`
 	Omitted   int         `json:"omitted,omitempty" doc:"Number of alerts that are not listed, because they are about too many actors."`
 	Matched   []RuleCount `json:"matched" doc:"How many alerts each rule matched."`
+}
+
+// Origin is a place that is no source.
+type Origin struct {
+	Agent    string `json:"agent" doc:"Id of the agent."`
+	Location string `json:"location" doc:"Location, as the alerts name it."`
+	Alerts   int    `json:"alerts" doc:"Number of alerts."`
 }
 
 // Fault is something that could not be read.
@@ -117,11 +128,33 @@ func (c *counts) add(a *alert.Alert, b *batch) {
 	}
 }
 
+// maxOrigins is how many places that are no source are listed.
+const maxOrigins = 100
+
+// addFate counts what the pipeline did with an alert. A report of vault-seal needs no source, so it does not count as
+// decided: a drill must not hide that all sources are wrong.
+func (c *counts) addFate(a *alert.Alert, decided []pipeline.Decided, foreign bool) {
+	if a.Kind != alert.KindReport && slices.ContainsFunc(decided, func(d pipeline.Decided) bool { return d.Trust != config.Elsewhere }) {
+		c.Decided++
+	}
+	if !foreign {
+		return
+	}
+	c.Foreign++
+	agent := string(a.Agent.ID)
+	if i := slices.IndexFunc(c.Places, func(o Origin) bool { return o.Agent == agent && o.Location == a.Location }); i >= 0 {
+		c.Places[i].Alerts++
+	} else if len(c.Places) < maxOrigins {
+		c.Places = append(c.Places, Origin{Agent: agent, Location: a.Location, Alerts: 1})
+	}
+}
+
 func (c *counts) report(results []*result, lines *recorded.Lines) Report {
 	c.note(lines.Faults...)
 	r := c.Report
 	r.V, r.Disordered = 1, lines.Early
 	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Or(strings.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
+	slices.SortStableFunc(r.Places, func(a, b Origin) int { return cmp.Compare(b.Alerts, a.Alerts) })
 	for _, each := range results {
 		r.Results = append(r.Results, each.result())
 	}

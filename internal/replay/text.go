@@ -34,6 +34,7 @@ func (r Report) WriteText(w io.Writer) error {
 		p.line("%s from %s to %s, %s", display.Count(r.Alerts, "alert"), stamp(r.From), stamp(r.To), armed)
 		p.line("who acted: the daemon's store says it for %s, and the audit record for %d, which counts as confirmed", display.Count(r.Known, "alert"), r.Alerts-r.Known)
 	}
+	p.foreign(r)
 	p.faults(r)
 	if r.Disordered > 0 {
 		p.line("%s could not be put in order, so the counts may depend on the order of the lines", display.Count(r.Disordered, "line"))
@@ -85,6 +86,30 @@ func orNone(list []string) string {
 		return "none"
 	}
 	return strings.Join(list, ", ")
+}
+
+// Bounds on the places that are shown; JSON has more.
+const (
+	maxOriginsShown = 10
+	maxLocation     = 200 // bytes
+)
+
+// foreign keeps a wrong source from looking like a quiet month.
+func (p *page) foreign(r Report) {
+	if r.Foreign > 0 {
+		p.line("%s came from no source in clusters[].sources, and cannot lead to a response:", display.Count(r.Foreign, "alert"))
+	}
+	left := r.Foreign
+	for _, o := range r.Places[:min(len(r.Places), maxOriginsShown)] {
+		p.line("  agent %s, location %q: %s", o.Agent, display.Clip(o.Location, maxLocation), display.Count(o.Alerts, "alert"))
+		left -= o.Alerts
+	}
+	if left > 0 {
+		p.line("  other places: %s", display.Count(left, "alert"))
+	}
+	if r.Decided == 0 {
+		p.line("the rules were not tried: they decided about no alert from a source")
+	}
 }
 
 // maxFaultsShown is how many faults are shown; JSON has more.

@@ -73,6 +73,9 @@ func (t Trial) Run(ctx context.Context, lines *recorded.Lines) (Report, error) {
 					if a.Timestamp.Before(t.Since) {
 						continue
 					}
+					if i == 0 {
+						counts.addFate(a, decided, r.foreign)
+					}
 					for _, d := range decided {
 						results[i].add(d)
 					}

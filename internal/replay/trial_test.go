@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
@@ -123,4 +124,24 @@ func shuffled(t *testing.T, lines []string, lateness time.Duration, seed uint64)
 	}
 	slices.SortStableFunc(mixed, func(a, b string) int { return at[a].Compare(at[b]) })
 	return mixed
+}
+
+func TestForeignPlacesAreBoundedAndEscaped(t *testing.T) {
+	t.Parallel()
+	const source = "/var/log/vault/audit.log"
+	cfg := config.Default()
+	cfg.Clusters = []config.Cluster{{Name: "prod", Sources: []config.Source{{Agent: "001", Location: source, Kind: config.SourceAudit}}}}
+	lines := slices.DeleteFunc(stolen(t), func(line string) bool { return !strings.Contains(line, source) })[:160]
+	for i := range 150 {
+		lines[i] = strings.ReplaceAll(lines[i], source, fmt.Sprintf(`/\u001b[2J%d%s`, i, strings.Repeat("x", 500)))
+	}
+	report := try(t, Trial{Config: cfg, Rules: []*escalation.RuleSet{defaultRules(t), articleRules(t)}}, lines)
+	if report.Foreign != 150 || report.Decided != 10 || len(report.Places) != maxOrigins {
+		t.Errorf("foreign: %d, decided: %d, places: %d", report.Foreign, report.Decided, len(report.Places))
+	}
+	var page strings.Builder
+	must(t, report.WriteText(&page))
+	if text := page.String(); !strings.Contains(text, "other places: 140 alerts") || strings.Contains(text, "\x1b") || strings.Contains(text, strings.Repeat("x", maxLocation)) {
+		t.Errorf("%q", text)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -110,17 +111,22 @@ func (p *stage) set(ctx context.Context, repository string) (err error) {
 }
 
 // tryRules does what the daemon wants of everybody who arms responses: it looks what the rules do about old alerts.
-// Here there are none.
+// Here there is one. A case may have any sources, so the replay runs without them.
 func (p *stage) tryRules(ctx context.Context) error {
 	old := filepath.Join(p.dir, "old-alerts.json")
-	if err := os.WriteFile(old, nil, 0o600); err != nil {
+	line := fmt.Appendf(nil, `{"timestamp":"2026-01-01T12:00:00.000+0000","id":"1.1","rule":{"id":"100611","level":3,"groups":["vault"]},"agent":{"id":%q}}`+"\n", site.Agent)
+	if err := os.WriteFile(old, line, 0o600); err != nil {
+		return err
+	}
+	noSources := map[string]any{"clusters": []any{map[string]any{"sources": nil}}}
+	if err := p.Configure(append(slices.Clone(p.changes), noSources)...); err != nil {
 		return err
 	}
 	out, err := p.Run(ctx, "replay", "--report", filepath.Join(p.Store(), "replay.json"), old)
 	if err == nil && out.Code != 0 {
 		err = fmt.Errorf("enrich replay ends with %d: %s", out.Code, out.Stderr)
 	}
-	return err
+	return errors.Join(err, p.Configure(p.changes...))
 }
 
 // change changes the configuration, besides what was changed before. Accessors in it become those of the real Vault.
