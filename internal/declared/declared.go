@@ -58,6 +58,18 @@ type Ceremony struct {
 // Who is the id or the name of an entity, or an accessor. All of these Vault keeps unique; login names it does not.
 type Who string
 
+// The forms in which Vault makes them. The id of a namespace may follow.
+var (
+	entityID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.\w+)?$`)
+	accessor = regexp.MustCompile(`^[0-9A-Za-z]{24}(\.\w+)?$`)
+)
+
+// IsEntityID reports whether it has the form of an entity's id, which each audit record shows.
+func (w Who) IsEntityID() bool { return entityID.MatchString(string(w)) }
+
+// IsAccessor reports whether it has the form of an accessor.
+func (w Who) IsAccessor() bool { return accessor.MatchString(string(w)) }
+
 // Known is what the declarations say of one alert's actor.
 type Known struct {
 	Job       string `expr:"job" doc:"Name of the declared job that the request fits: entity or role, network, path and hours. Empty if it fits none."`
@@ -132,8 +144,6 @@ func (d *Declared) Of(who identity.Identity, record *alert.Record) Known {
 	return known
 }
 
-var entityID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
-
 // keyWork begins the lines of the server's log about work with unseal keys.
 var keyWork = []string{"root generation ", "rekey ", "security barrier rekeyed"}
 
@@ -145,7 +155,7 @@ func (d *Declared) OfAlert(a *alert.Alert, who identity.Identity, maker string) 
 		known.Protected = true
 	}
 	if n := who.Entity; !known.Protected && n != nil && n.Name == "" && !n.Confirmed && !n.Gone && who.MayImprove() {
-		known.Unnamed = slices.ContainsFunc(d.Protected, func(w Who) bool { return !entityID.MatchString(string(w)) })
+		known.Unnamed = slices.ContainsFunc(d.Protected, func(w Who) bool { return !w.IsEntityID() })
 	}
 	if line := a.Operational; line != nil && slices.ContainsFunc(keyWork, func(words string) bool { return strings.HasPrefix(line.Message, words) }) {
 		known.Ceremony = slices.ContainsFunc(d.Ceremonies, func(c Ceremony) bool { return c.at(a.Timestamp) })

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -30,12 +29,6 @@ func (t Trial) who(present *batch, noted *assumed) Who {
 	}
 }
 
-// The forms in which Vault makes them. The id of a namespace may follow.
-var (
-	entityID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.\w+)?$`)
-	accessor = regexp.MustCompile(`^[0-9A-Za-z]{24}(\.\w+)?$`)
-)
-
 // unmatched lists the declarations that name somebody by what only Vault knows.
 func (a assumed) unmatched(d declared.Declared) []string {
 	if !a.actor {
@@ -50,8 +43,8 @@ func (a assumed) unmatched(d declared.Declared) []string {
 		named = append(named, declared.Who(job.Entity), declared.Who(job.Role))
 	}
 	for _, who := range named {
-		if name := string(who); name != "" && !entityID.MatchString(name) && (a.hashed || !accessor.MatchString(name)) {
-			names = append(names, name)
+		if who != "" && !who.IsEntityID() && (a.hashed || !who.IsAccessor()) {
+			names = append(names, string(who))
 		}
 	}
 	slices.Sort(names)

@@ -28,7 +28,7 @@ var closed = map[string][]string{
 }
 
 // rareOperations exist, but are not worth proposing (vault: sdk/logical/request.go).
-var rareOperations = []string{"alias-lookahead", "resolve-role", "header", "recover", "revoke", "renew", "rollback", "rotate"}
+var rareOperations = []string{"alias-lookahead", "resolve-role", "header", "recover", "revoke", "renew", "rollback", "rotate", "scan"}
 
 // commands of Vault's CLI, and the operations that the audit log has for them.
 var commands = map[string]string{"write": "update", "put": "update", "get": "read"}
