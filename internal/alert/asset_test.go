@@ -3,14 +3,12 @@ package alert
 import (
 	"fmt"
 	"testing"
-
-	"github.com/tidwall/gjson"
 )
 
 func TestACertificateIsKnownByItsSerial(t *testing.T) {
 	t.Parallel()
 	record := func(path, sent, answered string) *Record {
-		return newRecord(objectOf(gjson.Parse(fmt.Sprintf(
+		return newRecord(objectOf(value(fmt.Sprintf(
 			`{"type":"response","request":{"operation":"update","mount_type":"pki","mount_point":"pki/","path":%q,"data":{"serial_number":%q}},"response":{"data":{%s}}}`, path, sent, answered))))
 	}
 	for issuedAs, revokedAs := range map[string]string{"3a:0f": "3A-0F", "hmac-sha256:ab": "hmac-sha256:ab"} {

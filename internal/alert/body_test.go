@@ -10,7 +10,7 @@ import (
 )
 
 // noFields is what analysisd decodes of a record that it cannot read.
-var noFields gjson.Result
+var noFields value
 
 const oneRecord = `{"auth":{"accessor":"abc","display_name":"userpass-bob","policies":["default","dev"]},` +
 	`"request":{"client_token_accessor":"abc","data":{"k":"v"},"id":"r-1","operation":"delete","path":"sys/audit/file"},"time":"2026-11-24T14:39:39Z","type":"request"}`
@@ -98,9 +98,9 @@ func TestACutNeverNamesAnother(t *testing.T) {
 		line := rapid.SampledFrom(lines).Draw(t, "line")
 		record := shuffled(t, gjson.Parse(line[strings.IndexByte(line, '{'):]))
 		next := rapid.SampledFrom([]string{"", "", rapid.SampledFrom(lines).Draw(t, "next")}).Draw(t, "follows")
-		whole := recordOf(record, noFields)
+		whole := recordOf([]byte(record), noFields)
 		for cut := len(`{"`); cut < len(record); cut++ {
-			checkRest(t, whole, recordOf("prod: "+record[:cut]+next, noFields))
+			checkRest(t, whole, recordOf([]byte("prod: "+record[:cut]+next), noFields))
 		}
 	})
 }
@@ -118,7 +118,7 @@ func TestAFurtherPartNamesNobody(t *testing.T) {
 		line := rapid.SampledFrom(lines).Draw(t, "line")
 		record := shuffled(t, gjson.Parse(line[strings.IndexByte(line, '{'):]))
 		for cut := 1; cut < len(record); cut++ {
-			if actor := recordOf("Nov 24 15:30:56 vault-1 vault[812]: "+record[cut:], noFields).Actor(); actor != (Actor{Acting: ActingUnknown}) {
+			if actor := recordOf([]byte("Nov 24 15:30:56 vault-1 vault[812]: "+record[cut:]), noFields).Actor(); actor != (Actor{Acting: ActingUnknown}) {
 				t.Fatalf("%+v acts in %s", actor, record[cut:])
 			}
 		}

@@ -3,7 +3,7 @@ package alert
 import (
 	"strings"
 
-	"github.com/tidwall/gjson"
+	"custom-vault/internal/display"
 )
 
 // Client is where a request came from, as far as can be told. The zero value says that nobody has looked yet.
@@ -39,26 +39,22 @@ const (
 
 // forwardedFor reads X-Forwarded-For: all lines of the header, one address after the other. Each proxy adds one at the
 // end, and whatever the client sent stands before. So it is the beginning that is left out where there is too much.
-func forwardedFor(header gjson.Result) []string {
+func forwardedFor(header value) []string {
+	if !header.isArray() && !header.isString() {
+		return nil
+	}
 	all := ""
-	add := func(_, line gjson.Result) bool {
-		all += "," + line.String()
+	for line := range header.items() {
+		all += "," + string(line.plain())
 		if len(all) > maxHeader {
 			all = all[len(all)-maxHeader:]
 			_, all, _ = strings.Cut(all, ",") // the first one is not whole any more
 		}
-		return true
-	}
-	switch {
-	case header.IsArray():
-		header.ForEach(add)
-	case header.Type == gjson.String:
-		add(header, header)
 	}
 	var hops []string
 	for hop := range strings.SplitSeq(all, ",") {
-		if hop = strings.TrimSpace(clip(strings.TrimSpace(hop), maxName)); hop != "" {
-			hops = append(hops, hop)
+		if hop = strings.TrimSpace(display.Clip(strings.TrimSpace(hop), maxName)); hop != "" {
+			hops = append(hops, strings.Clone(hop))
 		}
 	}
 	return last(hops)

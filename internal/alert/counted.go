@@ -1,7 +1,7 @@
 package alert
 
 import (
-	"strings"
+	"bytes"
 	"time"
 )
 
@@ -27,9 +27,9 @@ const maxEarlier = 11
 
 // earlierOf reads the records that a frequency rule has counted before the one that made the alert, the newest first: a
 // line for each. What cannot be read is left out.
-func earlierOf(previousOutput string) []Counted {
+func earlierOf(previousOutput []byte) []Counted {
 	var earlier []Counted
-	for line := range strings.SplitSeq(previousOutput, "\n") {
+	for line := range bytes.Lines(previousOutput) {
 		if len(earlier) == maxEarlier {
 			break
 		}
@@ -41,10 +41,10 @@ func earlierOf(previousOutput string) []Counted {
 		request := objectOf(doc.get("request"))
 		record := Record{
 			Time: stamp(doc.get("time")), RequestID: text(request.get("id"), maxName), Operation: text(request.get("operation"), maxName),
-			RemoteAddress: text(request.get("remote_address"), maxName), Auth: Auth{Accessor: text(doc.get("auth").Get("accessor"), maxName)},
+			RemoteAddress: text(request.get("remote_address"), maxName), Auth: Auth{Accessor: text(doc.get("auth").get("accessor"), maxName)},
 		}
 		if counted, ok := record.Counted(); ok {
-			counted.ForwardedFor = forwardedFor(request.get("headers").Get("x-forwarded-for"))
+			counted.ForwardedFor = forwardedFor(request.get("headers").get("x-forwarded-for"))
 			earlier = append(earlier, counted)
 		}
 	}

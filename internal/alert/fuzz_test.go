@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,7 +20,7 @@ import (
 // FuzzValid holds the check of JSON to encoding/json's, which goes 10,000 deep, and the members to gjson's.
 func FuzzValid(f *testing.F) {
 	f.Add(oneAlert)
-	for _, text := range []string{`{"a":1,}`, `{ }`, `{"a" : "\\\"\\" , "\u0061":2} `, "{}\x00", `"a quote \" and a line\n"`, "\"longer than a word\x1f\"", `"é¢Ü\"`} {
+	for _, text := range []string{`{"a":1,}`, `{ }`, `[ 1 , [ ] , "a" ]`, `[ ]`, `{"a" : "\\\"\\" , "\u0061":2} `, "{}\x00", `"a quote \" and a line\n"`, "\"longer than a word\x1f\"", `"é¢Ü\"`} {
 		f.Add(text)
 	}
 	f.Add(strings.Repeat("[", 3000) + strings.Repeat("]", 3000))
@@ -29,7 +30,7 @@ func FuzzValid(f *testing.F) {
 			return
 		}
 		for _, text := range []string{text, `{"a":` + text + `}`} {
-			o, ok := parseObject(text)
+			o, ok := parseObject([]byte(text))
 			if want := strings.HasPrefix(text, "{") && json.Valid([]byte(text)); ok != want {
 				t.Fatalf("%q: valid %v, for encoding/json %v", text, ok, want)
 			}
@@ -37,8 +38,14 @@ func FuzzValid(f *testing.F) {
 				continue
 			}
 			for name, want := range gjson.Parse(text).Map() {
-				if got := o.get(name); got.Raw != want.Raw || got.Type != want.Type || got.String() != want.String() {
-					t.Errorf("%q: %q is %q, for gjson %q", text, name, got, want)
+				for _, got := range []value{o.get(name), value(text).get(name)} {
+					if string(got) != want.Raw || string(got.plain()) != want.String() {
+						t.Errorf("%q: %q is %q, for gjson %q", text, name, got, want)
+					}
+				}
+				if items := slices.Collect(o.get(name).items()); want.IsArray() &&
+					!slices.EqualFunc(items, want.Array(), func(got value, want gjson.Result) bool { return string(got) == want.Raw }) {
+					t.Errorf("%q: %q has the items %q", text, name, items)
 				}
 			}
 		}

@@ -3,8 +3,6 @@ package alert
 import (
 	"fmt"
 	"testing"
-
-	"github.com/tidwall/gjson"
 )
 
 func TestAPlaceInANamespaceIsWhatItIsInTheRootOne(t *testing.T) {
@@ -20,7 +18,7 @@ func TestAPlaceInANamespaceIsWhatItIsInTheRootOne(t *testing.T) {
 		{"team1/data/x", "team1/team1/", "kv", "team1/data/x", "team1/", "kv", false}, // an engine that is called as its namespace
 		{"secret/data/x", "secret/", "kv", "secret/data/x", "secret/", "kv", false},
 	} {
-		r := newRecord(objectOf(gjson.Parse(fmt.Sprintf(
+		r := newRecord(objectOf(value(fmt.Sprintf(
 			`{"request":{"mount_point":%q,"mount_type":%q,"namespace":{"id":"x7Kp2","path":"team1/"},"operation":"update","path":%q}}`, c.mount, c.kind, c.path))))
 		if r.Path != c.wantPath || r.MountPoint != c.wantMount || r.MountType != c.wantKind || r.Login() != c.login {
 			t.Errorf("%s on %s: %s on %s, %s, Login() = %t", c.path, c.mount, r.Path, r.MountPoint, r.MountType, r.Login())

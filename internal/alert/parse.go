@@ -33,7 +33,7 @@ func Parse(line []byte) (*Alert, error) {
 	if len(line) > MaxLine {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrTooLong, len(line), MaxLine)
 	}
-	doc, ok := parseObject(string(line))
+	doc, ok := parseObject(line)
 	if !ok {
 		return nil, ErrNotJSON
 	}
@@ -46,14 +46,14 @@ func Parse(line []byte) (*Alert, error) {
 }
 
 func read(doc object) (*Alert, error) {
-	if !doc.get("rule").IsObject() {
+	if !doc.get("rule").isObject() {
 		return nil, ErrNoRule
 	}
 	rule, agent := objectOf(doc.get("rule")), objectOf(doc.get("agent"))
 	a := &Alert{
 		ID:       text(doc.get("id"), maxName),
-		Node:     text(doc.get("cluster").Get("node"), maxName),
-		Decoder:  text(doc.get("decoder").Get("name"), maxName),
+		Node:     text(doc.get("cluster").get("node"), maxName),
+		Decoder:  text(doc.get("decoder").get("name"), maxName),
 		Location: text(doc.get("location"), maxPath),
 		Agent: Agent{
 			Name: text(agent.get("name"), maxName),
@@ -61,21 +61,21 @@ func read(doc object) (*Alert, error) {
 		},
 		Rule: Rule{
 			ID:          text(rule.get("id"), maxName),
-			Level:       int(bounded(rule.get("level").Int(), maxLevel)),
+			Level:       int(bounded(rule.get("level").integer(), maxLevel)),
 			Description: text(rule.get("description"), maxText),
 			Groups:      list(rule.get("groups")),
-			Frequency:   int(bounded(rule.get("frequency").Int(), maxCount)),
-			Firedtimes:  int(bounded(rule.get("firedtimes").Int(), maxCount)),
-			Techniques:  list(rule.get("mitre").Get("id")),
+			Frequency:   int(bounded(rule.get("frequency").integer(), maxCount)),
+			Firedtimes:  int(bounded(rule.get("firedtimes").integer(), maxCount)),
+			Techniques:  list(rule.get("mitre").get("id")),
 		},
 	}
 	// analysisd takes any text for an id from whoever writes into its queue: such an alert is no agent's.
 	a.Agent.ID, _ = wazuh.ParseAgentID(text(agent.get("id"), maxName))
 	if a.Node == "" {
-		a.Node = text(doc.get("manager").Get("name"), maxName)
+		a.Node = text(doc.get("manager").get("name"), maxName)
 	}
 	// A line without a time that can be read keeps the zero time: it is handled, and counts as stale.
-	a.Timestamp, _ = time.Parse(TimeLayout, doc.get("timestamp").String())
+	a.Timestamp, _ = time.Parse(TimeLayout, string(doc.get("timestamp").plain()))
 	if a.echo(doc) {
 		return a, nil
 	}
@@ -93,11 +93,11 @@ const ownName = "custom-vault"
 // so its text proves nothing: the rules that put an alert into our groups have looked at who sent the event.
 func (a *Alert) echo(doc object) bool {
 	data := doc.get("data")
-	if !a.InGroup(GroupEnriched) && !a.InGroup(GroupResponse) || a.Location != ownName || data.Get("integration").String() != ownName {
+	if !a.InGroup(GroupEnriched) && !a.InGroup(GroupResponse) || a.Location != ownName || string(data.get("integration").plain()) != ownName {
 		return false
 	}
-	own := data.Get("custom_vault")
-	a.Kind, a.Own = KindOwn, &Own{Event: text(own.Get("event"), maxName), EventID: text(own.Get("event_id"), maxName), Plan: text(own.Get("response.plan"), maxName)}
+	own := data.get("custom_vault")
+	a.Kind, a.Own = KindOwn, &Own{Event: text(own.get("event"), maxName), EventID: text(own.get("event_id"), maxName), Plan: text(own.get("response").get("plan"), maxName)}
 	return true
 }
 
@@ -108,22 +108,22 @@ func (a *Alert) classify(doc object) {
 		a.Kind = KindUnread
 	case a.Decoder == "vault-audit":
 		a.Kind = KindAudit
-		a.Record = recordOf(doc.get("full_log").String(), data)
-		a.Earlier = earlierOf(doc.get("previous_output").String())
+		a.Record = recordOf(doc.get("full_log").plain(), data)
+		a.Earlier = earlierOf(doc.get("previous_output").plain())
 	case a.Decoder == "vault-seal":
 		a.Kind = KindReport
 		a.Report = &Report{
-			Level:   text(data.Get("vault_seal_level"), maxName),
-			Message: text(data.Get("vault_seal_message"), maxText),
-			Plan:    named(data.Get("vault_seal_plan")),
-			Node:    named(data.Get("vault_seal_node")),
+			Level:   text(data.get("vault_seal_level"), maxName),
+			Message: text(data.get("vault_seal_message"), maxText),
+			Plan:    named(data.get("vault_seal_plan")),
+			Node:    named(data.get("vault_seal_node")),
 		}
 	case strings.HasPrefix(a.Decoder, "vault"):
 		a.Kind = KindOperational
 		a.Operational = &Operational{
-			Level:     text(data.Get("vault_level"), maxName),
-			Component: text(data.Get("vault_component"), maxName),
-			Message:   text(data.Get("vault_message"), maxText),
+			Level:     text(data.get("vault_level"), maxName),
+			Component: text(data.get("vault_component"), maxName),
+			Message:   text(data.get("vault_message"), maxText),
 		}
 	default:
 		a.Kind = KindOther
@@ -131,7 +131,7 @@ func (a *Alert) classify(doc object) {
 }
 
 // named gives a name that vault-seal has written; it writes "none" where there is none.
-func named(v gjson.Result) string {
+func named(v value) string {
 	if name := text(v, maxName); name != "none" {
 		return name
 	}
@@ -142,7 +142,7 @@ func named(v gjson.Result) string {
 // no_full_log) or damaged, it reads the fields that analysisd decoded, in which every leaf is a string; and where
 // analysisd has not read the record to its end either, what stands before the damage. Nothing is taken from a further
 // part of a record: an object in it may be about anybody.
-func recordOf(fullLog string, data gjson.Result) *Record {
+func recordOf(fullLog []byte, data value) *Record {
 	body, inner := bodyOf(fullLog)
 	if inner {
 		return &Record{Cut: true}
@@ -150,71 +150,61 @@ func recordOf(fullLog string, data gjson.Result) *Record {
 	if doc, ok := parseObject(body); ok {
 		return newRecord(doc)
 	}
-	decoded := data.Get("type").Exists()
-	if body == "" || decoded {
+	decoded := data.get("type").exists()
+	if len(body) == 0 || decoded {
 		record := newRecord(objectOf(data))
-		record.cut(body != "" || !decoded)
+		record.cut(len(body) > 0 || !decoded)
 		return record
 	}
 	rest, whole := mended(body)
 	if whole && isInner(body[len(rest):]) {
 		return &Record{Cut: true}
 	}
-	record := newRecord(objectOf(gjson.Parse(rest)))
+	record := newRecord(objectOf(rest))
 	record.cut(!whole)
 	return record
 }
 
 // text takes a string, or the text of another scalar; of arrays and objects it takes nothing. analysisd turns a string
 // that begins with "[" and parses as JSON into an array, so the raw text of an array is what stood there.
-func text(v gjson.Result, n int) string {
-	switch {
-	case v.Type == gjson.String:
-		return clip(v.Str, n)
-	case v.Type == gjson.Null, v.IsObject():
+func text(v value, n int) string {
+	if !v.exists() || v.isObject() {
 		return ""
-	case v.IsArray():
-		return clip(v.Raw, n)
 	}
-	return clip(v.String(), n)
+	return display.Clip(string(v.plain()), n)
 }
 
 // list takes an array of scalars; a single scalar is a list of one.
-func list(v gjson.Result) []string {
-	if !v.IsArray() {
-		if s := text(v, maxName); s != "" {
-			return []string{s}
-		}
-		return nil
-	}
-	var out []string
-	v.ForEach(func(_, item gjson.Result) bool {
+func list(v value) []string {
+	var room [maxList]string
+	out := room[:0]
+	for item := range v.items() {
 		if s := text(item, maxName); s != "" {
-			out = append(out, s)
+			if out = append(out, s); len(out) == maxList {
+				break
+			}
 		}
-		return len(out) < maxList
-	})
-	return out
+	}
+	return append([]string(nil), out...)
 }
 
 // pairs takes an object of scalars. Values of other kinds are kept as JSON, and marked.
-func pairs(v gjson.Result) map[string]string {
-	if !v.IsObject() {
-		return nil
-	}
-	out := make(map[string]string)
-	v.ForEach(func(key, value gjson.Result) bool {
-		if name := clip(key.String(), maxName); !has(out, name) { // of equal names the first, as for gjson
-			if value.IsObject() || value.IsArray() {
-				out[name] = strings.Clone(display.JSON(value.Get("@ugly").Raw, maxName))
-			} else {
-				out[name] = text(value, maxName)
-			}
+func pairs(v value) map[string]string {
+	var out map[string]string
+	for key, member := range v.members() {
+		if out == nil {
+			out = make(map[string]string)
 		}
-		return len(out) < maxPairs
-	})
-	if len(out) == 0 {
-		return nil
+		switch name := display.Clip(string(key), maxName); {
+		case has(out, name): // of equal names the first counts
+		case member.isObject() || member.isArray():
+			out[name] = display.JSON(gjson.GetBytes(member, "@ugly").Raw, maxName)
+		default:
+			out[name] = text(member, maxName)
+		}
+		if len(out) == maxPairs {
+			break
+		}
 	}
 	return out
 }

@@ -169,16 +169,16 @@ func TestMembersAreFoundAmongAnyNumber(t *testing.T) {
 		}
 		doc.WriteString(`"\u0069d":"first","id":"second","n":{"id":"inner"}}`)
 		v := gjson.Parse(doc.String())
-		o := objectOf(v)
+		o := objectOf(value(v.Raw))
 		for _, name := range []string{"id", "n", "none", "junk0"} {
-			if got, want := o.get(name), v.Get(name); got.Raw != want.Raw || got.Type != want.Type || got.Str != want.Str {
-				t.Errorf("%d members more: %s is %q, for gjson %q", junk, name, got.Raw, want.Raw)
+			if got, want := o.get(name), v.Get(name); string(got) != want.Raw {
+				t.Errorf("%d members more: %s is %q, for gjson %q", junk, name, got, want.Raw)
 			}
 		}
 	}
 	for _, none := range []string{"", "null", "3", `"id"`, `["id"]`, `[{"id":1}]`} {
-		if got := objectOf(gjson.Parse(none)).get("id"); got.Exists() {
-			t.Errorf("%s has a member: %q", none, got.Raw)
+		if got := objectOf(value(none)).get("id"); got.exists() {
+			t.Errorf("%s has a member: %q", none, got)
 		}
 	}
 }

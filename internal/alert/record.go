@@ -6,8 +6,6 @@ import (
 	"encoding/hex"
 	"strings"
 	"time"
-
-	"github.com/tidwall/gjson"
 )
 
 // Record is what an audit record of Vault says (vault: audit/types.go).
@@ -101,22 +99,22 @@ func newRecord(doc object) *Record {
 		MountType:           text(request.get("mount_type"), maxName),
 		MountPoint:          text(request.get("mount_point"), maxPath),
 		MountClass:          text(request.get("mount_class"), maxName),
-		Namespace:           text(request.get("namespace").Get("path"), maxPath),
+		Namespace:           text(request.get("namespace").get("path"), maxPath),
 		RemoteAddress:       text(request.get("remote_address"), maxName),
 		ForwardedFor:        forwardedFor(headers.get("x-forwarded-for")),
 		UserAgent:           strings.Join(list(headers.get("user-agent")), ", "),
 		ClientID:            text(request.get("client_id"), maxName),
 		ClientToken:         text(request.get("client_token"), maxName),
 		ClientTokenAccessor: text(request.get("client_token_accessor"), maxName),
-		WrapTTL:             bounded(request.get("wrap_ttl").Int(), maxSeconds),
-		HasAuth:             auth.IsObject(),
+		WrapTTL:             bounded(request.get("wrap_ttl").integer(), maxSeconds),
+		HasAuth:             auth.isObject(),
 		Auth:                newAuth(objectOf(auth)),
 	}
 	if r.MountType == "transit" && strings.Contains(r.Path, "/decrypt/") {
-		r.Items = max(1, lengthOf(request.get("data").Get("batch_input")))
+		r.Items = max(1, lengthOf(request.get("data").get("batch_input")))
 	}
 	if r.MountType == "pki" {
-		r.Serial = cmp.Or(text(response.get("data").Get("serial_number"), maxName), text(request.get("data").Get("serial_number"), maxName))
+		r.Serial = cmp.Or(text(response.get("data").get("serial_number"), maxName), text(request.get("data").get("serial_number"), maxName))
 	}
 	r.readWritten(request.get("data"))
 	r.relative()
@@ -129,7 +127,7 @@ func newRecord(doc object) *Record {
 func (r *Record) readResponse(response object) {
 	data, auth, wrap := objectOf(response.get("data")), objectOf(response.get("auth")), objectOf(response.get("wrap_info"))
 	r.Response = Response{
-		Failed:           data.get("error").Exists() || data.get("errors").Exists(),
+		Failed:           data.get("error").exists() || data.get("errors").exists(),
 		AuthAccessor:     text(auth.get("accessor"), maxName),
 		AuthPolicies:     list(auth.get("policies")),
 		AuthEntityID:     text(auth.get("entity_id"), maxName),
@@ -137,7 +135,7 @@ func (r *Record) readResponse(response object) {
 		WrapAccessor:     text(wrap.get("accessor"), maxName),
 		WrappedAccessor:  text(wrap.get("wrapped_accessor"), maxName),
 		WrapCreationPath: text(wrap.get("creation_path"), maxPath),
-		LeaseID:          text(response.get("secret").Get("lease_id"), maxPath),
+		LeaseID:          text(response.get("secret").get("lease_id"), maxPath),
 	}
 	if r.Response.WrapAccessor != "" {
 		r.Response.WrapToken = hashOf(text(wrap.get("token"), maxName))
@@ -148,18 +146,18 @@ func (r *Record) readResponse(response object) {
 }
 
 // readWritten reads what is written, where that matters.
-func (r *Record) readWritten(data gjson.Result) {
+func (r *Record) readWritten(data value) {
 	switch {
 	case r.Path == "sys/wrapping/unwrap", r.Path == "sys/wrapping/rewrap", r.Path == "sys/wrapping/lookup":
-		r.Unwraps = hashOf(cmp.Or(text(data.Get("token"), maxName), r.Auth.ClientToken))
+		r.Unwraps = hashOf(cmp.Or(text(data.get("token"), maxName), r.Auth.ClientToken))
 	case strings.HasPrefix(r.Path, "identity/entity"):
-		r.Disables = data.Get("disabled").Bool()
+		r.Disables = data.get("disabled").boolean()
 	case strings.HasPrefix(r.Path, "sys/audit/"):
-		r.LogRaw = text(data.Get("options.log_raw"), maxName)
+		r.LogRaw = text(data.get("options").get("log_raw"), maxName)
 	case strings.HasPrefix(r.Path, "sys/policy/"), strings.HasPrefix(r.Path, "sys/policies/acl/"):
 		for _, key := range []string{"policy", "rules"} { // the second one is the older name
-			if policy := data.Get(key).String(); Hashed(policy) {
-				r.Policy = text(data.Get(key), maxName)
+			if policy := string(data.get(key).plain()); Hashed(policy) {
+				r.Policy = text(data.get(key), maxName)
 			} else if policy != "" {
 				r.Policy = TextSum(policy)
 			}
@@ -187,12 +185,14 @@ func (r *Record) Hides() bool {
 }
 
 // lengthOf is how long a list was, of which a device may have written the length alone (elide_list_responses).
-func lengthOf(list gjson.Result) int {
-	if !list.IsArray() {
-		return int(bounded(list.Int(), maxCount))
+func lengthOf(list value) int {
+	if !list.isArray() {
+		return int(bounded(list.integer(), maxCount))
 	}
 	n := 0
-	list.ForEach(func(gjson.Result, gjson.Result) bool { n++; return true })
+	for range list.items() {
+		n++
+	}
 	return n
 }
 
@@ -211,25 +211,26 @@ func newAuth(auth object) Auth {
 		ClientToken:      text(auth.get("client_token"), maxName),
 		DisplayName:      text(auth.get("display_name"), maxName),
 		EntityID:         text(auth.get("entity_id"), maxName),
-		EntityCreated:    auth.get("entity_created").Bool(),
+		EntityCreated:    auth.get("entity_created").boolean(),
 		Metadata:         pairs(auth.get("metadata")),
 		Policies:         list(auth.get("policies")),
 		TokenPolicies:    list(auth.get("token_policies")),
 		IdentityPolicies: list(auth.get("identity_policies")),
 		TokenType:        text(auth.get("token_type"), maxName),
-		TokenTTL:         time.Duration(bounded(auth.get("token_ttl").Int(), maxSeconds)) * time.Second,
+		TokenTTL:         time.Duration(bounded(auth.get("token_ttl").integer(), maxSeconds)) * time.Second,
 		IssueTime:        stamp(auth.get("token_issue_time")),
-		RemainingUses:    int(bounded(auth.get("remaining_uses").Int(), maxSeconds)),
-		Judged:           results.IsObject(),
-		Allowed:          results.Get("allowed").Bool(),
+		RemainingUses:    int(bounded(auth.get("remaining_uses").integer(), maxSeconds)),
+		Judged:           results.isObject(),
+		Allowed:          results.get("allowed").boolean(),
 	}
-	results.Get("granting_policies").ForEach(func(_, policy gjson.Result) bool {
+	for policy := range results.get("granting_policies").items() {
 		// The first element is always {"type":""}: a bug of Vault's, so policies without a name are none.
-		if name := text(policy.Get("name"), maxName); name != "" {
-			a.GrantingPolicies = append(a.GrantingPolicies, name)
+		if name := text(policy.get("name"), maxName); name != "" {
+			if a.GrantingPolicies = append(a.GrantingPolicies, name); len(a.GrantingPolicies) == maxList {
+				break
+			}
 		}
-		return len(a.GrantingPolicies) < maxList
-	})
+	}
 	return a
 }
 
@@ -239,8 +240,8 @@ const maxSeconds = 1 << 33
 func bounded(n, limit int64) int64 { return max(0, min(n, limit)) }
 
 // stamp takes a time that a clock may show. JSON has no years above 9999, and a token may end centuries later.
-func stamp(v gjson.Result) time.Time {
-	t, err := time.Parse(time.RFC3339Nano, v.String())
+func stamp(v value) time.Time {
+	t, err := time.Parse(time.RFC3339Nano, string(v.plain()))
 	if err != nil || t.Year() < 1970 || t.Year() > 9000 {
 		return time.Time{}
 	}
