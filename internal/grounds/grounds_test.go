@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/klauspost/compress/s2"
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/declared"
@@ -54,20 +55,16 @@ func read(t *testing.T, text []byte) Grounds {
 
 func TestGroundsAreReadAsTheyWereWritten(t *testing.T) {
 	t.Parallel()
-	text, err := Write(example())
+	text, err := Write(new(example().Input), "hash")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if d := difference(example(), read(t, text)); d != "" {
 		t.Errorf("-written +read:\n%s", d)
 	}
-	if len(text) > 1000 {
-		t.Errorf("%d bytes: the dictionary does not help", len(text))
-	}
 }
 
-// Stores are full of what earlier releases have written. If this fails, the dictionary or a name was changed: make
-// another form.
+// Stores are full of what earlier releases have written. If this fails, the dictionary or a name was changed.
 func TestWhatTheFirstReleaseHasWrittenIsRead(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("testdata/form-1")
@@ -81,12 +78,13 @@ func TestWhatTheFirstReleaseHasWrittenIsRead(t *testing.T) {
 
 func TestDamagedGroundsAreAnError(t *testing.T) {
 	t.Parallel()
-	text, err := Write(example())
+	text, err := Write(new(example().Input), "hash")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, damaged := range map[string][]byte{
-		"nothing": nil, "another form": append([]byte{9}, text[1:]...), "half": text[:len(text)/2], "no alert": append([]byte{form}, packing.Encode(nil, []byte("{}"))...),
+		"nothing": nil, "another form": append([]byte{9}, text[1:]...), "half": text[:len(text)/2], "no alert": append([]byte{formJSON}, withDictionary.Encode(nil, []byte("{}"))...),
+		"no fields": append([]byte{formFields}, s2.Encode(nil, []byte{2})...),
 	} {
 		if _, err := Read(damaged, alert.Key{}, identity.Identity{}); err == nil {
 			t.Errorf("%s: no error", name)

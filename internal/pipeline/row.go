@@ -65,7 +65,7 @@ func (d *Decided) row(rules string) (store.Alert, error) {
 	row.Subject, row.Incident = d.Seen.Subject, d.incidentID()
 	decision, notDecision := json.Marshal(&d.Decision)
 	who, notWho := json.Marshal(&d.Identity)
-	wentBy, notGrounds := grounds.Write(grounds.Grounds{Input: d.Input, Rules: rules})
+	wentBy, notGrounds := grounds.Write(&d.Input, rules)
 	row.Decision, row.Identity, row.Grounds = string(decision), string(who), wentBy
 	return row, errors.Join(notDecision, notWho, notGrounds)
 }

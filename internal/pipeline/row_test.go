@@ -1,4 +1,4 @@
-package grounds
+package pipeline
 
 import (
 	"encoding/json"
@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"custom-vault/internal/escalation"
 	"custom-vault/internal/identity"
 )
 
@@ -20,7 +21,7 @@ func fill(t *rapid.T, v reflect.Value) {
 	}
 	switch kind := v.Kind(); {
 	case v.Type() == reflect.TypeFor[time.Time]():
-		v.Set(reflect.ValueOf(at.Add(time.Duration(rapid.Int64().Draw(t, "time")))))
+		v.Set(reflect.ValueOf(recordedAt.Add(time.Duration(rapid.Int64().Draw(t, "time")))))
 	case kind == reflect.Struct:
 		for i := range v.NumField() {
 			fill(t, v.Field(i))
@@ -54,7 +55,7 @@ func fill(t *rapid.T, v reflect.Value) {
 func TestTheFastEncoderAgreesWithTheStandardLibrary(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		for _, value := range []any{new(written), new(identity.Identity)} {
+		for _, value := range []any{new(escalation.Decision), new(identity.Identity)} {
 			fill(t, reflect.ValueOf(value).Elem())
 			var read [2]any
 			for i, marshal := range []func(any) ([]byte, error){json.Marshal, fastjson.Marshal} {
