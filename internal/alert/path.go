@@ -39,11 +39,21 @@ func (r *Record) UsedPath() (path string, unclean bool) {
 	if r.MountType == "kv" && r.Operation != "list" && r.Operation != "scan" && path != r.MountPoint {
 		path = strings.TrimSuffix(path, "/")
 	}
-	return path, path != r.Path || strings.Contains(strings.ToLower(path), "%2e")
+	return path, path != r.Path || strings.Contains(path, "%") && strings.Contains(strings.ToLower(path), "%2e")
+}
+
+// plainSegments reports whether no segment begins with a dot, and none but the last is empty.
+func plainSegments(path string) bool {
+	for i := range len(path) {
+		if (path[i] == '/' || path[i] == '.') && (i == 0 || path[i-1] == '/') {
+			return false
+		}
+	}
+	return true
 }
 
 func withoutDots(path string) string {
-	if !strings.Contains(path, "//") && !strings.Contains(path, "/.") && !strings.HasPrefix(path, ".") && !strings.HasPrefix(path, "/") {
+	if plainSegments(path) {
 		return path
 	}
 	var kept []string

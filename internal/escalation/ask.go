@@ -25,15 +25,20 @@ type Past interface {
 type evaluator struct {
 	machine vm.VM
 	facts   Facts
+	at      addresses // of facts
 }
 
-// evaluators are used again: each alert needs two, of 2 kB each.
-var evaluators = sync.Pool{New: func() any { return new(evaluator) }}
+// evaluators are used again: each alert needs two, of 4 kB each.
+var evaluators = sync.Pool{New: func() any {
+	e := new(evaluator)
+	e.at = addressesOf(&e.facts)
+	return e
+}}
 
 // evaluatorOf gives an evaluator that the caller may put back into evaluators.
-func evaluatorOf(in Input) *evaluator {
+func evaluatorOf(facts Facts) *evaluator {
 	e := evaluators.Get().(*evaluator)
-	e.facts = factsOf(in)
+	e.facts = facts
 	return e
 }
 
@@ -42,12 +47,12 @@ func (e *evaluator) run(program *vm.Program) (any, error) {
 	return e.machine.Run(program, &e.facts)
 }
 
-// matches reports whether the condition of a rule is true.
-func (e *evaluator) matches(rule *compiled) (bool, error) {
-	if !rule.precheck.passes(&e.facts) {
+// matches reports whether a condition is true.
+func (e *evaluator) matches(c *condition) (bool, error) {
+	if !c.precheck.passes(e.at) {
 		return false, nil
 	}
-	result, err := e.run(rule.program)
+	result, err := e.run(c.program)
 	return result == true, err
 }
 
@@ -77,7 +82,7 @@ const signalLevel = 8
 // review asks every rule: first those that look at the alert and what was counted, then, where one of them or Wazuh's
 // own rule has found something, those that look at what was found. So the order of the rules does not matter.
 func (s *RuleSet) review(in Input) *review {
-	l := &review{evaluator: evaluatorOf(in)}
+	l := &review{evaluator: evaluatorOf(factsOf(in))}
 	facts := &l.facts
 	for i := range s.rules {
 		if !s.rules[i].later {
@@ -119,7 +124,7 @@ func (f *Facts) sum() {
 }
 
 func (l *review) ask(rule *compiled, in *Input) {
-	matched, err := l.matches(rule)
+	matched, err := l.matches(rule.when)
 	if err != nil {
 		l.problems = append(l.problems, fmt.Sprintf("rule %q: %v", rule.Name, err))
 		return

@@ -64,10 +64,9 @@ func Compile(name string, rules []Rule) (*RuleSet, error) {
 			}
 		}
 		var err *wrong
-		if next.program, err = compileCondition(rule.When); err != nil {
+		if next.when, err = compileCondition(rule.When); err != nil {
 			note("when", err)
 		} else {
-			next.precheck = precheckOf(rule.When)
 			next.later = names(rule.When, "signals", "around", "weight", "families")
 			if rule.Action > Notify {
 				next.may, err = mayOf(rule.When)
@@ -98,8 +97,18 @@ func wrongOf(err error) *wrong {
 	return &wrong{at: located.From, text: strings.ReplaceAll(strings.ReplaceAll(located.Message, "escalation.", ""), "observe.", "")}
 }
 
-func compileCondition(text string) (*vm.Program, *wrong) {
-	return compileExpression(text, expr.AsBool())
+// condition is an expression that is true or false.
+type condition struct {
+	program  *vm.Program
+	precheck precheck
+}
+
+func compileCondition(text string) (*condition, *wrong) {
+	program, err := compileExpression(text, expr.AsBool())
+	if err != nil {
+		return nil, err
+	}
+	return &condition{program, precheckOf(text)}, nil
 }
 
 func compileExpression(text string, more ...expr.Option) (*vm.Program, *wrong) {

@@ -90,12 +90,12 @@ func (l *review) because(node ast.Node, holds bool) []Clause {
 }
 
 func (l *review) holds(part ast.Node) bool {
-	program, wrong := compileCondition(part.String())
+	c, wrong := compileCondition(part.String())
 	if wrong != nil {
 		return false
 	}
-	result, err := l.run(program)
-	return err == nil && result == true
+	matched, err := l.matches(c)
+	return err == nil && matched
 }
 
 // values fills in the facts that a part of a condition names.

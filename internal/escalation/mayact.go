@@ -3,7 +3,6 @@ package escalation
 import (
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
-	"github.com/expr-lang/expr/vm"
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/declared"
@@ -22,7 +21,7 @@ var brought = map[string]bool{
 // found could act on an alert in which Wazuh's own rule has found something.
 func (s *RuleSet) MayAct(a *alert.Alert, place declared.Place) string {
 	var gravest *compiled
-	e := evaluatorOf(Input{Alert: a, Place: place})
+	e := evaluatorOf(factsOf(Input{Alert: a, Place: place}))
 	defer evaluators.Put(e)
 	finding := a.Rule.Level >= signalLevel && len(e.facts.Rule.Rows) > 0
 	for i := range s.rules {
@@ -31,7 +30,7 @@ func (s *RuleSet) MayAct(a *alert.Alert, place declared.Place) string {
 			continue
 		}
 		// A condition that cannot be evaluated without the rest may well hold with it.
-		if matched, err := e.run(rule.may); err != nil || matched == true {
+		if matched, err := e.matches(rule.may); err != nil || matched {
 			gravest = rule
 		}
 	}
@@ -48,13 +47,15 @@ func (s *RuleSet) MayActOnAnything(rule int) bool {
 	if r.may == nil || r.later {
 		return false
 	}
-	matched, err := new(evaluator).run(r.may)
-	return err != nil || matched == true
+	e := evaluatorOf(Facts{})
+	defer evaluators.Put(e)
+	matched, err := e.matches(r.may)
+	return err != nil || matched
 }
 
 // mayOf compiles what of a condition can be told from an alert alone: it holds wherever the condition can.
-func mayOf(condition string) (*vm.Program, *wrong) {
-	tree, err := parser.Parse(condition)
+func mayOf(text string) (*condition, *wrong) {
+	tree, err := parser.Parse(text)
 	if err != nil {
 		return nil, wrongOf(err)
 	}

@@ -9,34 +9,33 @@ import (
 	"github.com/expr-lang/expr/parser"
 )
 
-// precheck is the plain comparisons with which a condition begins, such as `login and last_5m.failed_logins >= 5`. For
-// most alerts one of them is false, and to find that out here is several times faster than with expr. It never makes a
+// precheck is the plain parts with which a condition begins, such as `login and last_5m.failed_logins >= 5`. For most
+// alerts one of them is false, and to find that out here is many times faster than with expr. It never makes a
 // condition true: only expr does.
-type precheck []comparison
+type precheck []plain[bool]
 
-// comparison compares one fact with a constant.
-type comparison func(facts reflect.Value) bool
+// plain gives the value of a part of a condition that cannot fail. It is nil for every other part.
+type plain[T any] func(facts addresses) T
 
 // passes is false only where the condition is false.
-func (p precheck) passes(facts *Facts) bool {
-	all := reflect.ValueOf(facts).Elem()
+func (p precheck) passes(facts addresses) bool {
 	for _, holds := range p {
-		if !holds(all) {
+		if !holds(facts) {
 			return false
 		}
 	}
 	return true
 }
 
-// precheckOf stops at the first part that is no plain comparison: that part may fail, and expr has to report it.
+// precheckOf stops at the first part that is not plain: that part may fail, and expr has to report it.
 func precheckOf(condition string) (p precheck) {
 	tree, err := parser.Parse(condition)
 	if err != nil {
 		return nil
 	}
 	for _, part := range conjuncts(tree.Node) {
-		next, plain := comparisonOf(part)
-		if !plain {
+		next := truthOf(part)
+		if next == nil {
 			break
 		}
 		p = append(p, next)
@@ -52,56 +51,109 @@ func conjuncts(node ast.Node) []ast.Node {
 	return []ast.Node{node}
 }
 
-// comparisonOf knows these forms: fact, fact == "text", fact startsWith "text", "text" in fact, and fact >= number.
-func comparisonOf(node ast.Node) (c comparison, plain bool) {
-	binary, ok := node.(*ast.BinaryNode)
-	if !ok {
-		return compare(node, func(fact bool) bool { return fact })
+func truthOf(node ast.Node) plain[bool] {
+	switch n := node.(type) {
+	case *ast.BoolNode:
+		return constant(n.Value)
+	case *ast.BinaryNode:
+		switch n.Operator {
+		case "and", "&&":
+			return both(truthOf(n.Left), truthOf(n.Right), func(a, b bool) bool { return a && b })
+		case "or", "||":
+			return both(truthOf(n.Left), truthOf(n.Right), func(a, b bool) bool { return a || b })
+		case "==":
+			return both(textOf(n.Left), textOf(n.Right), func(a, b string) bool { return a == b })
+		case "startsWith":
+			return both(textOf(n.Left), textOf(n.Right), strings.HasPrefix)
+		case "in":
+			return both(factOf[[]string](n.Right), textOf(n.Left), slices.Contains)
+		case ">":
+			return both(numberOf(n.Left), numberOf(n.Right), func(a, b int) bool { return a > b })
+		case ">=":
+			return both(numberOf(n.Left), numberOf(n.Right), func(a, b int) bool { return a >= b })
+		}
 	}
-	if text, ok := binary.Left.(*ast.StringNode); ok && binary.Operator == "in" {
-		return compare(binary.Right, func(fact []string) bool { return slices.Contains(fact, text.Value) })
-	}
-	text, isText := binary.Right.(*ast.StringNode)
-	number, isNumber := binary.Right.(*ast.IntegerNode)
-	switch {
-	case isText && binary.Operator == "==":
-		return compare(binary.Left, func(fact string) bool { return fact == text.Value })
-	case isText && binary.Operator == "startsWith":
-		return compare(binary.Left, func(fact string) bool { return strings.HasPrefix(fact, text.Value) })
-	case isNumber && binary.Operator == ">=":
-		return compare(binary.Left, func(fact int) bool { return fact >= number.Value })
-	}
-	return nil, false
+	return factOf[bool](node)
 }
 
-// compare applies holds to the fact that a node names. plain is false if it names no fact of that type.
-func compare[T any](node ast.Node, holds func(fact T) bool) (c comparison, plain bool) {
-	index, is := fieldOf(node)
-	return func(facts reflect.Value) bool {
-		fact, _ := reflect.TypeAssert[T](facts.FieldByIndex(index))
-		return holds(fact)
-	}, is == reflect.TypeFor[T]()
+func textOf(node ast.Node) plain[string] {
+	if n, ok := node.(*ast.StringNode); ok {
+		return constant(n.Value)
+	}
+	return factOf[string](node)
 }
 
-// fieldOf finds the field of Facts that a node names. Its type is nil if the node is something else.
-func fieldOf(node ast.Node) (index []int, is reflect.Type) {
-	var name string
+func numberOf(node ast.Node) plain[int] {
+	switch n := node.(type) {
+	case *ast.IntegerNode:
+		return constant(n.Value)
+	case *ast.BinaryNode:
+		if n.Operator == "*" {
+			return both(numberOf(n.Left), numberOf(n.Right), func(a, b int) int { return a * b })
+		}
+	case *ast.BuiltinNode:
+		if n.Name == "max" && len(n.Arguments) == 2 {
+			return both(numberOf(n.Arguments[0]), numberOf(n.Arguments[1]), func(a, b int) int { return max(a, b) })
+		}
+	}
+	return factOf[int](node)
+}
+
+func constant[T any](value T) plain[T] { return func(addresses) T { return value } }
+
+// both is plain if both its operands are.
+func both[A, B, T any](a plain[A], b plain[B], operator func(A, B) T) plain[T] {
+	if a == nil || b == nil {
+		return nil
+	}
+	return func(facts addresses) T { return operator(a(facts), b(facts)) }
+}
+
+// factOf is nil unless the node names a fact of that type.
+func factOf[T any](node ast.Node) plain[T] {
+	name := nameOf(node)
+	i := slices.IndexFunc(leaves, func(f reflect.StructField) bool { return f.Name == name && f.Type == reflect.TypeFor[T]() })
+	if i < 0 {
+		return nil
+	}
+	return func(facts addresses) T { return *facts[i].(*T) }
+}
+
+// nameOf is the name with dots that a node spells, such as last_5m.reads. Of other nodes it is the name of no fact.
+func nameOf(node ast.Node) string {
 	switch n := node.(type) {
 	case *ast.IdentifierNode:
-		name, is = n.Value, reflect.TypeFor[Facts]()
+		return n.Value
 	case *ast.MemberNode:
 		if property, ok := n.Property.(*ast.StringNode); ok {
-			name = property.Value
-			index, is = fieldOf(n.Node)
+			return nameOf(n.Node) + "." + property.Value
 		}
 	}
-	if is == nil || is.Kind() != reflect.Struct {
-		return nil, nil
-	}
-	for i := range is.NumField() {
-		if field := is.Field(i); field.Tag.Get("expr") == name {
-			return append(index, i), field.Type
+	return ""
+}
+
+// leaves are the fields in Facts that are no structs, each with its name in conditions and its index from Facts on.
+var leaves = leavesOf(reflect.TypeFor[Facts](), "", nil)
+
+func leavesOf(t reflect.Type, prefix string, index []int) (all []reflect.StructField) {
+	for f := range t.Fields() {
+		f.Name, f.Index = prefix+f.Tag.Get("expr"), slices.Concat(index, f.Index)
+		if f.Type.Kind() == reflect.Struct {
+			all = append(all, leavesOf(f.Type, f.Name+".", f.Index)...)
+		} else {
+			all = append(all, f)
 		}
 	}
-	return nil, nil
+	return all
+}
+
+// addresses point to the leaves of one value of Facts, in their order.
+type addresses []any
+
+func addressesOf(facts *Facts) addresses {
+	all := make(addresses, len(leaves))
+	for i, leaf := range leaves {
+		all[i] = reflect.ValueOf(facts).Elem().FieldByIndex(leaf.Index).Addr().Interface()
+	}
+	return all
 }

@@ -5,8 +5,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"time"
-
-	"github.com/expr-lang/expr/vm"
 )
 
 // Rule asks for an action when its condition holds.
@@ -35,10 +33,9 @@ type RuleSet struct {
 
 type compiled struct {
 	Rule
-	program  *vm.Program
-	precheck precheck
-	may      *vm.Program // see MayAct; nil for a rule that asks for no act
-	later    bool        // it looks at what other rules have found
+	when     *condition
+	may      *condition // see MayAct; nil for a rule that asks for no act
+	later    bool       // it looks at what other rules have found
 	reasons  []template
 	evidence []template
 }
@@ -90,6 +87,7 @@ func (s *RuleSet) Holds(rule int, facts Facts) (bool, error) {
 	if facts.sum(); len(facts.Around) == 0 {
 		facts.Around = facts.Signals
 	}
-	e := evaluator{facts: facts}
-	return e.matches(&s.rules[rule])
+	e := evaluatorOf(facts)
+	defer evaluators.Put(e)
+	return e.matches(s.rules[rule].when)
 }
