@@ -203,7 +203,7 @@ func TestTheStoreForgetsByAgeAndBySize(t *testing.T) {
 	s.monitor = newMonitor("test", "config.yml")
 	kept := func() bool {
 		t.Helper()
-		known, err := s.store.Known(t.Context(), []alert.Key{{1}})
+		known, err := s.store.Known(t.Context(), []*alert.Alert{{Key: alert.Key{1}}})
 		must(t, err)
 		return known[alert.Key{1}]
 	}

@@ -78,11 +78,11 @@ func arrivedAt(dated, since, now time.Time) time.Time {
 // accept drops alerts that were handled before, which spares the work on them. That none is handled twice is due to the
 // commit, which takes each by inserting it.
 func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, error) {
-	keys := make([]alert.Key, len(parsed))
+	alerts := make([]*alert.Alert, len(parsed))
 	for i, a := range parsed {
-		keys[i] = a.Alert.Key
+		alerts[i] = a.Alert
 	}
-	known, err := p.deps.Store.Known(ctx, keys)
+	known, err := p.deps.Store.Known(ctx, alerts)
 	if err != nil {
 		return nil, err
 	}

@@ -78,7 +78,7 @@ func TestAnAlertIsIdentifiedLaterOnce(t *testing.T) {
 	if n := len(intents) + len(w.intents(t)); n != 1 {
 		t.Errorf("%d intents for one alert", n)
 	}
-	if known, err := w.store.Known(t.Context(), []alert.Key{first.Alert.Key}); err != nil || !known[first.Alert.Key] {
+	if known, err := w.store.Known(t.Context(), []*alert.Alert{first.Alert}); err != nil || !known[first.Alert.Key] {
 		t.Errorf("%v, %v", known, err)
 	}
 	if len(w.late.all()) != 0 {

@@ -16,7 +16,7 @@ import (
 type NopStore struct{}
 
 // Known knows no alert.
-func (NopStore) Known(context.Context, []alert.Key) (map[alert.Key]bool, error) {
+func (NopStore) Known(context.Context, []*alert.Alert) (map[alert.Key]bool, error) {
 	return make(map[alert.Key]bool), nil
 }
 

@@ -29,7 +29,7 @@ import (
 
 // Store is what the pipeline needs of the state.
 type Store interface {
-	Known(ctx context.Context, keys []alert.Key) (map[alert.Key]bool, error)
+	Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error)
 	LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error)
 	GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error)
 	PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error)

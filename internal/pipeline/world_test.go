@@ -193,11 +193,11 @@ func (f *faulty) fails(method string) bool {
 	return true
 }
 
-func (f *faulty) Known(ctx context.Context, keys []alert.Key) (map[alert.Key]bool, error) {
+func (f *faulty) Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error) {
 	if f.fails("Known") {
 		return nil, errFault
 	}
-	return f.Store.Known(ctx, keys)
+	return f.Store.Known(ctx, alerts)
 }
 
 func (f *faulty) LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error) {

@@ -224,11 +224,11 @@ func (p *past) remember(key alert.Key) {
 }
 
 // Known tells which alerts were there before.
-func (p *past) Known(_ context.Context, keys []alert.Key) (map[alert.Key]bool, error) {
+func (p *past) Known(_ context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error) {
 	known := make(map[alert.Key]bool)
-	for _, key := range keys {
-		if p.known[key] {
-			known[key] = true
+	for _, a := range alerts {
+		if p.known[a.Key] {
+			known[a.Key] = true
 		}
 	}
 	return known, nil

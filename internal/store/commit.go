@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -137,6 +136,7 @@ func (s *Store) Commit(ctx context.Context, c Commit) error {
 		}
 		return w.marks(c)
 	})
+	s.recent.note(c.Alerts, err == nil)
 	if err != nil {
 		return fmt.Errorf("store alerts (%d): %w", len(c.Alerts), err)
 	}
@@ -227,47 +227,7 @@ func (w *transaction) marks(c Commit) error {
 	return nil
 }
 
-// knownAtOnce is how many keys selectKnown asks about. The number is fixed, so that the query is prepared once.
-const knownAtOnce = 32
-
-var selectKnown = `SELECT key FROM alerts WHERE key IN (` + places(knownAtOnce) + `)`
-
-const (
-	selectOneKnown     = `SELECT key FROM alerts WHERE key=$1`
-	selectLastIncident = selectIncidents + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
-)
-
-// Known tells which of the keys were handled before.
-func (s *Store) Known(ctx context.Context, keys []alert.Key) (map[alert.Key]bool, error) {
-	known := make(map[alert.Key]bool)
-	for chunk := range slices.Chunk(keys, knownAtOnce) {
-		found, err := s.knownOf(ctx, chunk)
-		if err != nil {
-			return nil, s.unread("known alerts", err)
-		}
-		for _, k := range found {
-			known[alert.Key(k)] = true
-		}
-	}
-	return known, nil
-}
-
-// knownOf looks for at most knownAtOnce keys. In ordinary hours alerts come one by one, and each commit empties the
-// page caches of the readers. So it asks the writer about a single key, unless the writer is busy.
-func (s *Store) knownOf(ctx context.Context, keys []alert.Key) ([]key, error) {
-	fields := func(k *key) []any { return []any{k} }
-	if len(keys) == 1 && ctx.Err() == nil && s.writing.TryLock() {
-		defer s.writing.Unlock()
-		rows, err := s.prepared[selectOneKnown].QueryContext(context.WithoutCancel(ctx), keys[0][:])
-		return scanned(rows, err, fields)
-	}
-	args := make([]any, knownAtOnce)
-	for i := range args {
-		args[i] = keys[min(i, len(keys)-1)][:] // the last one fills up
-	}
-	rows, err := s.query(ctx, selectKnown, args)
-	return scanned(rows, err, fields)
-}
+const selectLastIncident = selectIncidents + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
 
 // places lists n placeholders: $1,$2,...
 func places(n int) string { return placesFrom(1, n) }

@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/alert"
 )
 
 // Whoever removes the lock's file, or all files, still finds the store in use.
@@ -117,7 +116,7 @@ func TestADatabaseThatWasReplacedIsLeftAlone(t *testing.T) {
 
 // uses are some of the ways to use a store.
 func uses(ctx context.Context, s *Store) map[string]error {
-	_, notKnown := s.Known(ctx, []alert.Key{keyOf("a")})
+	_, notKnown := s.Known(ctx, undated(keyOf("a")))
 	_, notForgotten := s.Prune(ctx, "alerts", now.Add(time.Hour))
 	return map[string]error{"Commit": s.Commit(ctx, commitOf("b")), "Known": notKnown, "Forget": notForgotten}
 }

@@ -103,7 +103,7 @@ func TestAgeIsWhenAnAlertWasHandled(t *testing.T) {
 	}
 	forgetAll(t, s, now.Add(-48*time.Hour))
 	keys := []alert.Key{keyOf("a year old"), keyOf("without a time")}
-	if known, err := s.Known(t.Context(), keys); len(known) != 2 || err != nil {
+	if known, err := s.Known(t.Context(), undated(keys...)); len(known) != 2 || err != nil {
 		t.Errorf("known: %v, %v", known, err)
 	}
 }
@@ -126,7 +126,7 @@ func TestForgettingGoesInSmallSteps(t *testing.T) {
 		t.Fatalf("the first step took %d: %v", n, err)
 	}
 	first, second := keyOf(fmt.Sprint(0, 0)), keyOf(fmt.Sprint(1, 0))
-	if known, err := s.Known(t.Context(), []alert.Key{first, second}); known[first] || !known[second] || err != nil {
+	if known, err := s.Known(t.Context(), undated(first, second)); known[first] || !known[second] || err != nil {
 		t.Errorf("%v, %v: the oldest go first", known, err)
 	}
 	if gone := forgetAll(t, s, later); gone["alerts"] != PruneRows {

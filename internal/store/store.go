@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -32,6 +33,7 @@ type Store struct {
 	locks      []*os.File
 
 	answers  answers
+	recent   recent
 	writes   atomic.Int64
 	routes   atomic.Pointer[[]outbox.Route]
 	prepared map[string]*sql.Stmt // of writer, by their text: what is run for every alert
@@ -49,7 +51,7 @@ func Open(ctx context.Context, dir string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{path: filepath.Join(dir, "state.db"), locks: held}
+	s := &Store{path: filepath.Join(dir, "state.db"), locks: held, recent: recent{size: generationSize}}
 	if err := s.open(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the store: %w", s.explain(err)), s.Close())
 	}
@@ -83,7 +85,10 @@ func (s *Store) open(ctx context.Context) (err error) {
 	if err = s.reader.QueryRowContext(ctx, selectSeq).Scan(&s.seq); err != nil {
 		return err
 	}
-	s.prepared, err = prepare(context.WithoutCancel(ctx), s.writer.PrepareContext, beginWrite, commitWrite, selectOneKnown,
+	if s.reader.QueryRowContext(ctx, selectLatest).Scan(&s.recent.after) != nil {
+		s.recent.after = math.MaxInt64 // Known asks the database then, and reports what is wrong with it
+	}
+	s.prepared, err = prepare(context.WithoutCancel(ctx), s.writer.PrepareContext, beginWrite, commitWrite,
 		insertAlert, insertEvent, insertIntent, upsertIncident, upsertBookmark, upsertWait, deleteWait, upsertMemory, markSeen, markSent, markUnsent, markArrived, countWrite, selectThread, upsertThread,
 		selectEntryID, selectSize, selectHashes, insertEntry)
 	if err != nil {

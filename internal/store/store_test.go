@@ -84,7 +84,7 @@ func kept(t *testing.T, s *Store, id string) []string {
 	if mark == "mark-"+id {
 		there = append(there, "bookmark")
 	}
-	known, err := s.Known(ctx, []alert.Key{keyOf(id)})
+	known, err := s.Known(ctx, undated(keyOf(id)))
 	must(err)
 	if known[keyOf(id)] {
 		there = append(there, "alert")
@@ -273,7 +273,7 @@ func TestKnownTellsHandledAlertsHoweverManyAreAsked(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := range len(keys) + 1 {
-		known, err := s.Known(t.Context(), keys[:n])
+		known, err := s.Known(t.Context(), undated(keys[:n]...))
 		if err != nil {
 			t.Fatal(err)
 		}
