@@ -95,7 +95,7 @@ func (d *Declared) PlaceOf(record *alert.Record) Place {
 		return Place{Zone: d.Zone}
 	}
 	path, _ := record.UsedPath()
-	place := Place{Zone: d.Zone, Honey: slices.ContainsFunc(d.HoneyPaths, func(p Path) bool { return p.hasSecret(alert.CleanPath(path)) })}
+	place := Place{Zone: d.Zone, Honey: haveSecret(d.HoneyPaths, alert.CleanPath(path))}
 	if address, err := netip.ParseAddr(record.From()); err == nil {
 		place.Network = d.networkOf(address.Unmap())
 		place.Outside = place.Network == "" && len(d.Networks) > 0 && !address.IsLoopback()

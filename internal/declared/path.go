@@ -2,6 +2,7 @@ package declared
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -52,19 +53,27 @@ func (p Path) has(path string) bool {
 // endpoints of a key-value engine of version 2 stand behind the mount; all of one secret are about the same.
 var endpoints = []string{"data", "metadata", "delete", "undelete", "destroy", "subkeys"}
 
-// hasSecret compares secrets, by whichever endpoint they are used.
-func (p Path) hasSecret(path string) bool {
-	return p.has(path) || Path(withoutEndpoint(string(p))).has(withoutEndpoint(path))
+// haveSecret compares secrets, by whichever endpoint they are used.
+func haveSecret(paths []Path, path string) bool {
+	if len(paths) == 0 {
+		return false
+	}
+	mount, rest := aroundEndpoint(path)
+	secret := mount + rest
+	return slices.ContainsFunc(paths, func(p Path) bool {
+		mount, rest := aroundEndpoint(string(p))
+		return p.has(path) || Path(mount+rest).has(secret)
+	})
 }
 
-func withoutEndpoint(path string) string {
-	parts := strings.Split(path, "/")
-	for i, part := range parts {
-		for _, endpoint := range endpoints {
-			if i > 0 && part == endpoint {
-				return strings.Join(append(append([]string(nil), parts[:i]...), parts[i+1:]...), "/")
-			}
+// aroundEndpoint gives what stands before and behind the first endpoint. Together they are the path without it.
+func aroundEndpoint(path string) (before, behind string) {
+	at := 0
+	for part := range strings.SplitSeq(path, "/") {
+		if at > 0 && slices.Contains(endpoints, part) {
+			return path[:at-1], path[at+len(part):]
 		}
+		at += len(part) + len("/")
 	}
-	return path
+	return path, ""
 }

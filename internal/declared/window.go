@@ -31,14 +31,20 @@ func (d *Declared) Open(at time.Time) string {
 // holds looks for a beginning within the window's length. It goes by minutes of true time, so a change of the clocks
 // does not change the length.
 func (w Window) holds(at time.Time) bool {
-	minute := at.Truncate(time.Minute)
-	for back := time.Duration(0); back < min(w.Length, MaxWindow); back += time.Minute {
-		if begin := minute.Add(-back); at.Sub(begin) < w.Length && w.Cron.due(begin.In(w.Zone.location())) {
+	schedule, minute := w.Cron.schedule(), at.Truncate(time.Minute).In(w.Zone.location())
+	changed, _ := minute.ZoneBounds()
+	steady, length := minute.Sub(changed), min(w.Length-at.Sub(minute), MaxWindow)
+	onClock := minute.Hour()*60 + minute.Minute()
+	for back := time.Duration(0); back < length; back, onClock = back+time.Minute, (onClock+minutesOfDay-1)%minutesOfDay {
+		// The daemon asks for each alert. Since the last change of the clocks, the time of day rules out most minutes.
+		if (back >= steady || schedule.hasTime(onClock/60, onClock%60)) && schedule.due(minute.Add(-back)) {
 			return true
 		}
 	}
 	return false
 }
+
+const minutesOfDay = 24 * 60
 
 // Cron is when something begins, as in crontab(5).
 type Cron string
@@ -114,51 +120,56 @@ func (f field) value(text string) (int, bool) {
 	return value, err == nil && value >= f.low && value <= f.top
 }
 
+// schedule is a Cron that was read.
+type schedule struct {
+	minutes, hours, days, months, weekdays uint64 // each value is a bit
+	eitherDay                              bool   // days and weekdays are both limited. As in crontab(5), either will do then
+}
+
+// schedule never begins if the text is no Cron.
+func (c Cron) schedule() (s schedule) {
+	parts := strings.Fields(string(c))
+	if len(parts) != len(fields) {
+		return s
+	}
+	for i, values := range [...]*uint64{&s.minutes, &s.hours, &s.days, &s.months, &s.weekdays} {
+		*values, _ = fields[i].parse(parts[i])
+	}
+	s.weekdays |= s.weekdays >> 7 // Sunday is 0 or 7
+	s.eitherDay = !strings.HasPrefix(parts[2], "*") && !strings.HasPrefix(parts[4], "*")
+	return s
+}
+
 // due reports whether it begins in a minute of true time. What a change of the clocks skips begins at the jump. What
 // the change repeats begins only the first time, unless the schedule is for every hour.
-func (c Cron) due(at time.Time) bool {
+func (s schedule) due(at time.Time) bool {
 	changed, _ := at.ZoneBounds()
 	_, offset := at.Zone()
 	_, former := changed.Add(-time.Second).Zone()
 	jump := time.Duration(offset-former) * time.Second
-	if at.Before(changed.Add(-jump)) && !c.hourly() {
+	if at.Before(changed.Add(-jump)) && !s.hourly() {
 		return false
 	}
 	if at.Equal(changed) {
 		unchanged := at.In(time.FixedZone("", former))
 		for skipped := time.Duration(0); skipped < jump; skipped += time.Minute {
-			if c.begins(unchanged.Add(skipped)) && !c.hourly() {
+			if s.begins(unchanged.Add(skipped)) && !s.hourly() {
 				return true
 			}
 		}
 	}
-	return c.begins(at)
+	return s.begins(at)
 }
 
 // hourly reports whether the schedule is for every hour. A change of the clocks leaves its rhythm as it is.
-func (c Cron) hourly() bool {
-	parts := strings.Fields(string(c))
-	if len(parts) != len(fields) {
-		return false
-	}
-	hours, err := fields[1].parse(parts[1])
-	return err == nil && hours == 1<<24-1
+func (s schedule) hourly() bool { return s.hours == 1<<24-1 }
+
+// begins reports whether it names a time on the clock.
+func (s schedule) begins(at time.Time) bool {
+	day, weekday := s.days&(1<<at.Day()) != 0, s.weekdays&(1<<at.Weekday()) != 0
+	return s.hasTime(at.Hour(), at.Minute()) && s.months&(1<<at.Month()) != 0 && (day && weekday || s.eitherDay && (day || weekday))
 }
 
-// begins reports whether it names a time on the clock. As in crontab(5), where both days are limited, either will do.
-func (c Cron) begins(at time.Time) bool {
-	parts := strings.Fields(string(c))
-	if len(parts) != len(fields) {
-		return false
-	}
-	var hit [5]bool
-	for i, value := range []int{at.Minute(), at.Hour(), at.Day(), int(at.Month()), int(at.Weekday())} {
-		values, err := fields[i].parse(parts[i])
-		hit[i] = err == nil && (values&(1<<value) != 0 || i == 4 && value == 0 && values&(1<<7) != 0)
-	}
-	day := hit[2] && hit[4]
-	if !strings.HasPrefix(parts[2], "*") && !strings.HasPrefix(parts[4], "*") {
-		day = hit[2] || hit[4]
-	}
-	return hit[0] && hit[1] && hit[3] && day
+func (s schedule) hasTime(hour, minute int) bool {
+	return s.hours&(1<<hour) != 0 && s.minutes&(1<<minute) != 0
 }

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,6 +17,7 @@ import (
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
+	"custom-vault/internal/declared"
 	"custom-vault/internal/identity"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vaultlookup"
@@ -27,12 +29,18 @@ import (
 // outage. SQLite is fastest while the database is new, so the first fifth has a ratio of its own.
 func BenchmarkAcceptToCommit(b *testing.B) {
 	for _, c := range []struct {
-		name, what  string
+		name        string
+		settings    func(*config.Config)
 		size, turns int
-	}{{"one by one", "notable", 1, 250}, {"batches", "notable", limits.Lines, 10}, {"batches, all published", "all", limits.Lines, 10}} {
+	}{
+		{"one by one", publishing("notable"), 1, 250},
+		{"one by one, with declarations", declaring(b), 1, 250},
+		{"batches", publishing("notable"), limits.Lines, 10},
+		{"batches, all published", publishing("all"), limits.Lines, 10},
+	} {
 		b.Run(c.name, func(b *testing.B) {
 			for b.Loop() {
-				ours, theirs := throughStages(b, c.what, newFakes(b, c.size)), throughBareLoop(b, c.what, newFakes(b, c.size))
+				ours, theirs := throughStages(b, c.settings, newFakes(b, c.size)), throughBareLoop(b, c.settings, newFakes(b, c.size))
 				first, firstBare := inTurns(c.turns/5, ours, theirs)
 				rest, restBare := inTurns(c.turns-c.turns/5, ours, theirs)
 				alerts, whole, bare := float64(c.turns*atATime*c.size), first+rest, firstBare+restBare
@@ -51,7 +59,7 @@ func BenchmarkLinesFromElsewhere(b *testing.B) {
 	for b.Loop() {
 		ours, others := newFakes(b, limits.Lines), newFakes(b, limits.Lines)
 		others.line = from(others.line, "001", "/var/log/syslog")
-		own, elsewhere := inTurns(turns, throughStages(b, "notable", ours), throughStages(b, "notable", others))
+		own, elsewhere := inTurns(turns, throughStages(b, publishing("notable"), ours), throughStages(b, publishing("notable"), others))
 		fmt.Printf("lines from elsewhere: %.0f/s; from a source %.0f/s; ratio %.2f\n", float64(others.n)/elsewhere, float64(ours.n)/own, own/elsewhere)
 	}
 	b.ReportMetric(0, "ns/op")
@@ -110,6 +118,26 @@ func publishing(what string) func(*config.Config) {
 	return func(cfg *config.Config) { cfg.Publish.What, cfg.Decide.Rules = what, config.RuleSets{"default"} }
 }
 
+// declaring is what operators of a real installation declare. None of it is about the alerts of fakes.
+func declaring(b *testing.B) func(*config.Config) {
+	b.Helper()
+	var berlin declared.Zone
+	if err := berlin.UnmarshalText([]byte("Europe/Berlin")); err != nil {
+		b.Fatal(err)
+	}
+	return func(cfg *config.Config) {
+		publishing("notable")(cfg)
+		cfg.Declared = declared.Declared{
+			Zone:       berlin,
+			Networks:   []declared.Network{{Name: "servers", CIDRs: []netip.Prefix{netip.MustParsePrefix("10.20.0.0/16")}}},
+			Jobs:       []declared.Job{{Name: "backup", Role: "approle/backup"}, {Name: "terraform", Entity: "terraform"}},
+			Protected:  []declared.Who{"break-glass"},
+			HoneyPaths: []declared.Path{"secret/data/backup/domain-admin", "secret/data/legacy/*"},
+			Windows:    []declared.Window{{Name: "weekend", Cron: "0 22 * * sat", Zone: berlin, Length: 8 * time.Hour}},
+		}
+	}
+}
+
 // atATime is how many batches one turn of a loop handles.
 const atATime = 20
 
@@ -134,9 +162,9 @@ func (c *caching) Ask(ctx context.Context, cluster string, a *alert.Alert, purpo
 	return who
 }
 
-func throughStages(b *testing.B, what string, source *fakes) turn {
+func throughStages(b *testing.B, settings func(*config.Config), source *fakes) turn {
 	b.Helper()
-	w := newWorld(b, publishing(what))
+	w := newWorld(b, settings)
 	w.deps.Resolver = &caching{Resolver: w.vault}
 	return func() time.Duration {
 		feed := &script{err: errNoMore}
@@ -161,9 +189,9 @@ func throughStages(b *testing.B, what string, source *fakes) turn {
 	}
 }
 
-func throughBareLoop(b *testing.B, what string, source *fakes) turn {
+func throughBareLoop(b *testing.B, settings func(*config.Config), source *fakes) turn {
 	b.Helper()
-	w, db := newWorld(b, publishing(what)), openBare(b)
+	w, db := newWorld(b, settings), openBare(b)
 	return func() time.Duration {
 		var commits []store.Commit
 		for range atATime {
