@@ -12,14 +12,6 @@ import (
 	"github.com/expr-lang/expr/vm"
 )
 
-// Bounds on what a condition may cost. Texts and lists of an alert are bounded where it is parsed (at most 2 kB and
-// 64), so with these a condition takes microseconds whatever an attacker writes.
-const (
-	maxNodes  = 300    // parts of a condition
-	maxNested = 2      // any(…, any(…, …))
-	maxMemory = 10_000 // values that are made while it is evaluated
-)
-
 // functions are those that a condition may call: none makes a text or a list longer, or reads a clock.
 var functions = []string{
 	"all", "any", "none", "one", "count", "len", "lower", "upper", "trim", "trimPrefix", "trimSuffix", "hasPrefix", "hasSuffix",
@@ -128,45 +120,6 @@ func compileExpression(text string, more ...expr.Option) (*vm.Program, *wrong) {
 		return nil, costly
 	}
 	return program, nil
-}
-
-// costlyPart finds what an attacker's text could make expensive.
-func costlyPart(node ast.Node) *wrong {
-	var found *wrong
-	ast.Find(node, func(part ast.Node) bool {
-		binary, ok := part.(*ast.BinaryNode)
-		switch {
-		case !ok:
-		case binary.Operator == "..":
-			found = &wrong{part.Location().From, "ranges are not taken: compare with >= and <="}
-		case binary.Operator == "matches":
-			if _, written := binary.Right.(*ast.StringNode); !written {
-				found = &wrong{part.Location().From, "the pattern behind matches has to be written out: a fact may be an attacker's text"}
-			}
-		}
-		return false
-	})
-	if deep := nested(node, maxNested+1); found == nil && deep != nil {
-		found = &wrong{deep.Location().From, fmt.Sprintf("at most %d of any, all and the like may stand in one another", maxNested)}
-	}
-	return found
-}
-
-// nested finds a predicate that stands in so many others, itself included.
-func nested(node ast.Node, depth int) ast.Node {
-	var deep ast.Node
-	ast.Find(node, func(part ast.Node) bool {
-		predicate, ok := part.(*ast.PredicateNode)
-		switch {
-		case !ok || deep != nil:
-		case depth == 1:
-			deep = part
-		default:
-			deep = nested(predicate.Node, depth-1)
-		}
-		return false
-	})
-	return deep
 }
 
 // names reports whether a condition names one of the facts.
