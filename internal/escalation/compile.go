@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/ast"
@@ -119,7 +120,34 @@ func compileExpression(text string, more ...expr.Option) (*vm.Program, *wrong) {
 	if costly := costlyPart(tree.Node); costly != nil {
 		return nil, costly
 	}
+	if futile := futilePart(tree.Node); futile != nil {
+		return nil, futile
+	}
 	return program, nil
+}
+
+// futilePart finds what expr takes, and what would keep a rule from ever matching.
+func futilePart(node ast.Node) *wrong {
+	var found *wrong
+	ast.Find(node, func(part ast.Node) bool {
+		switch n := part.(type) {
+		case *ast.IdentifierNode:
+			if n.Value == "$env" { // it hides which facts a rule looks at, and so when the rule has to be asked
+				found = &wrong{n.Location().From, "$env is not taken: write the name of the fact itself"}
+			}
+		case *ast.BuiltinNode:
+			if n.Name != "duration" || len(n.Arguments) != 1 {
+				break
+			}
+			if text, written := n.Arguments[0].(*ast.StringNode); written {
+				if _, err := time.ParseDuration(text.Value); err != nil {
+					found = &wrong{text.Location().From, fmt.Sprintf("%q is not a duration such as 30s, 5m or 48h: a condition has no unit for days", text.Value)}
+				}
+			}
+		}
+		return false
+	})
+	return found
 }
 
 // names reports whether a condition names one of the facts.

@@ -144,6 +144,19 @@ func TestAnOperatorThatIsMisspeltIsNamed(t *testing.T) {
 	}
 }
 
+func TestAConditionThatCouldNeverMatchIsRefused(t *testing.T) {
+	t.Parallel()
+	for condition, want := range map[string]string{
+		`actor.age > duration("30d")`:            `1:47: rules[0].when: "30d" is not a duration`,
+		`any(signals, .age < duration("15min"))`: `"15min" is not a duration`,
+		`len($env.signals) > 0`:                  "$env is not taken",
+	} {
+		if _, err := Parse([]byte("rules: [{name: a, when: '" + condition + "'}]")); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", condition, err)
+		}
+	}
+}
+
 func TestSwitchingOffWhatNobodyHasIsDoubted(t *testing.T) {
 	t.Parallel()
 	text := "rules: [{name: sweep, off: true}, {name: many-failed-login, off: true}]"
