@@ -20,6 +20,7 @@ type Evaluation struct {
 	Matched bool     `json:"matched"`
 	Rested  bool     `json:"rested,omitempty"`  // it matched, and has asked for the same a short while ago
 	Skipped bool     `json:"skipped,omitempty"` // it looks at what others have found, and they have found nothing
+	Failed  string   `json:"failed,omitempty"`  // why its condition could not be evaluated
 	Why     []Clause `json:"why,omitempty"`     // the parts of its condition that have decided it
 }
 
@@ -48,7 +49,11 @@ func Explain(rules *RuleSet, in Input) []Evaluation {
 			evaluation.Matched, evaluation.Rested = true, l.matched[m].rests
 		}
 		if tree, err := parser.Parse(rule.When); err == nil && !evaluation.Skipped {
-			evaluation.Why = l.because(tree.Node, evaluation.Matched)
+			if _, err := l.matches(rule.when); err != nil {
+				evaluation.Failed = display.Shorten(wrongOf(err).text, maxText)
+			} else {
+				evaluation.Why = l.because(tree.Node, evaluation.Matched)
+			}
 		}
 		evaluations[i] = evaluation
 	}

@@ -130,6 +130,9 @@ func (p *page) rule(evaluation escalation.Evaluation) {
 	if evaluation.Skipped {
 		p.line("      not checked: it needs a signal in this alert, and there is none")
 	}
+	if evaluation.Failed != "" {
+		p.line("      could not be evaluated: %s", evaluation.Failed)
+	}
 	for _, clause := range evaluation.Why {
 		values := make([]string, len(clause.Values))
 		for i, value := range clause.Values {
