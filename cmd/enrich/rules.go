@@ -40,10 +40,12 @@ func newRulesLint() *cobra.Command {
 	return &cobra.Command{
 		Use: "lint FILE...", Short: "Check files of rules and of tests", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			var wrong []error
 			for _, name := range args {
 				holds, doubts, err := ruletest.Lint(name)
 				if err != nil {
-					return cli.Usage(err)
+					wrong = append(wrong, err)
+					continue
 				}
 				for _, doubt := range doubts {
 					cli.Warn(cmd.ErrOrStderr(), doubt)
@@ -51,6 +53,9 @@ func newRulesLint() *cobra.Command {
 				if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s is good: %s\n", name, holds); err != nil {
 					return cli.Failed(err)
 				}
+			}
+			if len(wrong) > 0 {
+				return cli.Usage(errors.Join(wrong...))
 			}
 			return nil
 		},

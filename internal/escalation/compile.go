@@ -3,6 +3,7 @@ package escalation
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -58,7 +59,9 @@ func Compile(name string, rules []Rule) (*RuleSet, error) {
 		}
 		var err *wrong
 		if next.when, err = compileCondition(rule.When); err != nil {
-			note("when", err)
+			for _, each := range allWrong(rule.When, err) {
+				note("when", each)
+			}
 		} else {
 			next.later = names(rule.When, "signals", "around", "weight", "families")
 			if rule.Action > Notify {
@@ -88,6 +91,39 @@ func wrongOf(err error) *wrong {
 		return &wrong{text: err.Error()}
 	}
 	return &wrong{at: located.From, text: strings.ReplaceAll(strings.ReplaceAll(located.Message, "escalation.", ""), "observe.", "")}
+}
+
+// allWrong adds the mistakes in other clauses of a condition to the first one. expr tells only one at a time.
+func allWrong(condition string, first *wrong) []*wrong {
+	told := mending{first}
+	for {
+		_, next := compileExpression(condition, expr.AsBool(), expr.Patch(told))
+		if next == nil || told.has(next.at) {
+			return told
+		}
+		told = append(told, next)
+	}
+}
+
+// mending puts true in the place of each clause that has one of these mistakes.
+type mending []*wrong
+
+func (m mending) has(at int) bool {
+	return slices.ContainsFunc(m, func(w *wrong) bool { return w.at == at })
+}
+
+// Visit implements ast.Visitor. It comes to the inner clauses first.
+func (m mending) Visit(node *ast.Node) {
+	n, ok := (*node).(*ast.BinaryNode)
+	if !ok || !slices.Contains([]string{"and", "&&", "or", "||"}, n.Operator) {
+		return
+	}
+	for _, side := range []*ast.Node{&n.Left, &n.Right} {
+		if ast.Find(*side, func(part ast.Node) bool { return m.has(part.Location().From) }) != nil {
+			*side = &ast.BoolNode{Value: true}
+			(*side).SetLocation(file.Location{From: -1}) // no mistake stands there
+		}
+	}
 }
 
 // condition is an expression that is true or false.

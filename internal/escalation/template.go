@@ -26,31 +26,30 @@ type template struct {
 func compileTemplates(field string, texts []string, note func(string, *wrong)) []template {
 	templates := make([]template, len(texts))
 	for i, text := range texts {
-		var err *wrong
-		templates[i], err = compileTemplate(text)
-		note(fmt.Sprintf("%s[%d]", field, i), err)
+		templates[i] = compileTemplate(text, func(err *wrong) { note(fmt.Sprintf("%s[%d]", field, i), err) })
 	}
 	return templates
 }
 
-func compileTemplate(text string) (template, *wrong) {
+func compileTemplate(text string, note func(*wrong)) template {
 	var t template
 	rest := text
 	for {
 		before, behind, open := strings.Cut(rest, "{")
 		t.text = append(t.text, before)
 		if !open {
-			return t, nil
+			return t
 		}
 		begin := utf8.RuneCountInString(text[:len(text)-len(behind)])
 		inner, next, closed := strings.Cut(behind, "}")
 		if !closed {
-			return t, &wrong{begin - 1, "this brace is not closed"}
+			note(&wrong{begin - 1, "this brace is not closed"})
+			return t
 		}
 		program, err := compileExpression(inner)
 		if err != nil {
 			err.at += begin
-			return t, err
+			note(err)
 		}
 		t.value = append(t.value, program)
 		rest = next

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -129,6 +130,28 @@ func TestAllMistakesOfAFileAreTold(t *testing.T) {
 		`18:16: rules[3].matches[0]: unknown field "pth"; did you mean "path"?`,
 	}
 	if diff := cmp.Diff(want, heads); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestAllMistakesOfOneTextAreTold(t *testing.T) {
+	t.Parallel()
+	_, err := Parse([]byte(`rules:
+  - name: a
+    when: pth == "a" and cut and (operaton == "read" or any(signals, .famly == "A" and .don)) and path > 3
+    reasons: ["{pth} by {actor.nme} {"]
+`))
+	want := []string{
+		`3:11: rules[0].when: unknown name pth; did you mean "path"?`,
+		`3:35: rules[0].when: unknown name operaton; did you mean "operation"?`,
+		`3:71: rules[0].when: type Signal has no field famly; did you mean "family"?`,
+		`3:89: rules[0].when: type Signal has no field don; did you mean "done"?`,
+		`3:104: rules[0].when: invalid operation: > (mismatched types string and int)`,
+		`4:17: rules[0].reasons[0]: unknown name pth; did you mean "path"?`,
+		`4:32: rules[0].reasons[0]: type ActorFacts has no field nme; did you mean "name"?`,
+		`4:37: rules[0].reasons[0]: this brace is not closed`,
+	}
+	if diff := cmp.Diff(want, regexp.MustCompile(`(?m)^\d.*`).FindAllString(fmt.Sprint(err), -1)); diff != "" {
 		t.Error(diff)
 	}
 }
