@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
@@ -69,7 +70,8 @@ func (r Rule) Uncovered() []string {
 	}
 }
 
-// negate hands over every clause: what stands between and, or and not, also inside any and its kind.
+// negate hands over every clause: what stands between and, or and not, also inside any and its kind, behind let, and in
+// a choice between two conditions.
 func negate(node *ast.Node, clause func(*ast.Node)) {
 	switch n := (*node).(type) {
 	case *ast.BinaryNode:
@@ -84,13 +86,53 @@ func negate(node *ast.Node, clause func(*ast.Node)) {
 			negate(&n.Node, clause)
 			return
 		}
+	case *ast.VariableDeclaratorNode:
+		negateInside(&n.Value, clause)
+		negate(&n.Expr, clause)
+		return
+	case *ast.ConditionalNode:
+		negate(&n.Cond, clause)
+		negate(&n.Exp1, clause)
+		negate(&n.Exp2, clause)
+		return
+	case *ast.BuiltinNode:
+		if asks(n) {
+			negateInside(node, clause)
+			return
+		}
+	}
+	negateInside(node, clause)
+	clause(node)
+}
+
+// negateInside hands over the clauses within a value, such as those of count in count(signals, .done) > 1.
+func negateInside(node *ast.Node, clause func(*ast.Node)) {
+	switch n := (*node).(type) {
+	case *ast.BinaryNode:
+		if slices.Contains([]string{"and", "&&", "or", "||"}, n.Operator) {
+			negate(node, clause)
+			return
+		}
+		negateInside(&n.Left, clause)
+		negateInside(&n.Right, clause)
+	case *ast.UnaryNode:
+		negateInside(&n.Node, clause)
+	case *ast.ConditionalNode:
+		negate(&n.Cond, clause)
+		negateInside(&n.Exp1, clause)
+		negateInside(&n.Exp2, clause)
 	case *ast.BuiltinNode:
 		for i := range n.Arguments {
-			if predicate, ok := n.Arguments[i].(*ast.PredicateNode); ok {
+			if predicate, ok := n.Arguments[i].(*ast.PredicateNode); ok && asks(n) {
 				negate(&predicate.Node, clause)
-				return
+			} else {
+				negateInside(&n.Arguments[i], clause)
 			}
 		}
 	}
-	clause(node)
+}
+
+// asks reports whether a function takes a condition, and asks it about each item of a list.
+func asks(function *ast.BuiltinNode) bool {
+	return len(function.Arguments) == 2 && slices.Contains([]string{"all", "any", "none", "one", "count", "filter"}, function.Name)
 }

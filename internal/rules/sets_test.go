@@ -214,6 +214,27 @@ func TestWhatNoExampleLooksAtIsFound(t *testing.T) {
 	}
 }
 
+func TestClausesWithinOtherPartsAreNegatedToo(t *testing.T) {
+	t.Parallel()
+	example := escalation.Facts{Login: true, Signals: []observe.Signal{signalOf("A1")}}
+	for condition, want := range map[string][]string{
+		`count(signals, .done or .anonymous) >= 1`:         {".anonymous"},
+		`len(filter(signals, .done or .anonymous)) > 0`:    {".anonymous"},
+		`let n = len(signals); n > 0 and (login or honey)`: {"honey"},
+		`let odd = login or honey; odd`:                    {"honey"},
+		`login ? not cut : honey`:                          {"honey"},
+		`(login or honey ? 1 : 2) == 1`:                    {"honey"},
+	} {
+		rule := Rule{Name: "r", When: condition, Matches: []escalation.Facts{example}}
+		if failures := rule.Try(); len(failures) > 0 {
+			t.Fatal(failures)
+		}
+		if diff := cmp.Diff(want, rule.Uncovered()); diff != "" {
+			t.Errorf("%s:\n%s", condition, diff)
+		}
+	}
+}
+
 func signalOf(row string) observe.Signal { return observe.Signal{Row: row, Done: true} }
 
 // Whoever looks for a row of the table finds the rule that detects it.
