@@ -3,6 +3,7 @@ package replay
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -67,21 +68,25 @@ func ParseTests(text []byte) (TestFile, error) {
 
 // Run takes the alerts through the pipeline, and says in which way they did not lead to what they must.
 func (t Test) Run(ctx context.Context, rules *escalation.RuleSet, alerts []byte) ([]string, error) {
-	parsed, err := parseAll(alerts)
+	parsed, numbers, err := parseAll(alerts)
 	if err != nil {
 		return nil, err
 	}
 	r := New(Options{Config: t.configuration(parsed), Rules: rules, Who: t.who, Armed: true})
 	var highest, wanted escalation.Decision
-	reached, held := 0, make(map[string]bool)
+	var reached [escalation.Seal + 1]int // for each action, the first line that leads to it or to more
+	held := make(map[string]bool)
 	for i, a := range parsed {
 		decided, err := r.Next(ctx, a)
 		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", i+1, err)
+			return nil, fmt.Errorf("line %d: %w", numbers[i], err)
 		}
 		for _, d := range decided {
 			if d.Decision.Action > highest.Action {
-				highest, reached = d.Decision, i+1
+				for action := highest.Action + 1; action <= d.Decision.Action; action++ {
+					reached[action] = numbers[i]
+				}
+				highest = d.Decision
 			}
 			if d.Decision.Wanted > wanted.Wanted {
 				wanted = d.Decision
@@ -89,12 +94,17 @@ func (t Test) Run(ctx context.Context, rules *escalation.RuleSet, alerts []byte)
 			for _, h := range d.Decision.Held {
 				held[h.Guard] = true
 			}
+			for _, rung := range d.Decision.Between {
+				for _, h := range rung.Held {
+					held[h.Guard] = true
+				}
+			}
 		}
 	}
-	return t.judge(highest, wanted, reached, held), nil
+	return t.judge(highest, wanted, reached[:], held), nil
 }
 
-func (t Test) judge(highest, wanted escalation.Decision, reached int, held map[string]bool) []string {
+func (t Test) judge(highest, wanted escalation.Decision, reached []int, held map[string]bool) []string {
 	var wrong []string
 	rule := highest.Rule
 	if highest.By != "" {
@@ -112,9 +122,9 @@ func (t Test) judge(highest, wanted escalation.Decision, reached int, held map[s
 		}
 		wrong = append(wrong, fmt.Sprintf("the highest action is %s, and must be %s%s", highest.Action, t.Reaches, why))
 	case highest.Action > most:
-		wrong = append(wrong, fmt.Sprintf("line %d leads to %s by rule %s, and must not lead to more than %s", reached, highest.Action, rule, most))
-	case t.ByLine > 0 && reached > t.ByLine:
-		wrong = append(wrong, fmt.Sprintf("%s is reached by line %d, and must be by line %d", highest.Action, reached, t.ByLine))
+		wrong = append(wrong, fmt.Sprintf("line %d leads to %s by rule %s, and must not lead to more than %s", reached[highest.Action], highest.Action, rule, most))
+	case t.ByLine > 0 && reached[max(t.Reaches, escalation.Record)] > t.ByLine:
+		wrong = append(wrong, fmt.Sprintf("%s is reached by line %d, and must be by line %d", t.Reaches, reached[t.Reaches], t.ByLine))
 	case t.Rule != "" && t.Rule != rule:
 		wrong = append(wrong, fmt.Sprintf("rule %s asked for %s, and not %s", rule, highest.Action, t.Rule))
 	}
@@ -124,19 +134,24 @@ func (t Test) judge(highest, wanted escalation.Decision, reached int, held map[s
 	return wrong
 }
 
-func parseAll(text []byte) ([]*alert.Alert, error) {
-	var all []*alert.Alert
+// parseAll reads the alerts about Vault, each with the number of its line.
+func parseAll(text []byte) (all []*alert.Alert, numbers []int, err error) {
+	number := 0
 	for line := range bytes.Lines(text) {
-		if len(bytes.TrimSpace(line)) == 0 {
-			continue
-		}
+		number++
 		a, err := alert.Parse(line)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", len(all)+1, err)
+		switch {
+		case len(bytes.TrimSpace(line)) == 0, errors.Is(err, alert.ErrNotVault):
+		case err != nil:
+			return nil, nil, fmt.Errorf("line %d: %w", number, err)
+		default:
+			all, numbers = append(all, a), append(numbers, number)
 		}
-		all = append(all, a)
 	}
-	return all, nil
+	if len(all) == 0 {
+		return nil, nil, errors.New("no line of it is an alert about Vault")
+	}
+	return all, numbers, nil
 }
 
 // configuration is that of one cluster from which all alerts come, but for the foreign ones.
