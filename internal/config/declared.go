@@ -9,6 +9,14 @@ import (
 	"custom-vault/internal/declared"
 )
 
+// DeclaredProblems are those of a section declared that stands in another file. unread says whether a part of a value
+// could not be read.
+func DeclaredProblems(d *declared.Declared, unread func(path string) bool) []Problem {
+	c := &checker{unread: unread}
+	checkDeclared(c, d)
+	return c.found
+}
+
 // checkDeclared refuses declarations that could never hold, or that would hold for everybody.
 func checkDeclared(c *checker, d *declared.Declared) {
 	var networks []string

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/alert"
@@ -55,15 +56,39 @@ func ParseTests(text []byte) (TestFile, error) {
 		return TestFile{}, err
 	}
 	for i, test := range file.Tests {
-		at := fmt.Sprintf("$.tests[%d]", i)
-		if test.Alerts == "" {
-			document.Fail(at+".alerts", "is missing")
-		}
-		if _, ok := escalation.ParseAction(test.AtMost); !ok && test.AtMost != "" {
-			document.Fail(at+".at_most", fmt.Sprintf("no action is called %q", test.AtMost))
-		}
+		test.check(document, fmt.Sprintf("$.tests[%d]", i))
 	}
 	return file, document.Err()
+}
+
+// check finds what no alerts could fulfil, and declarations that the daemon would refuse.
+func (t Test) check(document *strictyaml.Document, at string) {
+	if t.Alerts == "" {
+		document.Fail(at+".alerts", "is missing")
+	}
+	if t.Reaches < escalation.Record {
+		document.Fail(at+".reaches", fmt.Sprintf("%q is no action of a rule: only people order it", t.Reaches))
+	}
+	if most, ok := escalation.ParseAction(t.AtMost); !ok && t.AtMost != "" {
+		document.Fail(at+".at_most", fmt.Sprintf("no action is called %q", t.AtMost))
+	} else if ok && most < t.Reaches {
+		document.Fail(at+".at_most", fmt.Sprintf("%s is lower than reaches", most))
+	}
+	var guards []string
+	for _, guard := range escalation.Guards() {
+		guards = append(guards, guard.Name)
+	}
+	if t.HeldBy != "" && !slices.Contains(guards, t.HeldBy) {
+		text := fmt.Sprintf("no guard is called %q", t.HeldBy)
+		if near := strictyaml.Nearest(t.HeldBy, guards); near != "" {
+			text += fmt.Sprintf("; did you mean %q?", near)
+		}
+		document.Fail(at+".held_by", text)
+	}
+	inTest := func(path string) string { return at + strings.TrimPrefix(path, "$") }
+	for _, problem := range config.DeclaredProblems(&t.Declared, func(path string) bool { return document.Unread(inTest(path)) }) {
+		document.Fail(inTest(problem.Path), problem.Text)
+	}
 }
 
 // Run takes the alerts through the pipeline, and says in which way they did not lead to what they must.
@@ -123,7 +148,7 @@ func (t Test) judge(highest, wanted escalation.Decision, reached []int, held map
 		wrong = append(wrong, fmt.Sprintf("the highest action is %s, and must be %s%s", highest.Action, t.Reaches, why))
 	case highest.Action > most:
 		wrong = append(wrong, fmt.Sprintf("line %d leads to %s by rule %s, and must not lead to more than %s", reached[highest.Action], highest.Action, rule, most))
-	case t.ByLine > 0 && reached[max(t.Reaches, escalation.Record)] > t.ByLine:
+	case t.ByLine > 0 && reached[t.Reaches] > t.ByLine:
 		wrong = append(wrong, fmt.Sprintf("%s is reached by line %d, and must be by line %d", t.Reaches, reached[t.Reaches], t.ByLine))
 	case t.Rule != "" && t.Rule != rule:
 		wrong = append(wrong, fmt.Sprintf("rule %s asked for %s, and not %s", rule, highest.Action, t.Rule))
