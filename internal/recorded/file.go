@@ -99,7 +99,7 @@ func (f *file) next() (faults []Fault, err error) {
 		if len(line) > 0 || long {
 			f.number++
 		}
-		f.alerts = f.alerts || long || len(line) > 0 && line[0] == '{'
+		f.alerts = f.alerts || long || bytes.HasPrefix(line, []byte(`{"`))
 		damaged := err != nil && !errors.Is(err, io.EOF)
 		switch {
 		case long:
@@ -109,6 +109,8 @@ func (f *file) next() (faults []Fault, err error) {
 			if at := timeOf(line); !at.IsZero() {
 				f.at = at
 			}
+		case !damaged && f.alerts && broken(line):
+			faults = append(faults, Fault{f.path, f.number, alert.ErrNotJSON})
 		}
 		switch {
 		case damaged:
@@ -124,6 +126,12 @@ func (f *file) next() (faults []Fault, err error) {
 		}
 	}
 	return faults, nil
+}
+
+// broken reports whether a line is neither empty nor, by its ends, a whole alert. What it has lost may have been ours.
+func broken(line []byte) bool {
+	line = bytes.TrimSpace(line)
+	return len(line) > 0 && (line[0] != '{' || line[len(line)-1] != '}')
 }
 
 // end closes a file of which nothing more can be read, and tells why.
@@ -165,7 +173,7 @@ func (f *file) unpack(opened *os.File) (*source, error) {
 	switch {
 	case bytes.HasPrefix(head, []byte{0x1f, 0x8b}):
 		unpacked, err = gzip.NewReader(s.lines)
-	case bytes.Equal(head, []byte{0x28, 0xb5, 0x2f, 0xfd}):
+	case isZstd(head):
 		var decoder *zstd.Decoder
 		if decoder, err = zstd.NewReader(s.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow)); err == nil {
 			unpacked = decoder.IOReadCloser()
@@ -180,6 +188,11 @@ func (f *file) unpack(opened *os.File) (*source, error) {
 	}
 	s.unpack, s.lines = unpacked, bufio.NewReaderSize(unpacked, 1<<16)
 	return s, nil
+}
+
+// isZstd knows both kinds of frames (RFC 8878, 3.1). pzstd begins a file with a skippable one.
+func isZstd(head []byte) bool {
+	return bytes.Equal(head, []byte{0x28, 0xb5, 0x2f, 0xfd}) || len(head) == 4 && head[0]&0xf0 == 0x50 && bytes.Equal(head[1:], []byte{0x2a, 0x4d, 0x18})
 }
 
 // line reads a line, which is good until the next one is read. One that is longer than an alert can be is passed over.

@@ -136,6 +136,34 @@ func TestADamagedFileIsToldWithItsPlaceAndDoesNotStopTheRest(t *testing.T) {
 	}
 }
 
+// No alert is lost without a word.
+func TestWhatCannotBeReadIsNoQuietTime(t *testing.T) {
+	t.Parallel()
+	encoder, err := zstd.NewWriter(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	skippable := []byte{0x50, 0x2a, 0x4d, 0x18, 4, 0, 0, 0, 1, 2, 3, 4}
+	for name, c := range map[string]struct {
+		text    string
+		seconds []int
+		faults  []int // their lines
+	}{
+		"packed by pzstd":       {string(encoder.EncodeAll([]byte(at(1)+at(2)), skippable)), []int{1, 2}, nil},
+		"packed in another way": {"\xfd7zXZ\x00\x01\n{\x93\x07\n\x11", nil, []int{0}},
+		"a line is cut early":   {at(1) + at(2)[:30] + "\n\n" + at(3) + at(4)[:30], []int{1, 3}, []int{2, 5}},
+	} {
+		seconds, lines := read(t, write(t, "a", []byte(c.text)))
+		var faults []int
+		for _, fault := range lines.Faults {
+			faults = append(faults, fault.Line)
+		}
+		if !slices.Equal(seconds, c.seconds) || !slices.Equal(faults, c.faults) {
+			t.Errorf("%s: %v, %v", name, seconds, lines.Faults)
+		}
+	}
+}
+
 func TestReadingEndsWithItsContext(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
