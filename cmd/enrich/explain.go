@@ -156,7 +156,7 @@ func newReplay(opts *cli.Options) *cobra.Command {
 }
 
 func runReplay(cmd *cobra.Command, opts *cli.Options, wanted replay.Wanted, asJSON bool, files []string) error {
-	since, err := wanted.Check(files, time.Now())
+	since, err := wanted.Check(time.Now())
 	if err != nil {
 		return cli.Usage(err)
 	}

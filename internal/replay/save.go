@@ -1,16 +1,22 @@
 package replay
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"os"
+	"regexp"
 
 	"custom-vault/internal/display"
 	"custom-vault/internal/smallfile"
 )
 
-// MaySave keeps a report from taking the place of what is read.
-func MaySave(report string, alerts []string) error {
+// reportHead is what each report begins with.
+var reportHead = regexp.MustCompile(`^\{\s*"v":`)
+
+// MaySave lets a report take the place of nothing but another report. Whoever forgets its name before a pattern of
+// files names the first of them.
+func MaySave(report string) error {
 	there, err := os.Stat(report)
 	if report == "" || err != nil {
 		return nil
@@ -18,10 +24,13 @@ func MaySave(report string, alerts []string) error {
 	if !there.Mode().IsRegular() {
 		return fmt.Errorf("--report %s is no file", report)
 	}
-	for _, file := range alerts {
-		if info, err := os.Stat(file); err == nil && os.SameFile(there, info) {
-			return fmt.Errorf("--report %s would take the place of the alerts", report)
-		}
+	file, err := os.Open(report)
+	if err != nil {
+		return fmt.Errorf("--report: %w", err)
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	if there.Size() > 0 && !reportHead.MatchReader(bufio.NewReader(file)) {
+		return fmt.Errorf("--report %s would take the place of a file that is no report: name another one, or remove it", report)
 	}
 	return nil
 }

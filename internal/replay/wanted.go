@@ -16,12 +16,12 @@ type Wanted struct {
 }
 
 // Check says since when decisions are told, or what cannot be.
-func (w Wanted) Check(files []string, now time.Time) (since time.Time, err error) {
+func (w Wanted) Check(now time.Time) (since time.Time, err error) {
 	if since, err = typed.Since(w.Since, now); err != nil {
 		return since, err
 	}
 	if len(w.Rules) > 2 {
 		return since, errors.New("--rules can be given twice at the most")
 	}
-	return since, MaySave(w.Report, files)
+	return since, MaySave(w.Report)
 }
