@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/grounds"
 	"custom-vault/internal/identity"
+	"custom-vault/internal/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/screen"
 	"custom-vault/internal/store"
@@ -45,6 +46,8 @@ type Options struct {
 	Recall func(alert.Key) (grounds.Grounds, bool)
 	// Armed: nothing is held back by what is set, today or then.
 	Armed bool
+	// Compared: the rules are compared with others, so they must not know more of the time before than those.
+	Compared bool
 }
 
 // guessed is the cluster of a configuration that has none.
@@ -142,8 +145,11 @@ func (o Options) recall(in escalation.Input) escalation.Input {
 	if !ok {
 		return in
 	}
-	if was.Rules != o.Rules.Hash() {
+	switch {
+	case was.Rules != o.Rules.Hash() || o.Compared:
 		was.Past = in.Past
+	case o.Armed:
+		was.Past = armedPast{Past: in.Past, then: was.Past}
 	}
 	if o.Armed {
 		was.State = unset(was.State, in.State)
@@ -154,6 +160,20 @@ func (o Options) recall(in escalation.Input) escalation.Input {
 		}
 	}
 	return was.Input
+}
+
+// armedPast has the signals that the daemon had, and the acts of the replay: those begin cooldowns and use up budgets,
+// whether the daemon was armed or not.
+type armedPast struct {
+	escalation.Past
+	then escalation.Past
+}
+
+// Of implements escalation.Past.
+func (p armedPast) Of(cluster, subject string, at time.Time) observe.Past {
+	found := p.then.Of(cluster, subject, at)
+	found.Asked = p.Past.Of(cluster, subject, at).Asked
+	return found
 }
 
 // unset is how things stood with the guards then, but for what is set. Seals count that were made then, or that would

@@ -248,3 +248,38 @@ func TestAReplayDecidesAsTheDaemonInAnyMode(t *testing.T) {
 		}
 	})
 }
+
+// servedUnarmed is the store of a daemon that has only observed the story of the stolen token.
+func servedUnarmed(t *testing.T, set *escalation.RuleSet) Kept {
+	t.Helper()
+	kept, err := store.OpenReader(serve(t, oneCluster(), set, stolen(t), rand.New(rand.NewPCG(1, 0))))
+	must(t, err)
+	t.Cleanup(func() { _ = kept.Close() })
+	return kept
+}
+
+// A daemon that only observed has used no budget and begun no cooldown. An armed one would have.
+func TestWhatWouldHaveBeenDoneUsesBudgetsAndCooldowns(t *testing.T) {
+	t.Parallel()
+	set := defaultRules(t)
+	got := try(t, Trial{Config: oneCluster(), Rules: []*escalation.RuleSet{set}, Kept: servedUnarmed(t, set)}, stolen(t)).Results[0]
+	if first := got.Done[0]; first.Action != escalation.Revoke || first.Times != 1 {
+		t.Errorf("one token: %s, %d times", first.Action, first.Times)
+	}
+}
+
+// The daemon has kept what its own rules had found before the files begin. That is no difference between two sets.
+func TestARuleThatNeverMatchesMakesNoDifference(t *testing.T) {
+	t.Parallel()
+	set := defaultRules(t)
+	more, err := escalation.Compile("more", append(set.Rules(), escalation.Rule{Name: "never", When: "false"}))
+	must(t, err)
+	trial, lines := Trial{Config: oneCluster(), Rules: []*escalation.RuleSet{set, more}, Kept: servedUnarmed(t, set)}, stolen(t)
+	for _, trial.AsSet = range []bool{false, true} {
+		for _, from := range []int{0, 200, 240, 260} {
+			if got := try(t, trial, lines[from:]).Difference; len(got.First)+len(got.Second) > 0 {
+				t.Errorf("from line %d, as set %t: %+v", from, trial.AsSet, got)
+			}
+		}
+	}
+}

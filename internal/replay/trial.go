@@ -38,7 +38,7 @@ func (t Trial) Run(ctx context.Context, lines *recorded.Lines) (Report, error) {
 	var replays []*Replay
 	var results []*result
 	for _, set := range t.Rules {
-		replays = append(replays, New(Options{Config: t.timeless(), Rules: set, Who: who, Meaning: t.Meaning, Recall: recall, Armed: !t.AsSet}))
+		replays = append(replays, New(Options{Config: t.timeless(), Rules: set, Who: who, Meaning: t.Meaning, Recall: recall, Armed: !t.AsSet, Compared: len(t.Rules) > 1}))
 		results = append(results, newResult(set))
 	}
 	batches := make(chan batch, 1)
