@@ -20,6 +20,7 @@ type Evaluation struct {
 	Matched bool     `json:"matched"`
 	Rested  bool     `json:"rested,omitempty"`  // it matched, and has asked for the same a short while ago
 	Skipped bool     `json:"skipped,omitempty"` // it looks at what others have found, and they have found nothing
+	Instead string   `json:"instead,omitempty"` // why it asks for disable, though it says revoke
 	Failed  string   `json:"failed,omitempty"`  // why its condition could not be evaluated
 	Why     []Clause `json:"why,omitempty"`     // the parts of its condition that have decided it
 }
@@ -47,6 +48,7 @@ func Explain(rules *RuleSet, in Input) []Evaluation {
 		evaluation := Evaluation{Rule: rule.Name, Action: rule.Action, Skipped: rule.later && len(l.found) == 0}
 		if m := slices.IndexFunc(l.matched, func(a asking) bool { return a.compiled == rule }); m >= 0 {
 			evaluation.Matched, evaluation.Rested = true, l.matched[m].rests
+			evaluation.Action, evaluation.Instead = l.matched[m].Action, l.matched[m].instead
 		}
 		if tree, err := parser.Parse(rule.When); err == nil && !evaluation.Skipped {
 			if _, err := l.matches(rule.when); err != nil {

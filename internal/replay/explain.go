@@ -127,6 +127,9 @@ func (p *page) rule(evaluation escalation.Evaluation) {
 		rested = ", but its cooldown is not over, so it asks for nothing"
 	}
 	p.line("  %s (%s)%s", evaluation.Rule, evaluation.Action, rested)
+	if evaluation.Instead != "" {
+		p.line("      %s", evaluation.Instead)
+	}
 	if evaluation.Skipped {
 		p.line("      not checked: it needs a signal in this alert, and there is none")
 	}
@@ -149,22 +152,28 @@ func (p *page) rule(evaluation escalation.Evaluation) {
 // WriteWhyNot tells a person what speaks against an action.
 func (e *Explanation) WriteWhyNot(w io.Writer, action escalation.Action) error {
 	var p page
+	var about []escalation.Evaluation
 	asks := false
 	for _, evaluation := range e.Rules {
+		if evaluation.Action == action || evaluation.Instead != "" && action == escalation.Revoke {
+			about = append(about, evaluation)
+		}
 		asks = asks || evaluation.Matched && evaluation.Action == action
 	}
-	switch {
-	case e.Decided.Decision.Action == action:
+	switch decided := e.Decided.Decision.Action; {
+	case decided == action:
 		p.line("%s is what was decided", action)
+	case asks && decided > action:
+		p.line("a rule asks for %s, and a higher action was decided: %s", action, decided)
 	case asks:
 		p.line("a rule asks for %s", action)
+	case len(about) == 0:
+		p.line("no rule asks for %s, and none of the set can", action)
 	default:
 		p.line("no rule asks for %s. These rules could ask for it:", action)
 	}
-	for _, evaluation := range e.Rules {
-		if evaluation.Action == action {
-			p.rule(evaluation)
-		}
+	for _, evaluation := range about {
+		p.rule(evaluation)
 	}
 	if held := e.Against[action]; len(held) > 0 {
 		p.line("%s", map[bool]string{true: "guards hold it back:", false: "guards would hold it back:"}[asks])
