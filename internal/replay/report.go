@@ -63,6 +63,8 @@ type Fault struct {
 type Outcome struct {
 	Action  escalation.Action `json:"action" doc:"notify, revoke, disable or seal."`
 	Rule    string            `json:"rule" doc:"The rule that asked for it."`
+	For     int64             `json:"for_s,omitempty" doc:"For how many seconds the entity would have been disabled."`
+	Alone   bool              `json:"alone,omitempty" doc:"true: the rule may seal without a second signal."`
 	Cluster string            `json:"cluster" doc:"Name of the cluster; vault if there is no configuration."`
 	Subject string            `json:"subject" doc:"Who acted: the entity, or else the accessor, or else the address."`
 	Name    string            `json:"name" doc:"Name of the actor."`
@@ -221,7 +223,11 @@ func (r *result) add(d pipeline.Decided) {
 		r.failed[rule]++
 	}
 	if decision.Action >= escalation.Notify {
-		r.note(d, Outcome{Action: decision.Action, Rule: cmp.Or(decision.By, decision.Rule), Reasons: decision.Reasons})
+		done := Outcome{Action: decision.Action, Rule: cmp.Or(decision.By, decision.Rule), Reasons: decision.Reasons}
+		if done.Action == escalation.Disable {
+			done.For = decision.For
+		}
+		r.note(d, done)
 	}
 	for _, rung := range decision.Between {
 		r.note(d, Outcome{Action: rung.Action, Rule: rung.Rule, Guards: rung.Held})
@@ -243,6 +249,7 @@ func (r *result) note(d pipeline.Decided, o Outcome) {
 			r.omitted++
 			return
 		}
+		o.Alone = o.Action == escalation.Seal && slices.ContainsFunc(r.rules, func(rule escalation.Rule) bool { return rule.Name == o.Rule && rule.Alone })
 		o.First, known = sight, &o
 		r.outcomes[o.place()] = known
 	}

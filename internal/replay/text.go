@@ -150,14 +150,20 @@ func (p *page) actions(list []Outcome) {
 const plain = "  "
 
 func (p *page) outcome(mark string, o Outcome) {
-	who, held := o.Name, ""
+	who, more := o.Name, ""
 	if o.Subject != "" {
 		who += " (" + o.Subject + ")"
 	}
-	if len(o.Guards) > 0 && mark != plain {
-		held = ", held back"
+	if o.For > 0 {
+		more = fmt.Sprint(", for ", time.Duration(o.For)*time.Second)
 	}
-	p.line("%s%-7s %s  %s, by rule %s%s", mark, o.Action, stamp(o.First.At), who, o.Rule, held)
+	if o.Alone {
+		more = ", which needs no second signal"
+	}
+	if len(o.Guards) > 0 && mark != plain {
+		more += ", held back"
+	}
+	p.line("%s%-7s %s  %s, by rule %s%s", mark, o.Action, stamp(o.First.At), who, o.Rule, more)
 	if len(o.Guards) == 0 {
 		for _, reason := range o.Reasons {
 			p.line("            %s", reason)
