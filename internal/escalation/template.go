@@ -80,8 +80,10 @@ func shownValue(value any) string {
 		return display.Word(v, maxValue)
 	case []string:
 		return display.Shorten(display.Words(v, maxValue), 2*maxValue)
+	case bool, int, float64:
+		return fmt.Sprint(v)
 	case time.Duration:
 		return v.Round(time.Second).String()
 	}
-	return fmt.Sprint(value)
+	return display.Word(fmt.Sprint(value), maxValue) // a group of facts, or a list that the rule has made, holds texts too
 }
