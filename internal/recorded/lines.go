@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"container/heap"
 	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -153,12 +152,6 @@ func placeOf(line []byte) int64 {
 
 // Progress is how many bytes were read, and how many there are. It may be asked at any time.
 func (l *Lines) Progress() (read, size int64) { return min(l.read.Load(), l.size), l.size }
-
-// HowFar says for a person how far they are read.
-func (l *Lines) HowFar() string {
-	read, size := l.Progress()
-	return fmt.Sprintf("%3d %% of %d MB", 100*read/max(size, 1), size>>20)
-}
 
 // Close closes what is still open.
 func (l *Lines) Close() {

@@ -23,7 +23,7 @@ func (t Trial) RunFiles(ctx context.Context, files []string, warn func(string), 
 		return Report{}, exit.With(exit.Usage, err)
 	}
 	defer lines.Close()
-	stop := terminal.ShowProgress(progress, lines.HowFar)
+	stop := terminal.ShowProgress(progress, lines.Progress)
 	report, err := t.Run(ctx, lines)
 	stop()
 	if len(report.Unmatched) > 0 {

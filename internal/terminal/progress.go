@@ -4,15 +4,15 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 )
 
 // showEvery is how often a person sees how far it is.
 const showEvery = 200 * time.Millisecond
 
-// ShowProgress tells somebody at a terminal again and again how far something is, until it is stopped. Then the line is
-// gone.
-func ShowProgress(w io.Writer, howFar func() string) (stop func()) {
+// ShowProgress shows somebody at a terminal a bar of how many bytes are read, until it is stopped. Then the line is gone.
+func ShowProgress(w io.Writer, howFar func() (read, size int64)) (stop func()) {
 	if !isTerminal(w) {
 		return func() {}
 	}
@@ -28,7 +28,7 @@ func ShowProgress(w io.Writer, howFar func() string) (stop func()) {
 				fmt.Fprint(w, "\r\x1b[K")
 				return
 			case <-ticks.C:
-				fmt.Fprint(w, "\r"+howFar())
+				fmt.Fprint(w, "\r"+bar(howFar()))
 			}
 		}
 	}()
@@ -36,4 +36,12 @@ func ShowProgress(w io.Writer, howFar func() string) (stop func()) {
 		cancel()
 		<-ended
 	}
+}
+
+// barWidth is in characters.
+const barWidth = 30
+
+func bar(read, size int64) string {
+	percent := min(100*read/max(size, 1), 100)
+	return fmt.Sprintf("[%-*s] %3d %% of %d MB", barWidth, strings.Repeat("=", int(percent)*barWidth/100), percent, size>>20)
 }
