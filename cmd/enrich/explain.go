@@ -39,6 +39,9 @@ func newExplain(opts *cli.Options) *cobra.Command {
 				if flags.rules != "" {
 					return cli.Usage(errors.New("--rules is for alerts in a file: what the daemon has decided is explained with its rules of that time"))
 				}
+				if flags.id != "" {
+					return cli.Usage(errors.New("--alert is for alerts in a file: give either a file or the id of an alert"))
+				}
 				return explainKept(cmd, opts, flags, args[0], action)
 			}
 			return explainFile(cmd, opts, flags, args[0], action)
