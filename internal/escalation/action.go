@@ -2,6 +2,7 @@ package escalation
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -43,6 +44,9 @@ func (a Action) String() string {
 
 // MarshalText writes the action's name.
 func (a Action) MarshalText() ([]byte, error) { return []byte(a.String()), nil }
+
+// Choices are the names of the rungs, for whoever has misspelt one.
+func (Action) Choices() []string { return slices.Clone(actionNames[:]) }
 
 // ParseAction reads the name of a rung.
 func ParseAction(name string) (Action, bool) {

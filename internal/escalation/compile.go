@@ -14,10 +14,12 @@ import (
 	"github.com/expr-lang/expr/vm"
 )
 
-// functions are those that a condition may call: none makes a text or a list longer, or reads a clock.
-var functions = []string{
-	"all", "any", "none", "one", "count", "len", "lower", "upper", "trim", "trimPrefix", "trimSuffix", "hasPrefix", "hasSuffix",
-	"indexOf", "max", "min", "abs", "int", "duration",
+// Functions are those that a condition may call: none makes a text or a list longer, or reads a clock.
+func Functions() []string {
+	return []string{
+		"all", "any", "none", "one", "count", "len", "lower", "upper", "trim", "trimPrefix", "trimSuffix", "hasPrefix", "hasSuffix",
+		"indexOf", "max", "min", "abs", "int", "duration",
+	}
 }
 
 // Mistake is something wrong with a rule.
@@ -142,7 +144,7 @@ func compileCondition(text string) (*condition, *wrong) {
 
 func compileExpression(text string, more ...expr.Option) (*vm.Program, *wrong) {
 	options := append([]expr.Option{expr.Env(Facts{}), expr.MaxNodes(maxNodes), expr.DisableAllBuiltins()}, more...)
-	for _, function := range functions {
+	for _, function := range Functions() {
 		options = append(options, expr.EnableBuiltin(function))
 	}
 	program, err := expr.Compile(text, options...)

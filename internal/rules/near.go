@@ -29,6 +29,9 @@ func nearest(text string, m escalation.Mistake) string {
 			names = append(names, name)
 		}
 	}
+	if strings.Contains(text, typed+"(") {
+		names = escalation.Functions()
+	}
 	if near := strictyaml.Nearest(typed, names); near != "" {
 		return fmt.Sprintf("%q", near)
 	}

@@ -119,7 +119,7 @@ func TestAllMistakesOfAFileAreTold(t *testing.T) {
 		`7:11: rules[1].when: unknown name aktor; did you mean "actor"?`,
 		`8:13: rules[1].family: "Z" is none of A, B, C, D, E, F`,
 		`9:10: rules[1].row: "d1" is no row of docs/detections.md, such as D1`,
-		`10:13: rules[1].action: "notfy" is none of record, watch, notify, revoke, disable, seal`,
+		`10:13: rules[1].action: "notfy" is none of record, watch, notify, revoke, disable, seal; did you mean "notify"?`,
 		`11:5: rules[2].when: is missing`,
 		`11:11: rules[2].name: rule "two" is there twice`,
 		`12:15: rules[2].severity: 16 is not between 1 and 15`,
@@ -156,10 +156,11 @@ func TestAllMistakesOfOneTextAreTold(t *testing.T) {
 	}
 }
 
-func TestAnOperatorThatIsMisspeltIsNamed(t *testing.T) {
+func TestAnOperatorOrFunctionThatIsMisspeltIsNamed(t *testing.T) {
 	t.Parallel()
 	for condition, want := range map[string]string{
 		`path startswith "secret/"`: `did you mean "startsWith"?`, `path = "x"`: `did you mean "=="?`, `cut AND login`: `did you mean "and"?`,
+		`lenn(path) > 1`: `did you mean "len"?`,
 	} {
 		if _, err := Parse([]byte("rules: [{name: a, action: notify, when: '" + condition + "'}]")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", condition, err)

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-
 )
 
 // Whoever removes the lock's file, or all files, still finds the store in use.

@@ -64,6 +64,16 @@ func placeName(section string) string {
 	return section
 }
 
+// nearestChoice suggests a value, if the type has few and says which.
+func nearestChoice(typed string, value any) string {
+	if few, ok := value.(interface{ Choices() []string }); ok {
+		if near := Nearest(typed, few.Choices()); near != "" {
+			return fmt.Sprintf("; did you mean %q?", near)
+		}
+	}
+	return ""
+}
+
 // Nearest is the name that somebody may have meant who typed another one; empty if none is close.
 func Nearest(typed string, names []string) string {
 	best, bestDistance := "", min(3, (len(typed)+3)/2)

@@ -134,7 +134,7 @@ func (r *reader) scalar(path string, node ast.ScalarNode, into reflect.Value) {
 		}
 	case isText(into):
 		if err := into.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText([]byte(written)); err != nil {
-			r.misread(at, path, "%v", err)
+			r.misread(at, path, "%v%s", err, nearestChoice(written, into.Interface()))
 		}
 	case into.Kind() == reflect.String:
 		if !isString && !isNumber {
