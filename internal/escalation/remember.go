@@ -24,10 +24,27 @@ func Remember(findings *observe.Findings, in Input, d Decision) {
 			asked = append(asked, next)
 		}
 	}
+	if len(d.Found) == 0 {
+		d.Found = announced(in)
+	}
 	if len(d.Found) > 0 && !timely(in) {
 		d.Found = nil
 	}
 	findings.Keep(in.State.Cluster, in.Seen.Subject, at, d.Found, asked)
+}
+
+// announced is the grave work of a declared job or ceremony. It is kept as excused, so that the line of the server's
+// log about it is excused, too.
+func announced(in Input) (work []observe.Signal) {
+	if in.Alert.Record == nil || in.Alert.Rule.Level < corroborates || in.Declared.Job == "" && !in.Declared.Ceremony {
+		return nil
+	}
+	for _, row := range RowsOf(in.Alert) {
+		work = append(work, observe.Signal{
+			Rule: in.Alert.Rule.ID, Row: row, Family: FamilyOf(row), Severity: in.Alert.Rule.Level, Done: happened(in.Alert), Excused: true,
+		})
+	}
+	return work
 }
 
 func timely(in Input) bool {

@@ -83,8 +83,24 @@ func (f *Findings) Of(cluster, subject string, at time.Time) Past {
 	for _, each := range f.clusters[cluster] {
 		around = append(around, each...)
 	}
+	excuseEchoes(around)
 	past.Around = shown(around, subject, at, maxAround)
 	return past
+}
+
+// echoWithin is how far apart an audit record and the line of the server's log about the same thing may come.
+const echoWithin = time.Minute
+
+// excuseEchoes excuses the lines of the server's log that tell of excused work, since they name nobody themselves.
+// Whoever does the same meanwhile has an audit record of his own.
+func excuseEchoes(found []finding) {
+	for i, line := range found {
+		if line.subject == "" && slices.ContainsFunc(found, func(work finding) bool {
+			return work.Excused && work.Done && work.subject != "" && work.Row == line.Row && work.at.Sub(line.at).Abs() <= echoWithin
+		}) {
+			found[i].Excused = true
+		}
+	}
 }
 
 // shown gives the gravest of what was found, in an order that depends on nothing else.
@@ -145,7 +161,8 @@ func keep[T any](list []T, next T, most int, alike func(a, b T) bool) []T {
 
 // keepFinding puts a finding at the end, in place of what is like it. Where there are too many, what was only tried
 // goes first, then the oldest. What was only tried takes the place of nothing that happened: otherwise somebody would
-// hide what he has done by an attempt that fails, and others could by theirs. The same goes for what is excused.
+// hide what he has done by an attempt that fails, and others could by theirs. The same goes for what is excused, unless
+// it is the same alert again: Vault may say late who it was.
 func keepFinding(found []finding, next finding, most int, alike func(a, b finding) bool) []finding {
 	happened := func(old finding) bool { return old.Done && next.at.Sub(old.at) < Memory }
 	place := slices.IndexFunc(found, func(old finding) bool { return alike(old, next) })
@@ -153,7 +170,7 @@ func keepFinding(found []finding, next finding, most int, alike func(a, b findin
 		place = max(0, slices.IndexFunc(found, func(old finding) bool { return !happened(old) }))
 	}
 	if place >= 0 {
-		if old := found[place]; happened(old) && (!next.Done || next.Excused && !old.Excused) {
+		if old := found[place]; happened(old) && (!next.Done || next.Excused && !old.Excused && !next.at.Equal(old.at)) {
 			return found
 		}
 		found = slices.Delete(found, place, place+1)

@@ -83,7 +83,7 @@ type Signal struct {
 	Severity  int           `json:"severity" expr:"severity" doc:"How serious it is, from 0 to 15."`
 	Done      bool          `json:"done" expr:"done" doc:"It happened: Vault did not refuse the request, and the request did not fail."`
 	Anonymous bool          `json:"anonymous,omitempty" expr:"anonymous" doc:"The request had no valid token."`
-	Excused   bool          `json:"excused,omitempty" expr:"excused" doc:"It happened in a maintenance window, or a protected actor did it. Rules see it only with another such alert."`
+	Excused   bool          `json:"excused,omitempty" expr:"excused" doc:"It happened in a maintenance window, a protected actor did it, or it is grave work of a declared job or ceremony. Rules see it only with an alert of the first two kinds."`
 	Channels  []string      `json:"channels,omitempty" expr:"channels" doc:"How the daemon knows it: agent:001 for a line from that agent, vault for an answer of Vault itself."`
 	Age       time.Duration `json:"-" expr:"age" doc:"Time from the signal to the present alert, by Vault's clock. Compare it with duration(\"15m\"). 0 for a signal of the present alert."`
 	Same      bool          `json:"-" expr:"same" doc:"The signal is about the actor of the present alert."`

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,7 +18,10 @@ import (
 )
 
 // staff is a Vault in which entity e-NAME has the name NAME. The tokens of admin and root are root-equivalent.
-type staff struct{ away, onlyEntities bool }
+type staff struct {
+	away, onlyEntities bool
+	surname            string // follows each name, which then differs from the accessor
+}
 
 func (v *staff) FromCache(_ string, a *alert.Alert, _ bool) (identity.Identity, bool) {
 	return vaultlookup.FromRecord(a), a.Record != nil
@@ -29,7 +33,7 @@ func (v *staff) Ask(_ context.Context, _ string, a *alert.Alert, _ vaultlookup.P
 		return who
 	}
 	who.Rung, who.Confidence = identity.RungEntity, identity.Confirmed
-	if who.Entity.Name, who.Entity.Confirmed = strings.TrimPrefix(who.Entity.ID, "e-"), true; v.onlyEntities {
+	if who.Entity.Name, who.Entity.Confirmed = strings.TrimPrefix(who.Entity.ID, "e-")+v.surname, true; v.onlyEntities {
 		return who
 	}
 	who.Rung, who.Why = identity.RungAccessor, identity.ReasonNone
@@ -116,6 +120,59 @@ func TestWhichPairsOfSignalsSeal(t *testing.T) {
 				t.Errorf("seals: %d, want %d; the last decision: %+v", n, c.seals, last)
 			}
 		})
+	}
+}
+
+// The server's log tells of the same removal as the audit record, and names nobody.
+func TestTheServersLineAboutExcusedWorkIsNoSign(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		declared declared.Declared
+		apart    time.Duration // of the record and the line
+		seals    int
+	}{
+		"nothing is declared": {declared.Declared{}, 0, 1},
+		"a protected actor":   {declared.Declared{Protected: []declared.Who{"admin"}}, 0, 0},
+		"a job":               {declared.Declared{Jobs: []declared.Job{{Name: "terraform", Entity: "admin"}}}, 0, 0},
+		"a ceremony":          {declared.Declared{Ceremonies: []declared.Ceremony{{Until: recordedAt.Add(time.Hour), Who: []declared.Who{"admin"}}}}, 0, 0},
+		"another removal":     {declared.Declared{Protected: []declared.Who{"admin"}}, 2 * time.Minute, 1},
+	} {
+		for _, lineFirst := range []bool{false, true} {
+			w := newWorld(t, func(cfg *config.Config) { cfg.Decide.Rules, cfg.Declared = config.RuleSets{"default"}, c.declared })
+			w.deps.Resolver = new(staff)
+			lines := []string{doing{who: "admin", what: removesAudit}.line(w)}
+			w.clock.pass(c.apart)
+			at := w.clock.now().Format("2006-01-02T15:04:05.000-0700")
+			lines = append(lines, fmt.Sprintf(`{"timestamp":%[1]q,"rule":{"level":14,"description":"d","id":"100701","groups":["vault","vault_a1"]},`+
+				`"agent":{"id":"001","name":"vault-1"},"manager":{"name":"m"},"id":"1.1","decoder":{"name":"vault-operational"},"location":"/var/log/vault/vault.log",`+
+				`"full_log":"%[1]s [INFO]  core: disabled audit backend: path=old/"}`, at))
+			if lineFirst {
+				slices.Reverse(lines)
+			}
+			for _, line := range lines {
+				w.handle(t, line)
+			}
+			w.handle(t, doing{time.Minute, "root", addsPlugin, 0}.line(w))
+			if n := len(w.intents(t)); n != c.seals {
+				t.Errorf("%s, the line first: %t: seals: %d, want %d", name, lineFirst, n, c.seals)
+			}
+		}
+	}
+}
+
+func TestWorkIsExcusedWhenVaultNamesAProtectedActorLate(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(cfg *config.Config) {
+		cfg.Decide.Rules, cfg.Declared.Protected = config.RuleSets{"default"}, []declared.Who{"admin smith"}
+	})
+	vault := &staff{away: true, surname: " smith"}
+	w.deps.Resolver = vault
+	w.handle(t, doing{who: "admin", what: removesAudit}.line(w))
+	vault.away = false
+	w.again(t, true)
+	w.handle(t, doing{time.Minute, "root", addsPlugin, 0}.line(w))
+	if n := len(w.intents(t)); n != 0 {
+		t.Errorf("seals: %d", n)
 	}
 }
 
