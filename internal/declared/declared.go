@@ -51,7 +51,7 @@ type Ceremony struct {
 	From     time.Time `yaml:"from" doc:"When it begins, such as 2026-12-24T09:00:00+01:00." required:"true"`
 	Until    time.Time `yaml:"until" doc:"When it ends." required:"true"`
 	Who      []Who     `yaml:"who" doc:"Who takes part: ids or names of entities, or accessors."`
-	Networks []string  `yaml:"networks" doc:"Networks from which they work. Requests with unseal keys or a new root token can be known by nothing else."`
+	Networks []string  `yaml:"networks" doc:"Networks from which they work. Requests with unseal keys or a new root token can be known by nothing else. Empty: these may come from any declared network."`
 	Why      string    `yaml:"why" doc:"For people who look it up."`
 }
 
@@ -126,7 +126,7 @@ func (d *Declared) Of(who identity.Identity, record *alert.Record) Known {
 		Protected: d.Protects(who),
 	}
 	for _, ceremony := range d.Ceremonies {
-		known.Ceremony = known.Ceremony || ceremony.at(record.Time) && ceremony.includes(who, d.comesFrom(record, ceremony.Networks))
+		known.Ceremony = known.Ceremony || ceremony.at(record.Time) && ceremony.includes(who, d.attends(record, ceremony))
 	}
 	near := false
 	for _, job := range d.Jobs {
@@ -142,6 +142,16 @@ func (d *Declared) Of(who identity.Identity, record *alert.Record) Known {
 	}
 	known.Elsewhere = known.Strayed && !near
 	return known
+}
+
+// attends reports whether a request came from where a ceremony takes place. One that names no network has the requests
+// with unseal keys and root tokens that do not come from outside: no name could tie these to it.
+func (d *Declared) attends(record *alert.Record, c Ceremony) bool {
+	if len(c.Networks) > 0 {
+		return d.comesFrom(record, c.Networks)
+	}
+	keys := strings.HasPrefix(record.Path, "sys/generate-root/") || strings.HasPrefix(record.Path, "sys/rekey/")
+	return (keys || slices.Contains(record.Auth.Policies, "root")) && !d.PlaceOf(record).Outside
 }
 
 // keyWork begins the lines of the server's log about work with unseal keys.

@@ -91,6 +91,25 @@ func TestOnlyWhatVaultKeepsUniqueNamesSomebody(t *testing.T) {
 	}
 }
 
+func TestACeremonyWithoutNetworksHasItsKeysAndRootTokens(t *testing.T) {
+	t.Parallel()
+	d := declaration()
+	d.Ceremonies[0].Networks = nil
+	for _, c := range []struct {
+		path, policy, from string
+		want               bool
+	}{
+		{"sys/generate-root/update", "", "10.40.2.60", true}, {"sys/audit/old", "root", "10.20.0.1", true},
+		{"sys/generate-root/update", "", "203.0.113.7", false}, {"sys/audit/old", "root", "203.0.113.7", false}, {"sys/audit/old", "admin", "10.40.2.60", false},
+	} {
+		record := request(c.path, c.from, now)
+		record.Auth.Policies = []string{c.policy}
+		if got := d.Of(identity.Identity{}, record); got.Ceremony != c.want {
+			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}
+
 func TestPlaces(t *testing.T) {
 	t.Parallel()
 	d := declaration()
