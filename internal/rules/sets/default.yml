@@ -1108,15 +1108,23 @@ rules:
       - {actor: {kind: root}, signals: [{row: D1}]}
 
   - name: audit-to-code
-    description: S4. Somebody tries to make an audit device write a program, and registers a plugin within a day (CVE-2025-6000).
-    when: any(around, .row == "A3") and any(around, .row == "C11" and .done and .same)
+    description: >
+      S4. Somebody tries to make an audit device write a program, and a plugin is registered (CVE-2025-6000): within 15 minutes, or within
+      a day by somebody who has added an audit device. The line about the attempt names nobody, and an old script causes it, too.
+    when: >
+      any(around, .row == "C11" and .done and .same) and any(around, .row == "A3")
+      and any(around, .row == "A3" and .age <= duration("15m") or .row == "A2" and .same)
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody tried to make an audit device write a program, and somebody registered a plugin"]
     references: [T1059, CVE-2025-6000]
-    matches: [{around: [{row: A3}, {row: C11, done: true, same: true}]}]
+    matches:
+      - {around: [{row: A3, age: 15m}, {row: C11, done: true, same: true}]}
+      - {around: [{row: A3, age: 7h}, {row: A2, same: true, age: 7h}, {row: C11, done: true, same: true}]}
     ignores:
-      - {around: [{row: A2}, {row: C11, done: true, same: true}]}
+      - {around: [{row: A3, age: 16m}, {row: C11, done: true, same: true}]}
+      - {around: [{row: A3, age: 7h}, {row: A2}, {row: C11, done: true, same: true}]}
+      - {around: [{row: A2, same: true}, {row: C11, done: true, same: true}]}
       - {around: [{row: A3}, {row: C11, same: true}]}
       - {around: [{row: A3}, {row: C11, done: true}, {row: B1, done: true, same: true}]}
