@@ -36,7 +36,7 @@ type Facts struct {
 
 	Network string `expr:"network" doc:"Name of the declared network that the address is in; empty if it is in none."`
 	Outside bool   `expr:"outside" doc:"The configuration declares networks, and the address is in none of them."`
-	AtHome  bool   `expr:"at_home" doc:"The actor is a machine in its usual network, and nobody uses the same token from another one. The instances of a service share one entity, and so its signals."`
+	AtHome  bool   `expr:"at_home" doc:"The actor is a person or a machine in a usual network, and nobody uses the same token from another one. For a machine the network must be a declared one. The owner shares the entity, and so its signals, with a thief."`
 	Honey   bool   `expr:"honey" doc:"The request is about a secret in declared.honey_paths, through any endpoint of its secrets engine."`
 	Refuted bool   `expr:"refuted" doc:"A frequency rule raised the alert, and the daemon has counted fewer requests than the rule claims."`
 
@@ -109,7 +109,8 @@ func factsOf(in Input) Facts {
 		path, unclean := record.UsedPath()
 		facts.Operation, facts.Path, facts.Unclean, facts.Outcome = record.Operation, alert.CleanPath(path), unclean, string(record.Outcome())
 		facts.Cut, facts.Administers = record.Cut, administers(facts.Operation, facts.Path)
-		facts.AtHome = facts.Actor.Kind == "machine" && !facts.Outside && !facts.New.Lately && !facts.Pattern.TwoNetworks && !in.Declared.Elsewhere
+		settled := facts.Actor.Kind == "person" || facts.Actor.Kind == "machine" && !facts.Outside // people work at home, too
+		facts.AtHome = settled && !facts.New.Lately && !facts.Pattern.TwoNetworks && !in.Declared.Elsewhere
 		facts.Created, facts.Unreviewed = record.Auth.EntityCreated, record.Unreviewed
 		if record.LogRaw != "" {
 			facts.LogRaw, _ = strconv.ParseBool(record.LogRaw) // as Vault does

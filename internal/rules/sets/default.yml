@@ -916,18 +916,23 @@ rules:
     ignores: [{signals: [{family: A, severity: 8}, {family: A, severity: 8}]}, {signals: [{family: A, severity: 8}, {family: D, severity: 7}]}]
 
   - name: stolen-credential
-    description: Somebody seems to have stolen a credential, and uses it for something serious. The other instances of a service keep their tokens.
+    description: >
+      Somebody seems to have stolen a credential, and uses it for something serious. The owner and the other instances of a service keep
+      their tokens. People travel, so what they did more than an hour ago does not count.
     when: >
       any(signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
-      and any(signals, .family != "F" and .severity >= 11) and not actor.anonymous
+      and any(signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
       and not declared.responder
     severity: 13
     action: revoke
     cooldown: 10m
     reasons: ["somebody else seems to use the credential of {actor.name}"]
     references: [T1078]
-    matches: [{signals: [{family: F, severity: 9}, {family: D, severity: 11}]}]
+    matches:
+      - {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 10h}]}
+      - {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 1h}], actor: {kind: person}}
     ignores:
+      - {signals: [{family: F, severity: 9}, {family: E, severity: 13, age: 61m}], actor: {kind: person}}
       - {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], at_home: true}
       - {signals: [{family: F, severity: 8}, {family: D, severity: 11}]}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 10}]}
@@ -940,7 +945,7 @@ rules:
     description: As stolen-credential, but it does not help to revoke the token. The thief can get another one, or the token cannot be revoked.
     when: >
       any(signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
-      and any(signals, .family != "F" and .severity >= 11) and not actor.anonymous
+      and any(signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
       and actor.entity != "" and (actor.batch or pattern.reminted or any(signals, .row in ["F3", "C8"])) and not declared.responder
     severity: 14
     action: disable
@@ -951,8 +956,9 @@ rules:
     matches:
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1, batch: true}}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1}, pattern: {reminted: true}}
-      - {signals: [{family: F, severity: 12, row: F3}, {family: D, severity: 11}], actor: {entity: e-1}}
+      - {signals: [{family: F, severity: 12, row: F3}, {family: D, severity: 11, age: 1h}], actor: {entity: e-1, kind: person}}
     ignores:
+      - {signals: [{family: F, severity: 12, row: F3}, {family: E, severity: 13, age: 61m}], actor: {entity: e-1, kind: person}}
       - {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], actor: {entity: e-1}, pattern: {reminted: true}, at_home: true}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1}}
       - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {batch: true}}
