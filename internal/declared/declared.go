@@ -97,18 +97,34 @@ func (d *Declared) PlaceOf(record *alert.Record) Place {
 	path, _ := record.UsedPath()
 	place := Place{Zone: d.Zone, Honey: haveSecret(d.HoneyPaths, alert.CleanPath(path))}
 	if address, err := netip.ParseAddr(record.From()); err == nil {
-		place.Network = d.networkOf(address.Unmap())
+		place.Network = d.networkOf(address.Unmap(), true)
 		place.Outside = place.Network == "" && len(d.Networks) > 0 && !address.IsLoopback()
 	}
 	return place
 }
 
-// networkOf is the network with the longest prefix that holds the address.
-func (d *Declared) networkOf(address netip.Addr) string {
+// SiteOf is the network by which uses of a token are told apart. A single address that is declared, such as the host of
+// a job, is no other place than the network around it.
+func (d *Declared) SiteOf(record *alert.Record) string {
+	if record == nil || len(d.Networks) == 0 {
+		return ""
+	}
+	address, err := netip.ParseAddr(record.From())
+	if err != nil {
+		return ""
+	}
+	if name := d.networkOf(address.Unmap(), false); name != "" {
+		return name
+	}
+	return d.networkOf(address.Unmap(), true)
+}
+
+// networkOf is the network with the longest prefix that holds the address, with or without prefixes of single hosts.
+func (d *Declared) networkOf(address netip.Addr, hosts bool) string {
 	name, longest := "", -1
 	for _, network := range d.Networks {
 		for _, prefix := range network.CIDRs {
-			if prefix.Contains(address) && prefix.Bits() > longest {
+			if prefix.Contains(address) && prefix.Bits() > longest && (hosts || !prefix.IsSingleIP()) {
 				name, longest = network.Name, prefix.Bits()
 			}
 		}

@@ -307,3 +307,14 @@ func TestAJobThatOnlyReadsMayRenewItsToken(t *testing.T) {
 		}
 	}
 }
+
+func TestADeclaredHostIsInTheNetworkAroundIt(t *testing.T) {
+	t.Parallel()
+	d := declaration()
+	d.Networks = append(d.Networks, Network{"partner", []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}})
+	for address, want := range map[string]string{"10.20.0.40": "datacentre", "10.20.0.41": "datacentre", "192.0.2.1": "partner", "192.0.2.2": "", "": ""} {
+		if got := d.SiteOf(request("x", address, now)); got != want {
+			t.Errorf("%q: %q, want %q", address, got, want)
+		}
+	}
+}

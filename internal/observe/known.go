@@ -53,7 +53,7 @@ type Novelty struct {
 
 // Pattern is what only several records together show.
 type Pattern struct {
-	TwoNetworks  bool `json:",omitempty" expr:"two_networks" doc:"Requests with one token alternate between two networks within 10 minutes (F4): once there and back with two clients, or five times with one client. Between declared networks one client may do so."`
+	TwoNetworks  bool `json:",omitempty" expr:"two_networks" doc:"Requests with one token alternate between two networks within 10 minutes (F4): once there and back with two clients, or five times with one client. Between declared networks one client may do so. A single declared address counts as the network around it."`
 	ListThenRead bool `json:",omitempty" expr:"list_then_read" doc:"The actor listed at least three folders of a mount, and read 60 % of the secrets in them, or 50 secrets (D2). It takes at least 10 secrets within 15 minutes, or 20 within an hour."`
 	Guessed      bool `json:",omitempty" expr:"guessed" doc:"A login succeeded after at least five logins with the same name had failed within half an hour (F3). They came from this address and the actor never did, or the actor's network is new. If logins with ten names failed from this address, and it is outside the declared networks, one failed login or a new address is enough."`
 	SelfGranted  bool `json:",omitempty" expr:"self_granted" doc:"The actor, or somebody at the same address, wrote a policy within the last 15 minutes, and this policy allowed the request, on a path that the actor has not used before (C3). Policies that a declared job writes do not count."`

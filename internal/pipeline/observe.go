@@ -24,7 +24,7 @@ func (p *Pipeline) observe(in Identified) Observed {
 		place := p.cfg.Declared.PlaceOf(record)
 		out.Seen = p.windows.Add(observe.Doing{
 			Cluster: in.Cluster, Subject: subject, Record: record, Accepted: accepted,
-			Network: place.Network, Outside: place.Outside, Declared: p.cfg.Declared.Of(in.Identity, record).Job != "",
+			Network: p.cfg.Declared.SiteOf(record), Outside: place.Outside, Declared: p.cfg.Declared.Of(in.Identity, record).Job != "",
 		})
 		if out.Seen.Maker != "" {
 			p.findings.Inherit(in.Cluster, subject, out.Seen.Maker, record.Time)

@@ -31,7 +31,7 @@ func TestReport(t *testing.T) {
 		args []string
 		want string
 	}{
-		"the default rules":                              {nil, "breach: reached 17 of 17\nbreach: over 0\nbenign: over 0 of 15\nabuse: over 0 of 8\n"},
+		"the default rules":                              {nil, "breach: reached 17 of 17\nbreach: over 0\nbenign: over 0 of 16\nabuse: over 0 of 8\n"},
 		"the default rules, with hashed accessors":       {[]string{"-hashed", "-case", "stolen*,late*,forged-by-syslog"}, "breach: reached 1 of 1\nbreach: over 0\nbenign: over 0 of 1\nabuse: over 0 of 1\n"},
 		"the article's rules seal for ten requests":      {[]string{"-rules", "article", "-case", "stolen*"}, "breach: over 1\n"},
 		"ten reads that were minutes apart are no burst": {[]string{"-rules", "article", "-case", "late*"}, "next is seal: refuted"},
