@@ -13,18 +13,27 @@ rules:
     ignores: [{rule: {level: 7}}, {rule: {level: 12}, declared: {job: nightly}}]
 
   - name: incident
-    description: The level of the Wazuh rule is that of an incident, and the daemon's own count does not show a false alarm. Ten requests within a minute are no incident.
-    when: rule.level >= 12 and rule.id not in ["100617", "100618"] and not refuted and declared.job == "" and not declared.ceremony and not declared.responder
+    description: >
+      The level of the Wazuh rule is that of an incident, and the daemon's own count does not show a false alarm. Ten requests within a minute
+      are no incident. A ceremony does not excuse taking or destroying secrets. A responder is excused only for revocations.
+    when: >
+      rule.level >= 12 and rule.id not in ["100617", "100618"] and not refuted and declared.job == ""
+      and not (declared.ceremony and none(rule.rows, # matches "^[DE]")) and not (declared.responder and "E6" in rule.rows and not (outside and new.network_3d))
     action: notify
     reasons: [the alert's level is that of an incident]
-    matches: [{rule: {level: 12}}]
+    matches:
+      - {rule: {level: 12}}
+      - {rule: {level: 13, rows: [E5]}, declared: {ceremony: true}}
+      - {rule: {level: 12, rows: [A4]}, declared: {responder: true}}
+      - {rule: {level: 12, rows: [E6]}, declared: {responder: true}, outside: true, new: {network_3d: true}}
     ignores:
       - {rule: {level: 11}}
       - {rule: {level: 14}, refuted: true}
       - {rule: {level: 14, id: 100617}}
       - {rule: {level: 12}, declared: {job: nightly}}
-      - {rule: {level: 12}, declared: {ceremony: true}}
-      - {rule: {level: 12}, declared: {responder: true}}
+      - {rule: {level: 12, rows: [B1]}, declared: {ceremony: true}}
+      - {rule: {level: 12, rows: [E6]}, declared: {responder: true}, outside: true}
+      - {rule: {level: 12, rows: [E6]}, declared: {responder: true}, new: {network_3d: true}}
 
   - name: grave-though-declared
     description: >
@@ -45,6 +54,21 @@ rules:
       - {rule: {level: 15, rows: [B3]}, declared: {ceremony: true}}
       - {rule: {level: 14, rows: [D1], id: 100617}, declared: {job: nightly}}
       - {rule: {level: 14, rows: [A1]}}
+
+  - name: sweep-in-ceremony
+    description: Somebody reads many different secrets during a declared ceremony. Innocent if the ceremony includes a check of the secrets.
+    when: declared.ceremony and operation == "read" and mount_type == "kv" and last_5m.read_paths > max(20, 3 * usual.read_paths) and declared.job == ""
+    severity: 13
+    action: notify
+    cooldown: 1h
+    reasons: ["{actor.name} read {last_5m.read_paths} different paths within 5 minutes, and a ceremony is no reason for that"]
+    references: [T1555.006]
+    matches: [{declared: {ceremony: true}, operation: read, mount_type: kv, last_5m: {read_paths: 21}}]
+    ignores:
+      - {operation: read, mount_type: kv, last_5m: {read_paths: 21}}
+      - {declared: {ceremony: true}, operation: read, mount_type: kv, last_5m: {read_paths: 20}}
+      - {declared: {ceremony: true}, operation: read, mount_type: system, last_5m: {read_paths: 21}}
+      - {declared: {ceremony: true, job: nightly}, operation: read, mount_type: kv, last_5m: {read_paths: 21}}
 
   # ---- Signals about a credential (family F) ----------------------------------------------------------------------
   - name: token-in-two-networks
@@ -512,19 +536,22 @@ rules:
       - {mount_type: kv, last_10m: {deleted_paths: 10}, declared: {job: cleaner}}
 
   - name: mass-revocation
-    description: Somebody revokes many tokens or leases, or disables many entities. Innocent for a responder who is not declared.
+    description: Somebody revokes many tokens or leases, or disables many entities. Innocent for a responder who is not declared, or who travels.
     row: E6
-    when: last_5m.revocations >= 10 and declared.job == "" and not declared.responder
+    when: last_5m.revocations >= 10 and declared.job == "" and (not declared.responder or outside and new.network_3d)
     severity: 12
     action: notify
     cooldown: 1h
     reasons: ["{actor.name} revoked {last_5m.revocations} tokens, leases or entities within 5 minutes"]
     references: [T1531]
-    matches: [{last_5m: {revocations: 10}}]
+    matches:
+      - {last_5m: {revocations: 10}}
+      - {last_5m: {revocations: 10}, declared: {responder: true}, outside: true, new: {network_3d: true}}
     ignores:
       - {last_5m: {revocations: 9}}
       - {last_5m: {revocations: 10}, declared: {job: ci}}
-      - {last_5m: {revocations: 10}, declared: {responder: true}}
+      - {last_5m: {revocations: 10}, declared: {responder: true}, outside: true}
+      - {last_5m: {revocations: 10}, declared: {responder: true}, new: {network_3d: true}}
 
   - name: wave-of-writes
     description: Somebody overwrites many secrets. Innocent for a rotation.
