@@ -66,6 +66,9 @@ func (s *state) learn(d deed, today uint16) novel {
 	}
 	s.stay(d, found)
 	if len(d.policies) == 0 {
+		if d.origin.Token != 0 { // the entity is known to have none; a login does not tell yet
+			s.Granted = max(s.Granted, 1)
+		}
 		return found
 	}
 	if all := sumOf(d.policies...) + uint64(today); all != s.Granted { // mostly they are those of the last time

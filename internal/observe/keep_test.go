@@ -64,7 +64,7 @@ func TestAPolicyIsNewOnceAnEntityHasOneMore(t *testing.T) {
 	for i, c := range []struct {
 		policies string
 		fresh    bool
-	}{{"", false}, {"app", false}, {"app", false}, {"app team", true}, {"app team", false}, {"team", false}, {"app team", false}} {
+	}{{"", false}, {"app", true}, {"app", false}, {"app team", true}, {"app team", false}, {"team", false}, {"app team", false}} {
 		record := by("t", "10.0.0.1", "vault")
 		record.Auth.IdentityPolicies = strings.Fields(c.policies)
 		if seen := s.does(26*time.Hour, "entity:bob", "", record); seen.New.Policy != c.fresh {

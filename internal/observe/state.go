@@ -8,7 +8,7 @@ type state struct {
 	Day     uint16 // the last one
 	Peaks   [8]peak
 	Forgot  [habits]uint16 // the last day of which a habit of each kind had to be forgotten
-	Granted uint64         // sum of the policies that the entity had last, and of the day
+	Granted uint64         // sum of the policies that the entity had last, and of the day; 0: not known, 1: none so far
 	Lost    int64          // time of the newest act that a bound has dropped
 	Acts    []act          // by time
 	Places  []place

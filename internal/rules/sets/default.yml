@@ -651,6 +651,21 @@ rules:
     matches: [{new: {policy: true, learned: true}}]
     ignores: [{new: {learned: true}}, {new: {policy: true}}, {new: {policy: true, learned: true}, declared: {job: ci}}]
 
+  - name: self-granted-by-identity
+    description: Somebody changes an entity or a group, and minutes later has a new policy himself. Innocent if an administrator joins a new team.
+    when: new.policy and any(signals, .row == "C5") and any(signals, .row == "C4" and .done and .age <= duration("15m"))
+    severity: 13
+    action: notify
+    cooldown: 1h
+    reasons: ["{actor.name} changed an entity or a group, and now has a new policy. It is one of these: {actor.identity_policies}"]
+    references: [T1098.003]
+    matches: [{new: {policy: true}, signals: [{row: C5}, {row: C4, done: true, age: 15m}]}]
+    ignores:
+      - {signals: [{row: C5}, {row: C4, done: true}]}
+      - {new: {policy: true}, signals: [{row: C4, done: true}]}
+      - {new: {policy: true}, signals: [{row: C5}, {row: C4}]}
+      - {new: {policy: true}, signals: [{row: C5, done: true}, {row: C4, done: true, age: 16m}]}
+
   - name: own-entity
     description: Somebody changes his own entity, or tries to. No innocent cause is known.
     row: C4
