@@ -88,6 +88,7 @@ func (c *codec) seen(o *observe.Observations) {
 	numbers(c, &o.Usual.ReadPaths, &o.Usual.Hourly, &o.Usual.Decrypted)
 	n, p := &o.New, &o.Pattern
 	c.flags(&n.Learned, &n.Actor, &n.Path, &n.Mount, &n.Address, &n.Network, &n.Lately, &n.Policy, &n.Client)
+	numbers(c, &n.Secrets)
 	c.flags(&p.TwoNetworks, &p.ListThenRead, &p.Guessed, &p.SelfGranted, &p.TakenOver, &p.Woke, &p.Revoked, &p.Reminted,
 		&p.Survived, &p.OtherCase, &p.WrappedAway, &p.Intercepted, &p.JWTShared, &p.JWTNewActor)
 	numbers(c, &p.JWTSubjects, &p.Surveys, &p.StepDowns, &p.CheckOuts, &p.SecretIDs)

@@ -52,6 +52,7 @@ type deed struct {
 	place    place
 	origin   origin
 	policies []string // of the entity
+	secret   bool     // it reads from a key-value engine, and is not refused
 }
 
 type kind uint8
@@ -89,6 +90,7 @@ func deedOf(d Doing) deed {
 	k := kindOf(record, path)
 	next := deed{place: placeOf(record, path, k), origin: originOf(d), policies: record.Auth.IdentityPolicies}
 	next.act = act{At: record.Time.UnixMicro(), Kind: k, Outcome: outcomes[record.Outcome()], Keys: packed(max(record.Response.Keys, record.Items))}
+	next.secret = k == reading && record.MountType == "kv" && next.Outcome != denied
 	if record.RequestID != "" {
 		next.ID = sumOf(record.RequestID)
 	}

@@ -64,6 +64,9 @@ func (s *state) learn(d deed, today uint16) novel {
 			found |= 1 << of
 		}
 	}
+	if d.secret && found.is(ofPath) && today == s.Day && s.NewSecrets < math.MaxUint16 {
+		s.NewSecrets++
+	}
 	s.stay(d, found)
 	if len(d.policies) == 0 {
 		if d.origin.Token != 0 { // the entity is known to have none; a login does not tell yet
@@ -182,7 +185,7 @@ func (s *state) novelty(a act, today uint16) Novelty {
 	return Novelty{
 		Learned: !within(s.First, today, learnDays), Actor: found&newSubject != 0,
 		Path: found.is(ofPath), Mount: found.is(ofMount), Address: found.is(ofAddress), Network: found.is(ofNetwork), Client: found.is(ofClient), Policy: found&newPolicy != 0,
-		Lately: s.cameLately(a),
+		Lately: s.cameLately(a), Secrets: int(s.NewSecrets),
 	}
 }
 

@@ -49,6 +49,8 @@ type Novelty struct {
 	Lately  bool `json:",omitempty" expr:"network_3d" doc:"The actor has come from this network for less than three days. The network from which it was first seen is new for an hour only."`
 	Policy  bool `json:",omitempty" expr:"policy" doc:"The actor's entity, or one of its groups, has a policy that it did not have before."`
 	Client  bool `json:",omitempty" expr:"client" doc:"The actor has not used this client. The first word of the user agent names the client."`
+
+	Secrets int `json:",omitempty" expr:"secrets_today" doc:"How many new paths of key-value engines the actor has read on this day (UTC). Nothing is new for an actor with more than 128 paths, so the number may be too low."`
 }
 
 // Pattern is what only several records together show.

@@ -115,7 +115,9 @@ func (w *Windows) Add(d Doing) Observations {
 	s := w.touch([2]string{d.Cluster, d.Subject})
 	today := dayOf(d.Record.Time)
 	first := today > s.Day
-	s.Day = max(s.Day, today)
+	if first {
+		s.Day, s.NewSecrets = today, 0
+	}
 	s.prune(d.Accepted.From.Add(-longest).UnixMicro())
 	next := deedOf(d)
 	w.shared.keepPath(next, d.Record)

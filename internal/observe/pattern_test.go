@@ -303,7 +303,8 @@ func TestWhatIsNewIsNewInBothRecordsAndThenForAMonth(t *testing.T) {
 	record := by("t", "10.0.0.1", "vault/1.0")
 	record.RequestID = "r"
 	for i, want := range []Novelty{
-		{Actor: true, Path: true, Mount: true, Address: true, Network: true, Lately: true, Client: true}, {Actor: true, Path: true, Mount: true, Address: true, Network: true, Lately: true, Client: true},
+		{Actor: true, Path: true, Mount: true, Address: true, Network: true, Lately: true, Client: true, Secrets: 1},
+		{Actor: true, Path: true, Mount: true, Address: true, Network: true, Lately: true, Client: true, Secrets: 1},
 	} {
 		if seen := s.does(time.Millisecond, "entity:app", "", record); seen.New != want {
 			t.Errorf("record %d: %+v", i+1, seen.New)
@@ -363,5 +364,26 @@ func TestTheMakerOfATokenIsKnown(t *testing.T) {
 	}
 	if seen := s.does(time.Minute, "accessor:root", "", by("root", "10.0.0.2", "vault")); seen.Maker != "" {
 		t.Errorf("his own: %q", seen.Maker)
+	}
+}
+
+func TestNewSecretsAreCountedForADay(t *testing.T) {
+	t.Parallel()
+	s := newStory()
+	s.at = s.at.Truncate(24 * time.Hour)
+	for i, c := range []struct {
+		after           time.Duration
+		id, path, mount string
+		want            int
+	}{
+		{time.Hour, "a", "secret/data/a", "kv", 1}, {0, "a", "secret/data/a", "kv", 1}, {5 * time.Hour, "b", "secret/data/b", "kv", 2},
+		{time.Hour, "c", "secret/data/a", "kv", 2}, {time.Hour, "d", "sys/mounts", "system", 2},
+		{24 * time.Hour, "e", "secret/data/b", "kv", 0}, {0, "f", "secret/data/c", "kv", 1},
+	} {
+		record := by("t", "10.0.0.1", "vault")
+		record.RequestID, record.Path, record.MountType = c.id, c.path, c.mount
+		if got := s.does(c.after, "entity:bob", "", record).New.Secrets; got != c.want {
+			t.Errorf("record %d: %d, want %d", i, got, c.want)
+		}
 	}
 }

@@ -17,6 +17,7 @@ type state struct {
 
 	ForgotPolicy uint16 // as Forgot, of policies
 	Stays        [4]stay
+	NewSecrets   uint16 // read on the day Day
 }
 
 // maxNumbers bounds the tables of places and origins. There are never more than twice as many as acts, and as many as

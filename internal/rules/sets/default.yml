@@ -404,6 +404,25 @@ rules:
       - {operation: read, outside: true, new: {path: true}, last_1h: {read_paths: 6}, actor: {kind: person}}
       - {operation: read, outside: true, new: {path: true}, last_1h: {read_paths: 6}, actor: {kind: machine}, declared: {job: export}}
 
+  - name: slow-reader
+    description: >
+      Somebody whom the daemon knows well reads more than 25 secrets in a day that he has not read for a month, however slowly. Innocent for
+      a new task, so the severity is too low for a revocation.
+    row: D4
+    when: new.secrets_today > 25 and new.learned and new.path and operation == "read" and declared.job == ""
+    severity: 9
+    action: watch
+    cooldown: 24h
+    reasons: ["{actor.name} read {new.secrets_today} secrets today for the first time in 30 days"]
+    references: [T1555.006]
+    matches: [{operation: read, new: {secrets_today: 26, learned: true, path: true}}]
+    ignores:
+      - {operation: read, new: {secrets_today: 25, learned: true, path: true}}
+      - {operation: read, new: {secrets_today: 26, path: true}}
+      - {operation: read, new: {secrets_today: 26, learned: true}}
+      - {operation: update, new: {secrets_today: 26, learned: true, path: true}}
+      - {operation: read, new: {secrets_today: 26, learned: true, path: true}, declared: {job: nightly}}
+
   - name: list-then-read
     description: Somebody lists the folders of a mount, and reads most of the secrets in them. Innocent for migration tools.
     row: D2
