@@ -1048,6 +1048,29 @@ rules:
       - {pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C1}]}
       - {pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C10, age: 11m}]}
 
+  - name: machine-in-other-hands
+    description: >
+      Somebody uses the identity of a well-known machine by hand, from a new network outside the declared ones. He tries many paths that it
+      may not use, or makes credentials that outlive the token. With orphan tokens he could spread a sweep so that no count sees it.
+    when: >
+      outside and new.network_3d and any(signals, .rule == "machine-by-hand-elsewhere" and .age <= duration("1h"))
+      and any(signals, (.row in ["C9", "C10"] and .done or .row == "D3") and .age == duration("0s"))
+    severity: 13
+    action: revoke
+    cooldown: 10m
+    reasons: ["somebody at {address}, outside the declared networks, uses the identity of the machine {actor.name} by hand, and searches or makes credentials"]
+    references: [T1078.004]
+    matches:
+      - {outside: true, new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere, age: 1h}, {row: C10, done: true}]}
+      - {outside: true, new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere}, {row: D3}]}
+    ignores:
+      - {new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere}, {row: D3}]}
+      - {outside: true, signals: [{rule: machine-by-hand-elsewhere}, {row: D3}]}
+      - {outside: true, new: {network_3d: true}, signals: [{rule: machine-outside}, {row: D3}]}
+      - {outside: true, new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere, age: 61m}, {row: D3}]}
+      - {outside: true, new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere}, {row: C10}]}
+      - {outside: true, new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere}, {row: D3, age: 1m}]}
+
   - name: successor-revoked
     description: The reason for a revocation holds for the token that follows it.
     when: pattern.reminted and any(signals, .rule == "successor-token" and .age == duration("0s"))
