@@ -123,6 +123,18 @@ func (list *ids) UnmarshalJSON(text []byte) error {
 // readsOnly is how operators describe a job that changes nothing.
 var readsOnly = regexp.MustCompile(`^(lists and )?reads? (all of )?\S+$`)
 
+// administers is how they describe a job that works in one place below sys/.
+var administers = regexp.MustCompile(`^(?:reads?|writes?) (sys/[\w/-]*\w)/?\*?$`)
+
+// pathsIn are the paths that the description of a job names. Those of secrets are not taken: a changed story has other
+// mounts, and the same description.
+func pathsIn(does string) []declared.Path {
+	if found := administers.FindStringSubmatch(does); found != nil {
+		return []declared.Path{declared.Path(found[1] + "*")}
+	}
+	return nil
+}
+
 // texts is one text or several.
 type texts []string
 
@@ -211,6 +223,9 @@ func (t told) configured() (declared.Declared, error) {
 				path += "*"
 			}
 			next.Paths = append(next.Paths, declared.Path(path))
+		}
+		if len(next.Paths) == 0 {
+			next.Paths = pathsIn(job.Does)
 		}
 		d.Jobs = append(d.Jobs, next)
 	}
