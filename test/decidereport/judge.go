@@ -16,6 +16,7 @@ type verdict struct {
 	name, kind string
 	expected   string
 	reached    bool
+	unbounded  bool              // the record by which to decide was cut or raised no alert, so any time counts
 	over       string            // what went too far; empty: nothing
 	highest    *pipeline.Decided // the first decision of the highest rung about the story's subject, else about anybody
 	waited     time.Duration     // from the record that led to the least that was wanted to its decision
@@ -28,9 +29,10 @@ func judge(known truth, steps []step, verbose bool) verdict {
 	want := known.Expect
 	v := verdict{name: known.Scenario, kind: known.Kind, expected: fmt.Sprintf("%s to %s", want.Min, want.Max), matched: make(map[string]bool)}
 	last := len(steps) - 1
+	v.unbounded = want.By != ""
 	for i, s := range steps {
 		if s.alert.Record != nil && s.alert.Record.RequestID == want.By && want.By != "" {
-			last = i
+			last, v.unbounded = i, false
 		}
 	}
 	for i, s := range steps {
@@ -84,11 +86,16 @@ func (e expect) about(d pipeline.Decided) bool {
 	return d.Alert.Record != nil && d.Alert.Record.RemoteAddress != "" && d.Alert.Record.RemoteAddress == e.Subject.Address
 }
 
-// bystander names a token that must not be touched, and that a step has stopped: itself, its maker or its entity.
+// bystander names a token that a step has stopped against its bound: itself, its maker or its entity.
 func (e expect) bystander(s step) string {
 	for _, accessor := range e.Never {
 		if action, hit := s.hit[accessor]; hit {
 			return fmt.Sprintf("%s stops token %s, which must not be touched", action, accessor)
+		}
+	}
+	for _, special := range e.MaxFor {
+		if action := s.hit[special.Accessor]; action > special.Max {
+			return fmt.Sprintf("%s stops token %s, at most %s", action, special.Accessor, special.Max)
 		}
 	}
 	return ""
@@ -129,6 +136,9 @@ func (v verdict) String() string {
 				fmt.Fprintf(&out, "%s%s", map[bool]string{true: ", "}[i > 0], held.Guard)
 			}
 		}
+	}
+	if v.unbounded {
+		out.WriteString("; no alert shows the record in expect.by, so the whole story counts")
 	}
 	if v.waited > 0 {
 		fmt.Fprintf(&out, "; decided within %s", v.waited.Round(100*time.Microsecond))
