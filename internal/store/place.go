@@ -114,14 +114,36 @@ func InUse(dir string) bool {
 	return false
 }
 
+// openedFile is one of the files of the database, as it was opened.
+type openedFile struct {
+	path string
+	is   inode
+}
+
+type inode struct{ device, number uint64 }
+
+// inodeAt asks for no timestamps. Once somebody has read them, Linux 6.13 and later give the file a new one at its next
+// write, and the sync behind that write has more to do (Documentation/filesystems/multigrain-ts.rst).
+func inodeAt(path string) (inode, error) {
+	var lean unix.Statx_t
+	if unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_INO, &lean) == nil {
+		return inode{unix.Mkdev(lean.Dev_major, lean.Dev_minor), lean.Ino}, nil
+	}
+	var whole unix.Stat_t // Linux before 4.11 has no statx, and some containers refuse it
+	if err := unix.Stat(path, &whole); err != nil {
+		return inode{}, &fs.PathError{Op: "stat", Path: path, Err: err}
+	}
+	return inode{whole.Dev, whole.Ino}, nil
+}
+
 // remember notes which files the database consists of.
 func (s *Store) remember() error {
 	for _, path := range []string{s.path, s.path + "-wal"} {
-		info, err := os.Stat(path)
+		is, err := inodeAt(path)
 		if err != nil {
 			return err
 		}
-		s.files = append(s.files, info)
+		s.files = append(s.files, openedFile{path, is})
 	}
 	return nil
 }
@@ -129,13 +151,9 @@ func (s *Store) remember() error {
 // inPlace returns ErrMoved where the files are not at their place any more. SQLite does not notice that: it goes on
 // with the files that it has open, and what it writes would be lost with the process.
 func (s *Store) inPlace() error {
-	for i, path := range []string{s.path, s.path + "-wal"} {
-		if i >= len(s.files) { // it is just being opened
-			return nil
-		}
-		now, err := os.Stat(path)
-		if err != nil || !os.SameFile(now, s.files[i]) {
-			return fmt.Errorf("%w (%s): move the store folder back with all its files, or restart the daemon, which then begins with what is there now", ErrMoved, path)
+	for _, f := range s.files {
+		if now, err := inodeAt(f.path); err != nil || now != f.is {
+			return fmt.Errorf("%w (%s): move the store folder back with all its files, or restart the daemon, which then begins with what is there now", ErrMoved, f.path)
 		}
 	}
 	return nil

@@ -29,7 +29,7 @@ type Store struct {
 	writerPool *sql.DB // has no other connection
 	reader     *sql.DB
 	path       string
-	files      []os.FileInfo // those of the database, as they were opened
+	files      []openedFile
 	locks      []*os.File
 
 	answers  answers
