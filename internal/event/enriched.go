@@ -111,7 +111,7 @@ func actorOf(id identity.Identity) *Actor {
 		Token: Token{
 			Type: id.Token.Type, DisplayName: id.Token.DisplayName, Namespace: id.Token.Namespace, Path: id.Token.Path, State: string(id.Token.State),
 			Created: stamp(id.Token.Created), Expires: stamp(id.Token.Expires),
-			TTLSeconds: int64(id.Token.TTL.Seconds()), Orphan: id.Token.Orphan, Metadata: pairsOf(id.Token.Metadata),
+			TTLSeconds: int64(id.Token.TTL), Orphan: id.Token.Orphan, Metadata: pairsOf(id.Token.Metadata),
 		},
 		Policies: Policies{All: id.Policies.All, Token: id.Policies.Token, Identity: id.Policies.Identity},
 	}

@@ -97,7 +97,7 @@ func lifetimeText(t Token) string {
 	for _, long := range []struct {
 		word string
 		d    time.Duration
-	}{{"ttl", t.TTL}, {"explicit max ttl", t.ExplicitMaxTTL}, {"period", t.Period}} {
+	}{{"ttl", t.TTL.Duration()}, {"explicit max ttl", t.ExplicitMaxTTL.Duration()}, {"period", t.Period.Duration()}} {
 		if long.d > 0 {
 			words = append(words, long.word+" "+long.d.String())
 		}

@@ -11,8 +11,8 @@ func TestAnIdentityForAPersonBeginsWithItsPowers(t *testing.T) {
 	who := Identity{
 		V: Version, Rung: RungAccessor, Confidence: Confirmed, At: time.Unix(1795500000, 0), Accessor: "abc",
 		Token: Token{
-			Type: "service", DisplayName: "token-x\x1b[31m", Path: "auth/token/create", TTL: 90 * time.Minute, ExplicitMaxTTL: 24 * time.Hour,
-			Period: time.Hour, Renewable: true, UsesLeft: 2, BoundCIDRs: []string{"10.0.0.0/8"}, State: StateLive,
+			Type: "service", DisplayName: "token-x\x1b[31m", Path: "auth/token/create", TTL: 5400, ExplicitMaxTTL: 86400,
+			Period: 3600, Renewable: true, UsesLeft: 2, BoundCIDRs: []string{"10.0.0.0/8"}, State: StateLive,
 			Metadata: map[string]string{"owner": `alice", "powers"="none`},
 		},
 		Entity:   &Entity{ID: "e-1", Aliases: []Alias{{Name: "bob", Mount: "auth/userpass/", MountType: "userpass"}}, InheritedGroups: []Group{{ID: "g-1"}}},

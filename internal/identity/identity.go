@@ -4,7 +4,6 @@
 package identity
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 )
@@ -138,50 +137,28 @@ type Token struct {
 	Path           string            `json:"path,omitempty"`      // how it came to be: auth/userpass/login/bob, auth/token/create
 	Created        time.Time         `json:"created,omitzero"`
 	Expires        time.Time         `json:"expires,omitzero"`
-	TTL            time.Duration     `json:"-"` // what was left when Vault was asked; in JSON ttl_s, in seconds
-	ExplicitMaxTTL time.Duration     `json:"-"` // explicit_max_ttl_s
-	Period         time.Duration     `json:"-"` // period_s
 	Orphan         bool              `json:"orphan,omitempty"`
 	Renewable      bool              `json:"renewable,omitempty"`
 	UsesLeft       int               `json:"uses_left,omitempty"` // 0: unlimited
 	BoundCIDRs     []string          `json:"bound_cidrs,omitempty"`
 	Metadata       map[string]string `json:"metadata,omitempty"`
 	State          State             `json:"state"`
+	TTL            Seconds           `json:"ttl_s,omitempty"` // what was left when Vault was asked
+	ExplicitMaxTTL Seconds           `json:"explicit_max_ttl_s,omitempty"`
+	Period         Seconds           `json:"period_s,omitempty"`
 
 	// Mark tells batch tokens apart, which have no accessor. It is a sum of what the audit device wrote.
 	Mark string `json:"-"`
 }
 
-// plainToken is a Token without its methods, so that encoding/json goes by its fields.
-type plainToken Token
+// Seconds is a duration in whole seconds, as Vault has them.
+type Seconds int64
 
-// tokenJSON is a Token's JSON form: durations are whole seconds, as Vault has them.
-type tokenJSON struct {
-	plainToken
-	TTL            int64 `json:"ttl_s,omitempty"`
-	ExplicitMaxTTL int64 `json:"explicit_max_ttl_s,omitempty"`
-	Period         int64 `json:"period_s,omitempty"`
-}
+// SecondsOf drops what is less than a second.
+func SecondsOf(d time.Duration) Seconds { return Seconds(d / time.Second) }
 
-// MarshalJSON writes durations as whole seconds.
-func (t Token) MarshalJSON() ([]byte, error) {
-	return json.Marshal(tokenJSON{plainToken(t), seconds(t.TTL), seconds(t.ExplicitMaxTTL), seconds(t.Period)})
-}
-
-// UnmarshalJSON reads what MarshalJSON wrote.
-func (t *Token) UnmarshalJSON(text []byte) error {
-	var read tokenJSON
-	if err := json.Unmarshal(text, &read); err != nil {
-		return err
-	}
-	*t = Token(read.plainToken)
-	t.TTL, t.ExplicitMaxTTL, t.Period = duration(read.TTL), duration(read.ExplicitMaxTTL), duration(read.Period)
-	return nil
-}
-
-func seconds(d time.Duration) int64 { return int64(d / time.Second) }
-
-func duration(seconds int64) time.Duration { return time.Duration(seconds) * time.Second }
+// Duration is the same as a time.Duration.
+func (s Seconds) Duration() time.Duration { return time.Duration(s) * time.Second }
 
 // Entity is the person or machine behind the token, as Vault's identity store knows it.
 type Entity struct {

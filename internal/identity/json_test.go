@@ -12,7 +12,7 @@ import (
 func TestDurationsAreSecondsInJSON(t *testing.T) {
 	t.Parallel()
 	token := Token{
-		Type: "service", TTL: 90 * time.Minute, ExplicitMaxTTL: 24 * time.Hour, Period: time.Hour, Orphan: true, UsesLeft: 3,
+		Type: "service", TTL: 5400, ExplicitMaxTTL: 86400, Period: 3600, Orphan: true, UsesLeft: 3,
 		Created: time.Unix(1795500000, 0).UTC(), Metadata: map[string]string{"username": "bob"}, State: StateLive,
 	}
 	text, err := json.Marshal(Identity{V: Version, Rung: RungAccessor, Confidence: Confirmed, Token: token})

@@ -116,7 +116,7 @@ func nobody(record *alert.Record, acting alert.Acting) identity.Reason {
 
 func recordedToken(auth alert.Auth) identity.Token {
 	token := identity.Token{
-		Type: auth.TokenType, DisplayName: auth.DisplayName, Created: auth.IssueTime, TTL: auth.TokenTTL,
+		Type: auth.TokenType, DisplayName: auth.DisplayName, Created: auth.IssueTime, TTL: identity.SecondsOf(auth.TokenTTL),
 		UsesLeft: auth.RemainingUses, Metadata: auth.Metadata, State: identity.StateUnknown,
 	}
 	if !auth.IssueTime.IsZero() && auth.TokenTTL > 0 {

@@ -96,7 +96,7 @@ func TestRawAccessorIsLookedUp(t *testing.T) {
 	want := identity.Identity{
 		V: identity.Version, Rung: identity.RungAccessor, Confidence: identity.Confirmed, Accessor: bob,
 		Token: identity.Token{
-			Type: "service", DisplayName: "userpass-bob", Path: "auth/userpass/login/bob", State: identity.StateLive, TTL: time.Hour,
+			Type: "service", DisplayName: "userpass-bob", Path: "auth/userpass/login/bob", State: identity.StateLive, TTL: 3600,
 			Created: time.Unix(1795500000, 0).UTC(), Expires: time.Date(2026, 11, 24, 15, 0, 0, 0, time.UTC), Orphan: true, Renewable: true,
 			Metadata: map[string]string{"username": "bob"},
 		},
@@ -149,7 +149,7 @@ func TestEveryKindOfTokenAndRung(t *testing.T) {
 		{"periodic, bound to an address", func(f *vaultfake.Server) {
 			f.Token("p", map[string]any{"period": 3600, "bound_cidrs": []string{"10.0.0.0/8"}, "explicit_max_ttl": 7200})
 		}, read("p", ""), identity.RungAccessor, identity.Confirmed, "", identity.StateLive, func(id identity.Identity) bool {
-			return id.Token.Period == time.Hour && id.Token.ExplicitMaxTTL == 2*time.Hour && id.Token.BoundCIDRs[0] == "10.0.0.0/8"
+			return id.Token.Period == 3600 && id.Token.ExplicitMaxTTL == 7200 && id.Token.BoundCIDRs[0] == "10.0.0.0/8"
 		}},
 		{"revoked, with entity", bobs, read("revoked", bobEntity), identity.RungEntity, identity.Confirmed, identity.ReasonGone, identity.StateGone,
 			func(id identity.Identity) bool { return id.Name() == "bob" && id.Accessor == "revoked" }},
