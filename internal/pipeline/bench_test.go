@@ -77,8 +77,8 @@ func inTurns(turns int, one, other turn) (ofOne, ofOther float64) {
 	return ofOne, ofOther
 }
 
-// fakes makes batches of alerts as different as real ones are: one read after the other by 200 tokens. The text is that
-// of a recorded alert, with its ids exchanged.
+// fakes makes batches of alerts as different as real ones are: one read after the other by 200 tokens, a millisecond
+// apart. The text is that of a recorded alert, with its ids and its time exchanged.
 type fakes struct {
 	line string
 	size int // alerts of a batch
@@ -104,11 +104,13 @@ func (f *fakes) batch() Batch {
 	}
 	id := between(f.line[strings.Index(f.line, `\"request\":`):], `\"id\":\"`, request)
 	token := between(f.line, `\"accessor\":\"`, accessor)
+	stamp := between(f.line, `"timestamp":"`, len(alert.TimeLayout))
 	batch := Batch{Source: "alerts", Bookmark: fmt.Sprintf("%d", f.n)}
 	for range f.size {
 		f.n++
 		text := strings.ReplaceAll(f.line, id, fmt.Sprintf("%016d", f.n))
 		text = strings.ReplaceAll(text, token, fmt.Sprintf("%024d", f.n%200))
+		text = strings.Replace(text, stamp, recordedAt.Add(time.Duration(f.n)*time.Millisecond-10*time.Minute).Format(alert.TimeLayout), 1)
 		batch.Lines = append(batch.Lines, Line{Source: "alerts", Text: []byte(text)})
 	}
 	return batch
