@@ -30,7 +30,7 @@ type job struct {
 	settled    []alert.Key // alerts that were left to a response, and are not any more once this is kept
 
 	dry          bool           // only decisions are wanted: nothing is kept
-	rows         []unwritten    // of decided alerts
+	unattended   bool           // nobody reads the decisions in result, which are 4 kB each
 	echoes       []*alert.Alert // events of ours that are back
 	lines, bytes int            // that were read
 	backlog      bool           // the batch is full, and more lines wait behind it
@@ -102,7 +102,11 @@ func (p *Pipeline) prepare(ctx context.Context, j *job) error {
 // decideBatch decides about every alert and gathers what follows. It cannot fail: what it needs was read before.
 func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	j.commit.At = snap.now
-	j.result.Decided = slices.Grow(j.result.Decided, len(j.identified))
+	if j.dry {
+		j.result.Decided = make([]Decided, 0, len(j.identified))
+	} else {
+		j.commit.Alerts = make([]store.Alert, 0, len(j.identified))
+	}
 	for _, echo := range j.echoes {
 		j.commit.Seen = append(j.commit.Seen, echo.Own.EventID)
 	}
@@ -112,6 +116,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	for _, a := range j.foreign {
 		escalation.Disown(p.windows, a.Alert)
 	}
+	d := new(Decided) // one after the other
 	for _, identified := range j.identified {
 		switch {
 		case p.addOwn(j, identified):
@@ -120,16 +125,16 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		case identified.before != nil:
 			p.addLate(j, identified, snap)
 		default:
-			d := p.decide(p.observe(identified), snap)
-			p.addDecided(j, &d, snap)
+			*d = p.decide(p.observe(identified), snap)
+			p.addDecided(j, d, snap)
 			if !j.dry {
-				p.addNewcomer(&d, snap)
-				p.addForeignSeal(&d, snap)
+				p.addNewcomer(d, snap)
+				p.addForeignSeal(d, snap)
 			}
-			p.prove(j, &d, snap)
-			p.awaitProof(&d)
+			p.prove(j, d, snap)
+			p.awaitProof(d)
 			if !j.dry {
-				p.leaveToResponse(d)
+				p.leaveToResponse(*d)
 			}
 		}
 	}
@@ -152,7 +157,6 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	p.reportDropped(j, snap.now)
 	p.addWaits(j)
 	p.addFindings(j)
-	p.addRows(j)
 	j.result.Events, j.result.Intents = len(j.commit.Events), len(j.commit.Intents)
 }
 
@@ -190,11 +194,10 @@ func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 	}
 }
 
-// decided takes a decided alert into the result, and reports it. Its row is written when all of the batch are decided.
+// decided gathers the row of a decided alert, and reports it.
 func (p *Pipeline) decided(j *job, d *Decided, row rowKind) {
-	j.rows = append(j.rows, unwritten{len(j.result.Decided), row})
-	j.result.Decided = append(j.result.Decided, *d)
-	p.report(&j.result.Decided[len(j.result.Decided)-1])
+	p.addRow(j, d, row)
+	p.report(d)
 }
 
 func encodeFailure(d *Decided, err error) report.Entry {

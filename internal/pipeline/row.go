@@ -2,7 +2,6 @@ package pipeline
 
 import (
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/goccy/go-json"
@@ -11,7 +10,6 @@ import (
 	"custom-vault/internal/grounds"
 	"custom-vault/internal/report"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wait"
 )
 
 // rowKind says what becomes of a decided alert's row.
@@ -23,40 +21,31 @@ const (
 	foreignRow         // of a line from no source
 )
 
-// unwritten is a decided alert whose row is still to be written.
-type unwritten struct {
-	decided int // its place in the result
-	kind    rowKind
-}
-
-// addRows writes down the decisions of a batch, on all processors: for most alerts that is more work than to decide.
-// What cannot be written down is logged and left out: the rest of the alert, and all that come behind it, must not wait
-// for that.
-func (p *Pipeline) addRows(j *job) {
-	rows, errs := make([]store.Alert, len(j.rows)), make([]error, len(j.rows))
-	wait.All(len(j.rows), func(i int) {
-		rows[i], errs[i] = j.result.Decided[j.rows[i].decided].row(p.deps.Rules.Hash())
-	})
-	j.commit.Alerts = slices.Grow(j.commit.Alerts, len(rows))
-	for i, row := range rows {
-		if errs[i] != nil {
-			p.report(encodeFailure(&j.result.Decided[j.rows[i].decided], errs[i]))
-		}
-		switch j.rows[i].kind {
-		case lateRow:
-			j.commit.Late = append(j.commit.Late, store.LateDecision{
-				Key: row.Key, Subject: row.Subject, Incident: row.Incident, Decision: row.Decision, Identity: row.Identity, Grounds: row.Grounds,
-			})
-			continue
-		case foreignRow:
-			row.Outcome = "foreign"
-		case firstRow:
-		}
-		j.commit.Alerts = append(j.commit.Alerts, row)
+// addRow writes a decision down, while all that it went by is still in the processor's cache. What cannot be written
+// down is logged and left out: the rest of the alert, and all that come behind it, must not wait for that.
+func (p *Pipeline) addRow(j *job, d *Decided, kind rowKind) {
+	if !j.unattended {
+		j.result.Decided = append(j.result.Decided, *d)
 	}
-	if len(rows) > 0 {
-		p.addRules(j)
+	if j.dry {
+		return
 	}
+	row, err := d.row(p.deps.Rules.Hash())
+	if err != nil {
+		p.report(encodeFailure(d, err))
+	}
+	p.addRules(j)
+	switch kind {
+	case lateRow:
+		j.commit.Late = append(j.commit.Late, store.LateDecision{
+			Key: row.Key, Subject: row.Subject, Incident: row.Incident, Decision: row.Decision, Identity: row.Identity, Grounds: row.Grounds,
+		})
+		return
+	case foreignRow:
+		row.Outcome = "foreign"
+	case firstRow:
+	}
+	j.commit.Alerts = append(j.commit.Alerts, row)
 }
 
 // row is what the store keeps of the alert; on an error what could not be encoded is missing from it.

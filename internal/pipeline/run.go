@@ -59,7 +59,6 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 	defer ticks.Stop()
 	polls := time.NewTicker(p.pollEvery)
 	defer polls.Stop()
-	var room []Decided // used again for each batch: 4 kB for each alert
 	for ctx.Err() == nil && reading.Err() == nil {
 		p.report(Heartbeat{})
 		select {
@@ -67,10 +66,8 @@ func (p *Pipeline) Run(ctx context.Context, sources ...Source) error {
 			admitOthers()
 			j.backlog = j.full() && j.Until.IsZero()
 			behind := p.catchingUp.Load()
-			j.result.Decided = room
+			j.unattended = true
 			p.processWithRetry(ctx, j)
-			clear(j.result.Decided)
-			room = j.result.Decided[:0]
 			if behind && !p.catchingUp.Load() { // a daemon that crashes again and again may not live until the first tick
 				p.decideLeft(ctx)
 			}
