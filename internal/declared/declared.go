@@ -166,9 +166,12 @@ func (d *Declared) attends(record *alert.Record, c Ceremony) bool {
 	if len(c.Networks) > 0 {
 		return d.comesFrom(record, c.Networks)
 	}
-	keys := strings.HasPrefix(record.Path, "sys/generate-root/") || strings.HasPrefix(record.Path, "sys/rekey/")
-	return (keys || slices.Contains(record.Auth.Policies, "root")) && !d.PlaceOf(record).Outside
+	return (keyPaths.MatchString(record.Path) || slices.Contains(record.Auth.Policies, "root")) && !d.PlaceOf(record).Outside
 }
+
+// keyPaths are where unseal keys and recovery keys are used: the paths of rows B3 and B4 in docs/detections.md.
+var keyPaths = regexp.MustCompile(`^sys/(namespaces/.+/)?(generate-root(-token)?|generate-recovery-token|` +
+	`replication/dr/secondary/generate-operation-token|rekey(-recovery-key)?|rotate/(root|recovery))(/|$)`)
 
 // keyWork begins the lines of the server's log about work with unseal keys.
 var keyWork = []string{"root generation ", "rekey ", "security barrier rekeyed"}

@@ -101,6 +101,10 @@ func TestACeremonyWithoutNetworksHasItsKeysAndRootTokens(t *testing.T) {
 	}{
 		{"sys/generate-root/update", "", "10.40.2.60", true}, {"sys/audit/old", "root", "10.20.0.1", true},
 		{"sys/generate-root/update", "", "203.0.113.7", false}, {"sys/audit/old", "root", "203.0.113.7", false}, {"sys/audit/old", "admin", "10.40.2.60", false},
+		{"sys/generate-root-token/update", "", "10.40.2.60", true}, {"sys/rekey-recovery-key/init", "", "10.40.2.60", true},
+		{"sys/generate-recovery-token/attempt", "", "10.40.2.60", true}, {"sys/namespaces/a/generate-root/update", "", "10.40.2.60", true},
+		{"sys/replication/dr/secondary/generate-operation-token/update", "", "10.40.2.60", true},
+		{"sys/rotate/recovery/update", "", "10.40.2.60", true}, {"sys/rotate/config", "", "10.40.2.60", false},
 	} {
 		record := request(c.path, c.from, now)
 		record.Auth.Policies = []string{c.policy}
