@@ -161,12 +161,15 @@ func (d *Declared) Of(who identity.Identity, record *alert.Record) Known {
 }
 
 // attends reports whether a request came from where a ceremony takes place. One that names no network has the requests
-// with unseal keys and root tokens that do not come from outside: no name could tie these to it.
+// with unseal keys and new root tokens that do not come from outside: no name could tie these to it. An older root
+// token can be named by its accessor.
 func (d *Declared) attends(record *alert.Record, c Ceremony) bool {
 	if len(c.Networks) > 0 {
 		return d.comesFrom(record, c.Networks)
 	}
-	return (keyPaths.MatchString(record.Path) || slices.Contains(record.Auth.Policies, "root")) && !d.PlaceOf(record).Outside
+	made := record.Auth.IssueTime
+	newRoot := slices.Contains(record.Auth.Policies, "root") && (made.IsZero() || !made.Before(c.From))
+	return (keyPaths.MatchString(record.Path) || newRoot) && !d.PlaceOf(record).Outside
 }
 
 // keyPaths are where unseal keys and recovery keys are used: the paths of rows B3 and B4 in docs/detections.md.

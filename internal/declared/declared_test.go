@@ -114,6 +114,19 @@ func TestACeremonyWithoutNetworksHasItsKeysAndRootTokens(t *testing.T) {
 	}
 }
 
+func TestACeremonyWithoutNetworksHasNoOlderRootToken(t *testing.T) {
+	t.Parallel()
+	d := declaration()
+	d.Ceremonies[0].Networks = nil
+	for after, want := range map[time.Duration]bool{0: true, -time.Second: false} {
+		record := request("sys/audit/old", "10.20.0.1", now)
+		record.Auth.Policies, record.Auth.IssueTime = []string{"root"}, d.Ceremonies[0].From.Add(after)
+		if got := d.Of(identity.Identity{}, record); got.Ceremony != want {
+			t.Errorf("made %v after the beginning: %+v", after, got)
+		}
+	}
+}
+
 func TestPlaces(t *testing.T) {
 	t.Parallel()
 	d := declaration()
