@@ -83,7 +83,6 @@ func (f *Findings) Of(cluster, subject string, at time.Time) Past {
 	for _, each := range f.clusters[cluster] {
 		around = append(around, each...)
 	}
-	excuseEchoes(around)
 	past.Around = shown(around, subject, at, maxAround)
 	return past
 }
@@ -92,15 +91,35 @@ func (f *Findings) Of(cluster, subject string, at time.Time) Past {
 const echoWithin = time.Minute
 
 // excuseEchoes excuses the lines of the server's log that tell of excused work, since they name nobody themselves.
-// Whoever does the same meanwhile has an audit record of his own.
-func excuseEchoes(found []finding) {
-	for i, line := range found {
-		if line.subject == "" && slices.ContainsFunc(found, func(work finding) bool {
+// Whoever does the same meanwhile has an audit record of his own. The excuse is kept with the line, since later work of
+// the same subject takes the place of this one.
+func (f *Findings) excuseEchoes(cluster, row string) {
+	excuse := func(lines []finding) (changed bool) {
+		for i, line := range lines {
+			if line.subject == "" && line.Row == row && !line.Excused && f.echoes(cluster, line) {
+				lines[i].Excused, changed = true, true
+			}
+		}
+		return changed
+	}
+	for _, each := range f.clusters[cluster] {
+		excuse(each)
+	}
+	if nobody := f.subjects[cluster+"\x00"]; nobody != nil && excuse(nobody.signals) { // what a store keeps of them
+		f.changed[nobody.key] = nobody
+	}
+}
+
+// echoes reports whether a line tells of excused work.
+func (f *Findings) echoes(cluster string, line finding) bool {
+	for _, each := range f.clusters[cluster] {
+		if slices.ContainsFunc(each, func(work finding) bool {
 			return work.Excused && work.Done && work.subject != "" && work.Row == line.Row && work.at.Sub(line.at).Abs() <= echoWithin
 		}) {
-			found[i].Excused = true
+			return true
 		}
 	}
+	return false
 }
 
 // shown gives the gravest of what was found, in an order that depends on nothing else.
@@ -133,6 +152,9 @@ func (f *Findings) Keep(cluster, subject string, at time.Time, signals []Signal,
 	f.kept -= len(found.signals) + len(found.asked)
 	for _, signal := range signals {
 		found.signals = keepFinding(found.signals, finding{signal, subject, at}, maxFound, sameRule)
+		if signal.Excused || subject == "" {
+			f.excuseEchoes(cluster, signal.Row)
+		}
 	}
 	for _, next := range asked {
 		found.asked = keep(found.asked, next, maxFound, func(a, b Asked) bool { return a.Rule == b.Rule && a.Act == b.Act && a.Token == b.Token })

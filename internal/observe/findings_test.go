@@ -44,6 +44,22 @@ func TestWhatIsFoundAgainIsOneSignal(t *testing.T) {
 	}
 }
 
+func TestAnExcusedLineIsExcusedAfterARestart(t *testing.T) {
+	t.Parallel()
+	work := []Signal{{Rule: "record", Row: "A1", Severity: 14, Done: true, Excused: true}}
+	f, restarted := NewFindings(), NewFindings()
+	f.Keep("prod", "", start, []Signal{{Rule: "line", Row: "A1", Severity: 14, Done: true}}, nil)
+	f.TakeChanged()
+	f.Keep("prod", "job", start, work, nil)
+	f.Keep("prod", "job", start.Add(2*echoWithin), work, nil)
+	for _, kept := range f.TakeChanged() {
+		restarted.Restore(kept)
+	}
+	if around := restarted.Of("prod", "bob", start.Add(3*echoWithin)).Around; len(around) != 2 || !around[0].Excused || !around[1].Excused {
+		t.Errorf("%+v", around)
+	}
+}
+
 func TestAnAttemptHidesNothingThatWasDone(t *testing.T) {
 	t.Parallel()
 	done := signal("x", 14)

@@ -160,6 +160,29 @@ func TestTheServersLineAboutExcusedWorkIsNoSign(t *testing.T) {
 	}
 }
 
+// logged is the alert about a line that the server's log has now.
+func logged(w *world, what detection, message string) string {
+	return fmt.Sprintf(`{"timestamp":%[1]q,"rule":{"level":%d,"description":"d","id":%q,"groups":["vault","vault_%s"]},`+
+		`"agent":{"id":"001","name":"vault-1"},"manager":{"name":"m"},"id":"1.1","decoder":{"name":"vault-operational"},"location":"/var/log/vault/vault.log",`+
+		`"full_log":"%[1]s [INFO]  core: %[5]s"}`, w.clock.now().Format(alert.TimeLayout), what.level, what.rule, what.row, message)
+}
+
+// Vault allows the removal of a device that is gone, and its log says nothing then.
+func TestTheServersLineStaysExcusedWhenTheWorkIsRepeated(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(cfg *config.Config) {
+		cfg.Decide.Rules, cfg.Declared.Jobs = config.RuleSets{"default"}, []declared.Job{{Name: "terraform", Entity: "admin"}}
+	})
+	w.deps.Resolver = new(staff)
+	w.handle(t, doing{who: "admin", what: removesAudit}.line(w))
+	w.handle(t, logged(w, detection{rule: "100701", row: "a1", level: 14}, "disabled audit backend: path=old/"))
+	w.handle(t, doing{2 * time.Minute, "admin", removesAudit, 0}.line(w))
+	w.handle(t, doing{time.Minute, "root", addsPlugin, 0}.line(w))
+	if n := len(w.intents(t)); n != 0 {
+		t.Errorf("seals: %d", n)
+	}
+}
+
 func TestWorkIsExcusedWhenVaultNamesAProtectedActorLate(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(cfg *config.Config) {
