@@ -183,6 +183,21 @@ func TestTheServersLineStaysExcusedWhenTheWorkIsRepeated(t *testing.T) {
 	}
 }
 
+func TestARefusedAuditDeviceIsNoPairWithAnOldPlugin(t *testing.T) {
+	t.Parallel()
+	for apart, seals := range map[time.Duration]int{5 * time.Minute: 1, 8 * time.Hour: 0} {
+		w := newWorld(t, func(cfg *config.Config) { cfg.Decide.Rules = config.RuleSets{"default"} })
+		w.deps.Resolver = new(staff)
+		w.handle(t, doing{who: "root", what: addsPlugin}.line(w))
+		w.clock.pass(apart)
+		w.handle(t, logged(w, detection{rule: "100704", row: "a3", level: 13}, "enable audit mount failed"))
+		w.handle(t, doing{time.Minute, "root", readsAsRoot, 0}.line(w))
+		if n := len(w.intents(t)); n != seals {
+			t.Errorf("%v apart: seals: %d, want %d", apart, n, seals)
+		}
+	}
+}
+
 func TestWorkIsExcusedWhenVaultNamesAProtectedActorLate(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(cfg *config.Config) {

@@ -1204,16 +1204,19 @@ rules:
     when: >
       any(around, .row == "C11" and .done and .same) and any(around, .row == "A3")
       and any(around, .row == "A3" and .age <= duration("15m") or .row == "A2" and .same)
+      and any(around, .same and (.row == "C11" and .done and .age <= duration("15m") or .row == "A2"))
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody tried to make an audit device write a program, and somebody registered a plugin"]
     references: [T1059, CVE-2025-6000]
     matches:
-      - {around: [{row: A3, age: 15m}, {row: C11, done: true, same: true}]}
-      - {around: [{row: A3, age: 7h}, {row: A2, same: true, age: 7h}, {row: C11, done: true, same: true}]}
+      - {around: [{row: A3, age: 15m}, {row: C11, done: true, same: true, age: 15m}]}
+      - {around: [{row: A3, age: 7h}, {row: A2, same: true, age: 7h}, {row: C11, done: true, same: true, age: 1h}]}
     ignores:
       - {around: [{row: A3, age: 16m}, {row: C11, done: true, same: true}]}
+      - {around: [{row: A3}, {row: C11, done: true, same: true, age: 16m}]}
+      - {around: [{row: A3}, {row: C11, done: true, same: true, age: 16m}, {row: C11, same: true}, {row: C11, done: true}]}
       - {around: [{row: A3, age: 7h}, {row: A2}, {row: C11, done: true, same: true}]}
       - {around: [{row: A2, same: true}, {row: C11, done: true, same: true}]}
       - {around: [{row: A3}, {row: C11, same: true}]}
