@@ -51,7 +51,7 @@ type Ceremony struct {
 	From     time.Time `yaml:"from" doc:"When it begins, such as 2026-12-24T09:00:00+01:00." required:"true"`
 	Until    time.Time `yaml:"until" doc:"When it ends." required:"true"`
 	Who      []Who     `yaml:"who" doc:"Who takes part: ids or names of entities, or accessors."`
-	Networks []string  `yaml:"networks" doc:"Networks from which they work. Requests with unseal keys or a new root token can be known by nothing else. Empty: these may come from any declared network."`
+	Networks []string  `yaml:"networks" doc:"Networks from which they work. Requests with unseal keys or a new root token can be known by nothing else. Empty: these may come from any declared network. Name an older root token in who, by its accessor."`
 	Why      string    `yaml:"why" doc:"For people who look it up."`
 }
 

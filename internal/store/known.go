@@ -33,9 +33,9 @@ func (s *Store) Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key
 	return known, nil
 }
 
-// recent has the key of each stored alert that is dated after a time. The time of an alert is a part of its line, and so
-// of its key: an alert of a later time that is not here is not in the database. Like answers, this is sound only because
-// one process owns the database.
+// recent has the key of each stored alert that is dated after a time. The time of an alert is a part of its line, and
+// so of its key: an alert of a later time that is not here is not in the database. Like answers, this is sound only
+// because one process owns the database.
 type recent struct {
 	mu           sync.Mutex
 	after        int64 // as millis gives it

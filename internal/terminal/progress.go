@@ -11,7 +11,8 @@ import (
 // showEvery is how often a person sees how far it is.
 const showEvery = 200 * time.Millisecond
 
-// ShowProgress shows somebody at a terminal a bar of how many bytes are read, until it is stopped. Then the line is gone.
+// ShowProgress shows somebody at a terminal a bar of how many bytes are read, until it is stopped. Then the line is
+// gone.
 func ShowProgress(w io.Writer, howFar func() (read, size int64)) (stop func()) {
 	if !isTerminal(w) {
 		return func() {}
