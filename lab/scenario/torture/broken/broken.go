@@ -21,7 +21,7 @@ func ways() map[string][]change {
 	return map[string][]change{
 		// No line is known from before, and an event that is there already is published again.
 		"dedupe": {
-			{"internal/store/commit.go", `			known[alert.Key(k)] = true`, `			_ = k`},
+			{"internal/store/known.go", `s.recent.answer(alerts, known)`, `alerts[:0]`},
 			{"internal/store/commit.go", `			w.before[a.Key] = true`, `			continue`},
 			{"internal/store/commit.go", `$7,0,$8,$9,0,0,'') ON CONFLICT DO NOTHING`,
 				`$7,0,$8,$9,0,0,'') ON CONFLICT (event_id, destination) DO UPDATE SET state='pending', attempts=0, due=0, body=excluded.body`},
