@@ -78,7 +78,8 @@
 
   <rule id="100906" level="12">
     <if_sid>100612,100615,100616,100713</if_sid>
-    <field name="request.request_uri" type="pcre2">[?&](?:read|recover)_snapshot_id=</field>
+    <!-- \x26 is the ampersand: the server API refuses a bare one, and analysisd does not decode entities. -->
+    <field name="request.request_uri" type="pcre2">[?\x26](?:read|recover)_snapshot_id=</field>
     <description>[Vault H2] Secret read from a snapshot, or brought back from it: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_h2,</group>
     <mitre>
