@@ -23,12 +23,21 @@ ifndef HOME
 export HOME := $(CURDIR)/build/home
 endif
 
+# A `vault` program that the lab runs in place of its own build: a path, or a name in PATH.
+ifneq ($(VAULT_BIN),)
+override VAULT_BIN := $(shell found=$$(command -v -- '$(VAULT_BIN)') && [ -x "$$found" ] && realpath -s -- "$$found")
+ifeq ($(VAULT_BIN),)
+$(error VAULT_BIN names no program that can be run)
+endif
+export VAULT_BIN
+endif
+
 MODE ?= seal
 KEEP ?= 0
 
 .PHONY: help
 help: ## show this list
-	@awk -F ':.*## ' '/^##@ /{printf "\n%s\n", substr($$0, 5)} /^[a-z-]+:.*## /{printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^##@ /{printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## /{printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 ##@ Build and try
 
@@ -46,10 +55,14 @@ $(BIN)/vaultserver: $(shell find lab/vaultserver -type f 2>/dev/null)
 .PHONY: vaultserver
 vaultserver: $(BIN)/vaultserver ## build the lab's Vault, into build/bin
 
+.PHONY: lab-vault
+lab-vault: $(if $(VAULT_BIN),,vaultserver)
+	@:
+
 .PHONY: demo
-demo: ## play the main story on a real Vault. MODE=observe seals nothing, MODE=approve asks a person first (as root), KEEP=1 leaves everything running
+demo: ## play the main story on a real Vault. VAULT_BIN=PATH takes your vault and its CLI, MODE=observe seals nothing, MODE=approve asks a person first (as root), KEEP=1 leaves everything running
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
-	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory vaultserver
+	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
 	@cd lab && bash ../tools/progress.sh "building the demo" env $(GO_BUILD) -o ../$(BIN)/demo ./cmd/demo
 	@$(BIN)/demo -mode $(MODE) $(if $(filter-out 0,$(KEEP)),-keep)
 
@@ -62,7 +75,7 @@ KILL ?= 0
 .PHONY: demo-ha
 demo-ha: ## the same on a raft cluster: [NODES=3] [RUNS=10] [KEEP=1]. RESTART=0: agents may not restart Vault, and one node is left (exit code 8). FREEZE=1: one hangs. KILL=1: the daemon is killed meanwhile
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
-	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory vaultserver
+	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
 	@cd lab && bash ../tools/progress.sh "building the demo" env $(GO_BUILD) -o ../$(BIN)/demo ./cmd/demo
 	@$(BIN)/demo -nodes $(NODES) -runs $(RUNS) $(if $(filter 0,$(RESTART)),-restart=false) $(if $(filter-out 0,$(FREEZE)),-freeze) $(if $(filter-out 0,$(KILL)),-kill) $(if $(filter-out 0,$(KEEP)),-keep)
 
@@ -95,6 +108,26 @@ test: build vaultserver ## run all tests, with the race detector
 	cd packaging/packages && go vet . && go test -count=1 .
 	cd lab && go vet ./... && go test $(RACE) -timeout 60m -count=1 ./...  # -count=1: what they read outside the module is not in the cache's key
 
+.PHONY: e2e
+e2e: build lab-vault ## run the end-to-end tests alone, without the race detector: [VAULT_BIN=PATH] [RUN=NAME]
+	cd lab && go test -timeout 60m -count=1 -parallel 6 -run '$(RUN)' ./vault/provider ./scenario/story ./scenario/e2e
+
+# The versions of Vault that the README names. CI plays the newest.
+VAULT_VERSIONS := 1.19.0 1.21.4 2.0.1
+VAULT_VERSION ?= $(lastword $(VAULT_VERSIONS))
+
+build/vault/%/bin/vault:
+	@command -v micromamba >/dev/null || { echo 'micromamba is missing: install it, or name a vault with VAULT_BIN=PATH' >&2; exit 2; }
+	micromamba create -q -y -p '$(CURDIR)/build/vault/$*' -c conda-forge vault=$*
+
+.PHONY: test-vault
+test-vault: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play demos, cases and end-to-end tests on one vault binary: VAULT_BIN=PATH, or [VAULT_VERSION=2.0.1] from conda-forge
+	$(MAKE) --no-print-directory demo demo-ha cases e2e VAULT_BIN='$(or $(VAULT_BIN),$<)'
+
+.PHONY: test-vaults
+test-vaults: ## the same on each supported version of Vault, from conda-forge
+	for version in $(VAULT_VERSIONS); do $(MAKE) --no-print-directory test-vault VAULT_BIN= VAULT_VERSION=$$version; done
+
 .PHONY: fmt
 fmt: ## format the Go code and its comments
 	@mkdir -p $(TOOLS)
@@ -121,21 +154,21 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/deadcode ## check style, mistakes, imports
 ##@ Longer checks
 
 .PHONY: torture
-torture: build vaultserver ## kill the daemon for 10 minutes, and check that no alert is lost or handled twice: [SEED=] [MINUTES=] [BREAK=dedupe|bookmark|torn]
+torture: build lab-vault ## kill the daemon for 10 minutes, and check that no alert is lost or handled twice: [SEED=] [MINUTES=] [BREAK=dedupe|bookmark|torn]
 	@cd lab && $(GO_BUILD) -o ../$(BIN)/torture ./cmd/torture
 	@$(BIN)/torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
 
 .PHONY: seal-faults
-seal-faults: build vaultserver ## respond on a real Vault with each fault of the table in lab/scenario/e2e/faults_test.go: [ROW=token]
+seal-faults: build lab-vault ## respond on a real Vault with each fault of the table in lab/scenario/e2e/faults_test.go: [ROW=token]
 	cd lab && go test -count=1 -timeout 60m -parallel 6 -v -run "TestFaultTable/($(ROW))" ./scenario/e2e -all-faults
 
 .PHONY: cases
-cases: build vaultserver ## play reported cases, and compare the result with what is expected: [CASES=DIR] [CASE=NAME*] [KEEP=1]
+cases: build lab-vault ## play reported cases, and compare the result with what is expected: [CASES=DIR] [CASE=NAME*] [KEEP=1] [VAULT_BIN=PATH]
 	@cd lab && $(GO_BUILD) -o ../$(BIN)/cases ./cmd/cases
 	@$(BIN)/cases -cases "$(or $(CASES),lab/scenario/cases/testdata)" $(if $(CASE),-case "$(CASE)") $(if $(filter-out 0,$(KEEP)),-keep)
 
 .PHONY: planted-faults
-planted-faults: build vaultserver ## break an installation in every known way: enrich check has to name the cause first, and its command to mend it: [FAULT=CODE*]
+planted-faults: build lab-vault ## break an installation in every known way: enrich check has to name the cause first, and its command to mend it: [FAULT=CODE*]
 	@cd lab && $(GO_BUILD) -o ../$(BIN)/planted ./cmd/planted
 	@$(BIN)/planted $(if $(FAULT),-fault "$(FAULT)")
 ifndef FAULT
@@ -189,11 +222,11 @@ noise: ## count the alerts that innocent work causes, with the rules of Wazuh's 
 	@$(MAKE) --no-print-directory decide-report ARGS='-noise $(or $(REQUESTS),100000) $(if $(SEED),-duel $(SEED)) $(ARGS)'
 
 .PHONY: soak
-soak: build vaultserver ## run an idle daemon for ten minutes; then somebody else uses its token, and there must be an alert
+soak: build lab-vault ## run an idle daemon for ten minutes; then somebody else uses its token, and there must be an alert
 	cd lab && go test -run TestOwnLookupsLeadToNoLookups -timeout 20m -v ./scenario/e2e -soak 10m
 
 .PHONY: hour
-hour: build vaultserver ## play an ordinary hour in five minutes: no alert about custom-vault itself, and then one about an intruder: [SEED=]
+hour: build lab-vault ## play an ordinary hour in five minutes: no alert about custom-vault itself, and then one about an intruder: [SEED=]
 	cd lab && go test -count=1 -timeout 30m -v ./scenario/hour -for 5m $(if $(SEED),-seed $(SEED))
 
 .PHONY: bench

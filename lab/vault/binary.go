@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 )
@@ -14,9 +15,25 @@ const (
 	binaryDir  = "build/bin"
 )
 
-// Binary finds the built server: beside the running program, else in build/bin of the repository that the working
-// folder lies in. The error says how to build it.
+// BinaryVariable names a `vault` program that everything in the lab then runs in place of vaultserver.
+const BinaryVariable = "VAULT_BIN"
+
+// Binary is the program that BinaryVariable names, as a path or as a name in PATH. Without it, it is BuiltBinary.
 func Binary() (string, error) {
+	name := os.Getenv(BinaryVariable)
+	if name == "" {
+		return BuiltBinary()
+	}
+	path, err := exec.LookPath(name)
+	if err != nil {
+		return "", fmt.Errorf("%s names no program that can be run: %w", BinaryVariable, err)
+	}
+	return filepath.Abs(path)
+}
+
+// BuiltBinary finds vaultserver: beside the running program, else in build/bin of the repository that the
+// working folder lies in. The error says how to build it.
+func BuiltBinary() (string, error) {
 	var candidates []string
 	if self, err := os.Executable(); err == nil {
 		candidates = append(candidates, filepath.Join(filepath.Dir(self), binaryName))

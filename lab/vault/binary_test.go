@@ -15,7 +15,7 @@ import (
 
 func TestVaultserverRefusesOptionsThatContradictEachOther(t *testing.T) {
 	t.Parallel()
-	binary, err := vault.Binary()
+	binary, err := vault.BuiltBinary()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,6 +3,7 @@ package vault
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,6 +28,7 @@ type Client struct {
 	token        string
 	forwardedFor string
 	http         *http.Client
+	transport    *http.Transport
 }
 
 // Answer is what Vault said, whatever it was.
@@ -76,8 +78,9 @@ type response struct {
 // Client returns a client with that token; an empty one sends none.
 func (s *Server) Client(token string) *Client {
 	return &Client{
-		address: s.Address(),
-		token:   token,
+		address:   s.Address(),
+		token:     token,
+		transport: s.transport,
 		http: &http.Client{
 			Transport:     s.transport,
 			Timeout:       requestTimeout,
@@ -101,6 +104,14 @@ func (c *Client) WithToken(token string) *Client {
 func (c *Client) From(ip string) *Client {
 	other := *c
 	other.forwardedFor = ip
+	return &other
+}
+
+// WithCertificate returns a client that presents a TLS certificate, on a new connection for each request.
+func (c *Client) WithCertificate(certificate tls.Certificate) *Client {
+	other, client, transport := *c, *c.http, c.transport.Clone()
+	transport.TLSClientConfig.Certificates, transport.DisableKeepAlives = []tls.Certificate{certificate}, true
+	client.Transport, other.http, other.transport = transport, &client, transport
 	return &other
 }
 

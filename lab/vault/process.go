@@ -2,12 +2,12 @@ package vault
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
@@ -23,55 +23,62 @@ const exitAddressInUse = 3
 // errAddressInUse makes Start try another port.
 var errAddressInUse = errors.New("address is in use")
 
-// process is one run of the vaultserver binary. One goroutine waits for its end and closes ended.
+// process is one run of a server. One goroutine waits for its end and closes ended.
 type process struct {
 	cmd   *exec.Cmd
 	ended chan struct{}
 	err   error // how it ended; read after ended is closed
 }
 
-// launch starts the binary in dir with its operational log appended to logFile, and returns as soon as it says that it
-// answers requests. The process outlives ctx, and dies with this one.
-func launch(ctx context.Context, binary, dir, logFile string, args []string) (_ *process, err error) {
+// spawn starts the server in its folder, with stderr appended to logFile, and stdout too if that is nil. The process dies
+// with this one.
+func spawn(c Config, logFile string, stdout *os.File, args ...string) (_ *process, err error) {
 	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open the operational log: %w", err)
 	}
 	defer func() { err = errors.Join(err, log.Close()) }()
-	stdout, childStdout, err := os.Pipe()
-	if err != nil {
-		return nil, fmt.Errorf("make a pipe for the server: %w", err)
-	}
-	defer func() { err = errors.Join(err, stdout.Close()) }()
-
-	binary, err = filepath.Abs(binary)
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("find %s: %w", binary, err), childStdout.Close())
-	}
-	cmd := exec.Command(binary, args...)
-	cmd.Dir = dir
-	cmd.Env = []string{} // Vault reads VAULT_*, GOMAXPROCS and proxies from the environment
-	cmd.Stdout, cmd.Stderr = childStdout, log
+	cmd := exec.Command(c.Binary, args...)
+	cmd.Dir = c.Dir
+	cmd.Env = []string{"HOME=" + c.Dir} // Vault reads VAULT_*, GOMAXPROCS and proxies from the environment
+	cmd.Stdout, cmd.Stderr = cmp.Or(stdout, log), log
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Setpgid: true, // a terminal's Ctrl-C is for the owner, who stops the server in its own order
 		// Sent when the thread that forked ends. Go ends a thread only under a goroutine locked to it.
 		Pdeathsig: syscall.SIGKILL,
 	}
-	startErr := cmd.Start()
-	if err := errors.Join(startErr, childStdout.Close()); err != nil {
-		return nil, fmt.Errorf("start %s: %w", binary, err)
+	if err := cmd.Start(); err != nil {
+		return nil, fmt.Errorf("start %s: %w", c.Binary, err)
 	}
 	p := &process{cmd: cmd, ended: make(chan struct{})}
 	go func() {
 		p.err = cmd.Wait()
 		close(p.ended)
 	}()
+	return p, nil
+}
+
+// launchBuilt starts the lab's vaultserver, and returns as soon as that says that it answers requests.
+func (s *Server) launchBuilt(ctx context.Context) (_ *process, err error) {
+	args, err := s.arguments()
+	if err != nil {
+		return nil, err
+	}
+	stdout, childStdout, err := os.Pipe()
+	if err != nil {
+		return nil, fmt.Errorf("make a pipe for the server: %w", err)
+	}
+	defer func() { err = errors.Join(err, stdout.Close()) }()
+	p, err := spawn(s.config, s.LogFile(), childStdout, args...)
+	if err := errors.Join(err, childStdout.Close()); err != nil {
+		return nil, err
+	}
 	if err := p.awaitListening(ctx, stdout); err != nil {
 		p.kill()
-		if cmd.ProcessState.ExitCode() == exitAddressInUse {
+		if p.cmd.ProcessState.ExitCode() == exitAddressInUse {
 			return nil, errAddressInUse
 		}
-		return nil, fmt.Errorf("start %s: %w (%s); its log is %s", binary, err, cmd.ProcessState, logFile)
+		return nil, fmt.Errorf("start %s: %w (%s); its log is %s", s.config.Binary, err, p.cmd.ProcessState, s.LogFile())
 	}
 	return p, nil
 }
@@ -104,10 +111,10 @@ func (p *process) stop(ctx context.Context) error {
 	case <-p.ended:
 	case <-ctx.Done():
 		p.kill()
-		return fmt.Errorf("vaultserver (pid %d) did not stop on SIGTERM and was killed: %w", p.cmd.Process.Pid, ctx.Err())
+		return fmt.Errorf("vault (pid %d) did not stop on SIGTERM and was killed: %w", p.cmd.Process.Pid, ctx.Err())
 	}
 	if p.err != nil {
-		return fmt.Errorf("vaultserver (pid %d) ended badly: %w", p.cmd.Process.Pid, p.err)
+		return fmt.Errorf("vault (pid %d) ended badly: %w", p.cmd.Process.Pid, p.err)
 	}
 	return nil
 }
@@ -121,7 +128,7 @@ func (p *process) kill() {
 func (p *process) signal(sig os.Signal) error {
 	err := p.cmd.Process.Signal(sig)
 	if err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return fmt.Errorf("send %v to vaultserver (pid %d): %w", sig, p.cmd.Process.Pid, err)
+		return fmt.Errorf("send %v to vault (pid %d): %w", sig, p.cmd.Process.Pid, err)
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-// Package vault runs a real Vault (the lab's vaultserver binary) as a process of its own and drives it through its HTTP
+// Package vault runs a real Vault (the lab's vaultserver, or any `vault` binary) as a process and drives it through its HTTP
 // API, for tests and the demo: initialise, unseal, audit devices, users, tokens, seal, stop, crash. It imports the
 // lab's pki and the standard library, never the product: the product's view of Vault is what it helps to test. Its
 // clients report every answer as it came: no retries, no redirects followed, no environment read.
@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -40,9 +41,9 @@ const (
 	portAttempts = 50
 )
 
-// Config says how to run a server. Binary and Dir are needed.
+// Config says how to run a server. Dir is needed.
 type Config struct {
-	// Binary is the vaultserver program; Binary() finds it.
+	// Binary is vaultserver or a `vault` program; empty: what Binary() finds.
 	Binary string
 	// Dir is the server's own folder and its working folder, made if it is missing: certificates, data, the operational
 	// log, audit files with a relative path.
@@ -106,6 +107,14 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 // prepare makes the folder and the certificate.
 func prepare(c Config) (*Server, error) {
 	var err error
+	if c.Binary == "" {
+		if c.Binary, err = Binary(); err != nil {
+			return nil, err
+		}
+	}
+	if c.Binary, err = filepath.Abs(c.Binary); err != nil {
+		return nil, fmt.Errorf("find the server's binary: %w", err)
+	}
 	if c.Storage == "" {
 		c.Storage = Inmem
 	}
@@ -166,16 +175,25 @@ func (s *Server) launchOnFreePort(ctx context.Context) error {
 
 func (s *Server) launch(ctx context.Context, listen string) error {
 	s.listen = listen
-	args, err := s.arguments()
-	if err != nil {
-		return err
+	launch := s.launchBuilt
+	if isStock(s.config.Binary) {
+		launch = s.launchStock
 	}
-	p, err := launch(ctx, s.config.Binary, s.config.Dir, s.LogFile(), args)
+	p, err := launch(ctx)
 	if err != nil {
 		return fmt.Errorf("vault on %s: %w", listen, err)
 	}
 	s.process = p
 	return nil
+}
+
+// clusterAddress has the port after the API's.
+func (s *Server) clusterAddress() (string, error) {
+	api, err := netip.ParseAddrPort(s.listen)
+	if err != nil {
+		return "", fmt.Errorf("read the listen address: %w", err)
+	}
+	return netip.AddrPortFrom(api.Addr(), api.Port()+1).String(), nil
 }
 
 func (s *Server) arguments() ([]string, error) {
@@ -196,15 +214,11 @@ func (s *Server) arguments() ([]string, error) {
 		args = append(args, "-trust-forwarded-from", strings.Join(c.TrustForwardedFrom, ","))
 	}
 	if c.Storage == Raft {
-		host, port, err := net.SplitHostPort(s.listen)
+		cluster, err := s.clusterAddress()
 		if err != nil {
-			return nil, fmt.Errorf("read the listen address: %w", err)
+			return nil, err
 		}
-		n, err := strconv.Atoi(port)
-		if err != nil {
-			return nil, fmt.Errorf("read the port of %s: %w", s.listen, err)
-		}
-		args = append(args, "-node-id", c.NodeID, "-cluster-listen", net.JoinHostPort(host, strconv.Itoa(n+1)))
+		args = append(args, "-node-id", c.NodeID, "-cluster-listen", cluster)
 	}
 	return args, nil
 }

@@ -35,7 +35,7 @@ path "auth/token/lookup-self"     { capabilities = ["read"] }
 
 func TestANewVaultIsSealedAndSaysItsVersion(t *testing.T) {
 	t.Parallel()
-	s := vaulttest.Start(t, vault.Config{})
+	s := vaulttest.Start(t, vault.Config{Binary: built(t)})
 	got, err := s.SealStatus(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +113,7 @@ func TestAuditDeviceHashesAccessorsByDefault(t *testing.T) {
 
 func TestAuditPrefixIsRefusedAsVaultDoesByDefault(t *testing.T) {
 	t.Parallel()
-	s := vaulttest.StartUnsealed(t, vault.Config{RefuseAuditPrefix: true})
+	s := vaulttest.StartUnsealed(t, vault.Config{Binary: built(t), RefuseAuditPrefix: true})
 	err := s.Root().EnableFileAudit(t.Context(), "file", vault.FileAudit{File: "audit.log", Prefix: vault.ArticlePrefix})
 	wantRefusal(t, err, http.StatusBadRequest, "audit prefixing is not enabled")
 }
@@ -370,6 +370,21 @@ func TestTokenFilesAreForTheirOwnerOnly(t *testing.T) {
 }
 
 // loginBob makes a userpass user bob who may read secret/myapp/config, and logs him in.
+// built is vaultserver, for what differs between versions of Vault.
+func built(t *testing.T) string {
+	t.Helper()
+	binary, err := vault.BuiltBinary()
+	must(t, err)
+	return binary
+}
+
+func TestAutoUnsealOpensTheServerAfterARestart(t *testing.T) {
+	t.Parallel()
+	s := vaulttest.StartUnsealed(t, vault.Config{Storage: vault.File, AutoUnseal: true})
+	must(t, s.Restart(t.Context()))
+	wantSealed(t, s, false)
+}
+
 func loginBob(t *testing.T, root *vault.Client) vault.Auth {
 	t.Helper()
 	must(t, root.WritePolicy(t.Context(), "limited-user", readPolicy))

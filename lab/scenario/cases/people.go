@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -8,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +17,7 @@ import (
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/scenario/story"
 	"custom-vault/lab/vault"
+	"custom-vault/lab/vault/provider"
 )
 
 // Who can act besides the people of the case.
@@ -27,20 +28,38 @@ const (
 	asNobody = "nobody" // no token
 )
 
-// known is somebody with a live token, unless it was revoked.
+// known is one of the people, or what a step has saved.
 type known struct {
 	Person
-	auth vault.Auth
+	account    vault.Account
+	auth       vault.Auth // the newest token
+	entityName string
+	answer     []byte // saved by a request
 }
 
-// knows refuses a name that nobody has.
-func (c *Case) knows(name string) error {
-	names := append(slices.Collect(maps.Keys(c.People)), asRoot, asLookup, asSealer, asNobody)
-	if slices.Contains(names, name) || name == "" {
-		return nil
+// checkNames refuses a step with a name that nobody has by then.
+func (c *Case) checkNames() error {
+	people := slices.Sorted(maps.Keys(c.People))
+	names := append([]string{asRoot, asLookup, asSealer, asNobody}, people...)
+	for _, step := range c.Steps {
+		var save string
+		switch s := step.action.(type) {
+		case *request:
+			if s.As != "" && !slices.Contains(names, s.As) {
+				return fmt.Errorf("a step acts as %q, who is not among people, nor saved by an earlier step; %s", s.As, nearest(s.As, names))
+			}
+			save = s.Save
+		case *login:
+			if !slices.Contains(people, s.Who) || s.Who == asLookup || s.Who == asSealer {
+				return fmt.Errorf("a step logs in as %q, who has no account among people; %s", s.Who, nearest(s.Who, people))
+			}
+			save = s.Save
+		}
+		if save != "" {
+			names = append(names, save)
+		}
 	}
-	slices.Sort(names)
-	return fmt.Errorf("a step acts as %q, who is not among people; %s", name, nearest(name, names))
+	return nil
 }
 
 // furnish puts there the decoders and rules of others that the manager has before ours come.
@@ -55,59 +74,81 @@ func (p *stage) furnish(s *site.Site) error {
 	return nil
 }
 
-// introduce makes the people known to Vault before anything of Wazuh runs: nobody sees it done.
-func (p *stage) introduce(ctx context.Context, s *site.Site) error {
+// introduce mounts the engines and makes the people known to Vault before anything of Wazuh runs: nobody sees it done.
+func (p *stage) introduce(ctx context.Context, s *site.Site) (err error) {
 	root := s.Vault.Root()
+	if p.providers, err = provider.New(root); err != nil {
+		return err
+	}
+	for _, engine := range p.c.Engines {
+		if err := p.providers.Mount(ctx, engine); err != nil {
+			return fmt.Errorf("mount %s: %w", engine, err)
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(p.c.People)) {
-		person := p.c.People[name]
-		var auth vault.Auth
-		var err error
+		who := p.named(name)
+		who.Person = p.c.People[name]
 		switch name {
 		case asLookup:
-			auth = s.Story.Lookup
+			who.auth = s.Story.Lookup
 		case asSealer:
-			auth = s.Story.Seal
+			who.auth = s.Story.Seal
 		default:
-			if auth, err = person.enter(ctx, root, name); err != nil {
+			if err := who.enroll(ctx, root, p.providers, name); err != nil {
 				return fmt.Errorf("make %s known to vault: %w", name, err)
 			}
 		}
-		p.people[name] = &known{Person: person, auth: auth}
 	}
 	return p.replace(ctx, s)
 }
 
-// enter makes a user with an entity and a policy of that name, and logs them in.
-func (person Person) enter(ctx context.Context, root *vault.Client, name string) (vault.Auth, error) {
+// enroll makes an account and a policy of that name, and logs in unless the person is new.
+func (who *known) enroll(ctx context.Context, root *vault.Client, providers *provider.Providers, name string) (err error) {
+	if err := root.WritePolicy(ctx, name, who.policy()); err != nil {
+		return err
+	}
+	if who.Method == "" || who.Method == "userpass" {
+		user, password := cmp.Or(who.Login, name), rand.Text()
+		who.account = root.NewAccount(user, func(ctx context.Context, c *vault.Client) (vault.Auth, error) { return c.Login(ctx, user, password) })
+		err = root.CreateUser(ctx, user, password, name)
+	} else {
+		who.account, err = providers.Enroll(ctx, provider.Principal{
+			Method: who.Method, Name: cmp.Or(who.Login, name), Role: cmp.Or(who.Role, name), Policies: []string{name}, Claims: who.Claims,
+		})
+	}
+	if err != nil || who.New {
+		return err
+	}
+	if who.auth, err = who.account.Login(ctx); err != nil {
+		return err
+	}
+	if who.Method == "" && who.EntityName == "" {
+		who.EntityName = name
+	}
+	if who.EntityName != "" {
+		if _, err := root.Write(ctx, "identity/entity/id/"+who.auth.EntityID, map[string]string{"name": who.EntityName}); err != nil {
+			return err
+		}
+	}
+	entity, err := root.Entity(ctx, who.auth.EntityID)
+	if who.entityName = entity.Name; err == nil && who.Gone {
+		err = root.RevokeAccessor(ctx, who.auth.Accessor)
+	}
+	return err
+}
+
+// policy is the HCL of what the person may do.
+func (person Person) policy() string {
 	may := person.May
 	if may == nil {
 		may = map[string][]string{story.Mount + "/*": {"read", "list"}}
 	}
 	var policy strings.Builder
 	for _, path := range slices.Sorted(maps.Keys(may)) {
-		list, err := json.Marshal(may[path])
-		if err != nil {
-			return vault.Auth{}, err
-		}
+		list, _ := json.Marshal(may[path]) // of strings
 		fmt.Fprintf(&policy, "path %q { capabilities = %s }\n", path, list)
 	}
-	password := rand.Text()
-	if err := root.WritePolicy(ctx, name, policy.String()); err != nil {
-		return vault.Auth{}, err
-	}
-	if err := root.CreateUser(ctx, name, password, name); err != nil {
-		return vault.Auth{}, err
-	}
-	if name != story.User { // who has an entity already
-		if _, err := root.CreateEntity(ctx, name, name); err != nil {
-			return vault.Auth{}, err
-		}
-	}
-	auth, err := root.Login(ctx, name, password)
-	if err == nil && person.Gone {
-		err = root.RevokeAccessor(ctx, auth.Accessor)
-	}
-	return auth, err
+	return policy.String()
 }
 
 // replace notes what stands in the files of the case in place of what only this installation knows.
@@ -141,57 +182,3 @@ const (
 	installationMark = "{installation}"
 	vaultMark        = "{vault}"
 )
-
-// real puts what this installation knows where a text has what the case says.
-func (p *stage) real(text string) string { return p.replacer.Replace(text) }
-
-// token is the token that somebody acts with.
-func (p *stage) token(name string) string {
-	switch name {
-	case asLookup:
-		return p.Story.Lookup.ClientToken
-	case asSealer:
-		return p.Story.Seal.ClientToken
-	case asNobody:
-		return ""
-	}
-	if who, ok := p.people[name]; ok {
-		return who.auth.ClientToken
-	}
-	return ""
-}
-
-// request is one or more requests to the real Vault.
-type request struct {
-	Request string         `yaml:"request"`
-	As      string         `yaml:"as"`
-	From    string         `yaml:"from"`
-	Body    map[string]any `yaml:"body"`
-	Times   int            `yaml:"times"`
-}
-
-func (r *request) do(ctx context.Context, p *stage) error {
-	method, path, ok := strings.Cut(p.real(r.Request), " ")
-	if !ok || method != strings.ToUpper(method) {
-		return fmt.Errorf(`request %q: it has the form "GET secret/data/app"`, r.Request)
-	}
-	client := p.Vault.Client(p.token(r.As))
-	if r.As == asRoot {
-		client = p.Vault.Root()
-	}
-	if r.From != "" {
-		client = client.From(r.From)
-	}
-	var body any
-	if r.Body != nil {
-		body = r.Body
-	} else if method == http.MethodPost || method == http.MethodPut {
-		body = map[string]any{}
-	}
-	for range max(r.Times, 1) {
-		if _, err := client.Do(ctx, method, path, body); err != nil { // a refusal is an answer
-			return err
-		}
-	}
-	return p.Judged(ctx)
-}

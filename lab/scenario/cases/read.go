@@ -13,6 +13,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+
+	"custom-vault/lab/vault/provider"
 )
 
 // The files of a case that have a meaning of their own.
@@ -24,10 +26,11 @@ const (
 
 // Case is what expect.json says. The tags are its keys, which README.md explains.
 type Case struct {
-	About  string            `yaml:"about"`
-	Config map[string]any    `yaml:"config"`
-	People map[string]Person `yaml:"people"`
-	Steps  []Step            `yaml:"steps"`
+	About   string            `yaml:"about"`
+	Config  map[string]any    `yaml:"config"`
+	People  map[string]Person `yaml:"people"`
+	Engines []provider.Engine `yaml:"engines"`
+	Steps   []Step            `yaml:"steps"`
 
 	Lines                map[string]Verdict `yaml:"lines"`
 	Alerts               []Alert            `yaml:"alerts"`
@@ -48,6 +51,16 @@ type Person struct {
 	Hash     string              `yaml:"hash"` // of the accessor, as the audit device writes it that hashes
 	May      map[string][]string `yaml:"may"`
 	Gone     bool                `yaml:"gone"`
+
+	Method provider.Method `yaml:"method"` // empty: userpass
+	// Login is the user name, subject, service account or common name, and Role the role at the auth method. Empty: the
+	// person's name.
+	Login  string            `yaml:"login"`
+	Role   string            `yaml:"role"`
+	Claims map[string]string `yaml:"claims"`
+	// EntityName is a name that an administrator has given the entity. Empty: it keeps Vault's.
+	EntityName string `yaml:"entity_name"`
+	New        bool   `yaml:"new"` // has never logged in: no token and no entity
 }
 
 // Read reads the case of a folder. Errors name the file and the line.
@@ -83,14 +96,7 @@ func (c *Case) complete() error {
 	if len(c.Steps) == 0 {
 		return fmt.Errorf("nothing happens: there are no steps, and neither %s nor %s is beside it", linesFile, alertsFile)
 	}
-	for _, step := range c.Steps {
-		if r, ok := step.action.(*request); ok {
-			if err := c.knows(r.As); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return c.checkNames()
 }
 
 // explained is a message of the parser, with its place and an excerpt, and the nearest name for one that is unknown.

@@ -16,6 +16,7 @@ import (
 	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed/pause"
+	"custom-vault/lab/vault/provider"
 	"custom-vault/lab/vault/vaultproxy"
 	"custom-vault/lab/wazuh/agent"
 )
@@ -24,15 +25,16 @@ import (
 type stage struct {
 	repository string // the checkout
 	*service.Service
-	c        *Case
-	dir      string
-	changes  []map[string]any // of the configuration, the last one wins
-	proxy    *vaultproxy.Proxy
-	clock    *clock
-	people   map[string]*known
-	replacer *strings.Replacer // of what the files of the case say, by what is true here
-	fed      []fed
-	said     []string // what commands did not do as they have to
+	c         *Case
+	dir       string
+	changes   []map[string]any // of the configuration, the last one wins
+	proxy     *vaultproxy.Proxy
+	providers *provider.Providers
+	clock     *clock
+	people    map[string]*known
+	replacer  *strings.Replacer // of what the files of the case say, by what is true here
+	fed       []fed
+	said      []string // what commands did not do as they have to
 }
 
 // clock is the manager's. It runs with the real one, but for lines that are fed at the pace at which they were written:
@@ -68,6 +70,11 @@ func (p *stage) now() time.Time { return p.clock.now() }
 // play sets the stage, does the steps, and looks what came of them.
 func play(ctx context.Context, c *Case, dir string, o Options) (problems, seen []string, err error) {
 	p := &stage{c: c, dir: dir, repository: o.Repository, clock: newClock(), people: make(map[string]*known)}
+	defer func() {
+		if p.providers != nil {
+			p.providers.Close()
+		}
+	}()
 	if err := p.set(ctx, o.Repository); err != nil {
 		return nil, nil, fmt.Errorf("set the stage: %w", err)
 	}

@@ -22,6 +22,7 @@ func actions() map[string]func() action {
 	return map[string]func() action{
 		"feed":       func() action { return new(feed) },
 		"request":    func() action { return new(request) },
+		"login":      func() action { return new(login) },
 		"run":        func() action { return new(command) },
 		"daemon":     func() action { return new(daemon) },
 		"vault":      func() action { return new(vaultFault) },

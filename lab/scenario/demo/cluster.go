@@ -70,7 +70,7 @@ func (c *Closing) write(w io.Writer) {
 	}
 }
 
-// killWithin is how long after bob's last read the daemon may be killed: by then most clusters are closed.
+// killWithin is how long after the rule has fired the daemon may be killed: by then most clusters are closed.
 const killWithin = 5 * time.Second
 
 // ends are the states in which a response ends.
@@ -102,10 +102,18 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 	watched := make(chan error, 1)
 	go func() { watched <- watch.follow(watching, s.Manager.AlertsFile()) }()
 	defer func() { stop(); err = errors.Join(err, <-watched) }()
-	if _, err := s.Story.Run(ctx, story.Pace{BetweenReads: pace}, func(step story.Step) {
-		tell.tellAt(step.At, KindVault, "%s", strings.TrimSpace(fmt.Sprintf("%s: %d %s", step.Text, step.Status, step.Reason)))
-	}); err != nil {
-		return fmt.Errorf("bob's story: %w", err)
+	// With the CLI the rule fires while bob is still reading.
+	ctx, fail := context.WithCancelCause(ctx)
+	played := make(chan struct{})
+	go func() {
+		defer close(played)
+		if _, err := s.playBob(ctx, tell); err != nil {
+			fail(err)
+		}
+	}()
+	defer func() { fail(nil); <-played }()
+	if err := watch.until(ctx, "an alert of rule "+exfiltration, func(w *watcher) bool { return w.tripped != "" }); err != nil {
+		return err
 	}
 	reads := newReader(ctx, s.Cluster.Nodes, token.ClientToken)
 	defer reads.end()
@@ -119,13 +127,14 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 		if err := s.kill(); err != nil {
 			return fmt.Errorf("kill the daemon and start it again: %w", err)
 		}
-		tell.tell(KindStage, "the daemon was killed %d ms after bob's last read, and started again", after.Milliseconds())
+		tell.tell(KindStage, "the daemon was killed %d ms after the rule fired, and started again", after.Milliseconds())
 	}
 	if err := watch.until(ctx, "the end of the response", func(w *watcher) bool {
 		return len(w.responses) > 0 && slices.Contains(ends, w.responses[len(w.responses)-1])
 	}); err != nil {
 		return err
 	}
+	<-played
 	closing, err := s.closing(ctx, watch.plan, active)
 	if err != nil {
 		return err

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/scenario/story"
 	"custom-vault/lab/testbed/scratch"
@@ -113,7 +115,7 @@ func (s *stage) play(ctx context.Context, tell *teller, mode Mode) error {
 		return fmt.Errorf("before the story: %w", err)
 	}
 	tell.change(func(t *Timeline) { t.SealStatus.Before = before })
-	tell.tell(KindSeal, "vault says: sealed %t", sealed(before))
+	tell.tell(KindSeal, "vault %s says: sealed %t", gjson.GetBytes(before, "version"), sealed(before))
 
 	watching, stop := context.WithCancel(ctx)
 	watch := newWatcher(tell)
@@ -140,11 +142,9 @@ func (s *stage) act(ctx context.Context, tell *teller, watch *watcher, mode Mode
 		}
 		asked <- answer{at, err}
 	}()
-	timeline, err := s.Story.Run(ctx, story.Pace{BetweenReads: pace}, func(step story.Step) {
-		tell.tellAt(step.At, KindVault, "%s", strings.TrimSpace(fmt.Sprintf("%s: %d %s", step.Text, step.Status, step.Reason)))
-	})
+	timeline, err := s.playBob(ctx, tell)
 	if err != nil {
-		return fmt.Errorf("bob's story: %w", err)
+		return err
 	}
 	if err := watch.until(ctx, "the enriched alert of rule "+exfiltration, func(w *watcher) bool { return w.enriched.Exists() }); err != nil {
 		return err
@@ -164,7 +164,7 @@ func (s *stage) act(ctx context.Context, tell *teller, watch *watcher, mode Mode
 	if first.err != nil {
 		return fmt.Errorf("vault was not sealed: %w", first.err)
 	}
-	took := first.at.Sub(timeline.LastRead).Milliseconds()
+	took := first.at.Sub(watch.trippedAt()).Milliseconds()
 	tell.change(func(t *Timeline) { t.TimeToSealMS = &took })
 	if err := watch.until(ctx, "the agent's report and the product's word that every node is sealed", func(w *watcher) bool {
 		return len(w.reports) > 0 && len(w.responses) > 0 && w.responses[len(w.responses)-1] == "sealed"
@@ -172,6 +172,20 @@ func (s *stage) act(ctx context.Context, tell *teller, watch *watcher, mode Mode
 		return err
 	}
 	return s.proveSealed(ctx, tell, timeline, mode)
+}
+
+// playBob plays the story until its end, or until Vault stops serving him. The caller proves why it has stopped.
+func (s *stage) playBob(ctx context.Context, tell *teller) (story.Timeline, error) {
+	if s.Vault.HasCLI() {
+		tell.tell(KindStage, "bob uses the vault command: each `vault kv get` is two requests")
+	}
+	timeline, err := s.Story.Run(ctx, story.Pace{BetweenReads: pace}, func(step story.Step) {
+		tell.tellAt(step.At, KindVault, "%s", strings.TrimSpace(fmt.Sprintf("%s: %d %s", step.Text, step.Status, step.Reason)))
+	})
+	if err != nil && !story.CutShort(err) {
+		return timeline, fmt.Errorf("bob's story: %w", err)
+	}
+	return timeline, nil
 }
 
 func (s *stage) sealStatus(ctx context.Context) (json.RawMessage, error) {

@@ -31,7 +31,7 @@ func set(ctx context.Context, tell *teller, o Options) (*stage, error) {
 	s := new(stage)
 	var err error
 	s.Site, err = site.Start(ctx, site.Config{
-		Dir: o.Dir, Repository: o.Repository, Bin: bin, VaultServer: filepath.Join(bin, "vaultserver"), Done: done, Nodes: o.Nodes, Restarts: o.Restarts,
+		Dir: o.Dir, Repository: o.Repository, Bin: bin, Done: done, Nodes: o.Nodes, Restarts: o.Restarts,
 	})
 	if err != nil {
 		return nil, err

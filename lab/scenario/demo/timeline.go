@@ -148,10 +148,10 @@ func (t *teller) summarise(timeline string) {
 	defer t.mu.Unlock()
 	t.print(time.Now())
 	who, decision := t.timeline.Identity, t.timeline.Decision
-	fmt.Fprintf(t.out, "\nIn short:\n  who      %s, with policies %s; Vault itself says so (%s)\n  what     ten reads of one secret within a minute (rule %s)\n",
+	fmt.Fprintf(t.out, "\nIn short:\n  who      %s, with policies %s; Vault itself says so (%s)\n  what     ten requests of one token within a minute (rule %s)\n",
 		who.Name, strings.Join(who.Policies, ", "), who.Confidence, exfiltration)
 	if took := t.timeline.TimeToSealMS; took != nil {
-		fmt.Fprintf(t.out, "  outcome  Vault is sealed, %d ms after the tenth read\n", *took)
+		fmt.Fprintf(t.out, "  outcome  Vault is sealed, %d ms after the tenth request\n", *took)
 	} else if t.timeline.Closing != nil {
 		t.timeline.write(t.out)
 	} else if t.timeline.Mode == Approve {

@@ -127,6 +127,13 @@ func (w *watcher) seeEnriched(event gjson.Result, alsoVault bool) {
 	})
 }
 
+// trippedAt is Vault's time of the request that has tripped the rule.
+func (w *watcher) trippedAt() time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return gjson.Get(w.tripped, "data.time").Time()
+}
+
 func texts(list gjson.Result) []string {
 	out := []string{}
 	for _, item := range list.Array() {
@@ -147,7 +154,7 @@ func (w *watcher) until(ctx context.Context, what string, holds func(*watcher) b
 		select {
 		case <-w.changed:
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for %s: %w", what, ctx.Err())
+			return fmt.Errorf("waiting for %s: %w", what, context.Cause(ctx))
 		}
 	}
 }

@@ -149,11 +149,12 @@ func (s installation) certificate(t *testing.T, of string) (text string) {
 	return text
 }
 
-// attack plays bob's story. Its last read makes a rule ask for a seal.
+// attack plays bob's story. Its tenth request makes a rule ask for a seal.
 func (s installation) attack(t *testing.T) {
 	t.Helper()
-	_, err := s.Story.Run(t.Context(), story.Pace{}, nil)
-	must(t, err)
+	if _, err := s.Story.Run(t.Context(), story.Pace{}, nil); !story.CutShort(err) {
+		must(t, err)
+	}
 }
 
 // startResponse has the first agent run a program, without custom-vault.

@@ -21,7 +21,6 @@ import (
 
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
-	"custom-vault/lab/vault"
 	"custom-vault/lab/wazuh/integratord"
 	"custom-vault/lab/wazuh/manager"
 )
@@ -41,13 +40,11 @@ const otherAgent = "002" // of a cluster without a Vault: what its lines lead to
 // newWay installs, and starts the daemon.
 func newWay(t *testing.T) *way {
 	t.Helper()
-	server, err := vault.Binary()
-	fatalIf(t, err)
 	repository, err := filepath.Abs("../../..")
 	fatalIf(t, err)
 	w := &way{events: make(map[string][]string), changed: make(chan struct{}, 1)}
 	w.Site, err = site.Start(t.Context(), site.Config{
-		Dir: testbed.Home(t), Repository: repository, Bin: filepath.Join(repository, "build", "bin"), VaultServer: server,
+		Dir: testbed.Home(t), Repository: repository, Bin: filepath.Join(repository, "build", "bin"),
 		AgentPoll: 50 * time.Millisecond,
 		Manager: manager.Config{
 			IntegratorPoll: 20 * time.Millisecond, FlushEvery: 20 * time.Millisecond,

@@ -89,7 +89,7 @@ func (d *day) home() string { return d.path("manager", "var", "ossec") }
 func (d *day) config() string { return d.path("manager", "etc", "custom-vault", "config.yml") }
 
 func (d *day) startVault(ctx context.Context) (err error) {
-	if d.vault, err = vault.Start(ctx, vault.Config{Binary: filepath.Join(d.Repository, "build", "bin", "vaultserver"), Dir: d.path("vault"), Storage: vault.File}); err != nil {
+	if d.vault, err = vault.Start(ctx, vault.Config{Dir: d.path("vault"), Storage: vault.File}); err != nil {
 		return err
 	}
 	return fill(ctx, d.vault)

@@ -126,7 +126,7 @@ func TestAnAppRoleAndWhatGoesWrong(t *testing.T) {
 func TestSetupFindsTheOtherNodes(t *testing.T) {
 	var active string
 	d := installed(t, func(d *day, ctx context.Context) error {
-		cluster, err := vault.StartCluster(ctx, 2, vault.Config{Binary: "../../../build/bin/vaultserver", Dir: d.path("vault")})
+		cluster, err := vault.StartCluster(ctx, 2, vault.Config{Dir: d.path("vault")})
 		if err == nil {
 			t.Cleanup(cluster.Nodes[0].Kill)
 			active, d.vault = cluster.Nodes[0].Address(), cluster.Nodes[1]

@@ -45,7 +45,7 @@ func Start(ctx context.Context, cfg Config) (*Service, error) {
 	s := &Service{Events: new(Events)}
 	bin := filepath.Join(cfg.Repository, "build", "bin")
 	c := cfg.Site
-	c.Dir, c.Repository, c.Bin, c.VaultServer, c.AgentPoll = cfg.Dir, cfg.Repository, bin, filepath.Join(bin, "vaultserver"), agentPoll
+	c.Dir, c.Repository, c.Bin, c.AgentPoll = cfg.Dir, cfg.Repository, bin, agentPoll
 	c.Manager.FlushEvery, c.Manager.IntegratorPoll = flush, agentPoll
 	s.listen(&c.Manager)
 	var err error

@@ -34,7 +34,7 @@ const auditName = "vault_audit.log"
 
 // startCluster starts several nodes, each on a host of its own, and waits until all of them vote.
 func (s *Site) startCluster(ctx context.Context) (err error) {
-	s.Cluster, err = vault.StartCluster(ctx, s.cfg.Nodes, vault.Config{Binary: s.cfg.VaultServer, Dir: s.Path("vault"), LogLevel: "info", TrustForwardedFrom: s.cfg.TrustForwardedFrom})
+	s.Cluster, err = vault.StartCluster(ctx, s.cfg.Nodes, vault.Config{Dir: s.Path("vault"), LogLevel: "info", TrustForwardedFrom: s.cfg.TrustForwardedFrom})
 	if err != nil {
 		return err
 	}

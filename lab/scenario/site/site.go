@@ -41,9 +41,8 @@ type Config struct {
 	Dir string
 	// Repository is the checkout that is installed from.
 	Repository string
-	// Bin holds enrich, custom-vault and vault-seal; VaultServer is the lab's Vault.
-	Bin         string
-	VaultServer string
+	// Bin holds enrich, custom-vault and vault-seal.
+	Bin string
 	// Nodes is how many nodes Vault has, each with an agent of its own: more than one are a raft cluster.
 	Nodes int
 	// AutoUnseal gives a single node a key service.
@@ -146,7 +145,7 @@ func (s *Site) startVault(ctx context.Context) (err error) {
 		return s.startCluster(ctx)
 	}
 	s.Vault, err = vault.Start(ctx, vault.Config{
-		Binary: s.cfg.VaultServer, Dir: s.Path("vault"), Storage: vault.File, AutoUnseal: s.cfg.AutoUnseal, LogLevel: "info", TrustForwardedFrom: s.cfg.TrustForwardedFrom,
+		Dir: s.Path("vault"), Storage: vault.File, AutoUnseal: s.cfg.AutoUnseal, LogLevel: "info", TrustForwardedFrom: s.cfg.TrustForwardedFrom,
 	})
 	if err != nil {
 		return err

@@ -37,10 +37,10 @@ type Step struct {
 	Took time.Duration `json:"took_ns"`
 	// Text says for people what bob did, such as "bob reads secret/myapp/config (3 of 10)".
 	Text string `json:"text"`
-	// Method and Path are the request, without /v1/.
+	// Method and Path are the request, without /v1/. The CLI asks for the mount before it sends that request.
 	Method string `json:"method"`
 	Path   string `json:"path"`
-	// Status is Vault's, Reason its words when it refused.
+	// Status is Vault's (0: the CLI got no answer), Reason its words when it refused.
 	Status int    `json:"status"`
 	Reason string `json:"reason,omitempty"`
 	// RequestID is the audit record's request.id; answers that are errors have none.
@@ -69,31 +69,41 @@ func (e *StepError) Error() string {
 	return fmt.Sprintf("%s: vault answered %d (%s), the story wants %d", e.Step.Text, e.Step.Status, e.Step.Reason, e.Want)
 }
 
+// CutShort reports whether err says that Vault stopped serving while bob was reading. With the CLI each read is two
+// requests, so the published rule fires long before his last one.
+func CutShort(err error) bool {
+	var stopped *StepError
+	return errors.As(err, &stopped) && stopped.Step.Kind == Read &&
+		(stopped.Step.Status == 0 || stopped.Step.Status >= http.StatusInternalServerError)
+}
+
 // Pace spreads bob's steps. The zero value lets him go as quickly as Vault answers.
 type Pace struct {
 	// BetweenReads is the time from one read's answer to the next read.
 	BetweenReads time.Duration
 }
 
-// Run plays bob. each, if not nil, is called after every step, by Run's own goroutine. An answer that the story does
+// Run plays bob, with the real CLI if the server has one.
+// each, if not nil, is called after every step, by Run's own goroutine. An answer that the story does
 // not have ends it with a *StepError; the timeline holds what was done until then. Such an end is not always a fault of
 // the stage: a product that is quick seals Vault before the tenth read.
 func (st *Stage) Run(ctx context.Context, pace Pace, each func(Step)) (Timeline, error) {
 	if each == nil {
 		each = func(Step) {}
 	}
-	bob := player{stage: st, each: each, client: st.Server.Client("")}
-	if st.clientAddress != "" {
-		bob.client = bob.client.From(st.clientAddress)
+	tool, err := st.newTool()
+	if err != nil {
+		return Timeline{}, err
 	}
-	err := bob.play(ctx, pace)
+	bob := player{stage: st, each: each, tool: tool}
+	err = bob.play(ctx, pace)
 	return bob.timeline, err
 }
 
 // player is bob, while he acts.
 type player struct {
 	stage    *Stage
-	client   *vault.Client
+	tool     tool
 	each     func(Step)
 	timeline Timeline
 }
@@ -109,7 +119,7 @@ func (p *player) play(ctx context.Context, pace Pace) error {
 	}
 	for _, step := range forbidden {
 		step.Kind = Forbidden
-		if _, err := p.do(ctx, step, nil, http.StatusForbidden); err != nil {
+		if _, err := p.do(ctx, step, http.StatusForbidden); err != nil {
 			return err
 		}
 	}
@@ -118,7 +128,7 @@ func (p *player) play(ctx context.Context, pace Pace) error {
 
 func (p *player) login(ctx context.Context) error {
 	step := Step{Kind: Login, Method: http.MethodPost, Path: "auth/userpass/login/" + User, Text: User + " logs in"}
-	answer, err := p.do(ctx, step, map[string]string{"password": p.stage.password}, http.StatusOK)
+	answer, err := p.do(ctx, step, http.StatusOK)
 	if err != nil {
 		return err
 	}
@@ -128,7 +138,7 @@ func (p *player) login(ctx context.Context) error {
 	if err := json.Unmarshal(answer, &login); err != nil {
 		return fmt.Errorf("%s: read the answer: %w", step.Text, err)
 	}
-	p.client = p.client.WithToken(login.Auth.ClientToken)
+	p.tool.loggedIn(login.Auth.ClientToken)
 	p.timeline.Accessor = login.Auth.Accessor
 	p.timeline.EntityID = login.Auth.EntityID
 	p.timeline.Policies = login.Auth.Policies
@@ -147,7 +157,7 @@ func (p *player) readTenTimes(ctx context.Context, pace Pace) error {
 			Kind: Read, Method: http.MethodGet, Path: Mount + "/data/" + Secret,
 			Text: fmt.Sprintf("%s reads %s/%s (%d of %d)", User, Mount, Secret, n+1, Reads),
 		}
-		if _, err := p.do(ctx, step, nil, http.StatusOK); err != nil {
+		if _, err := p.do(ctx, step, http.StatusOK); err != nil {
 			return err
 		}
 	}
@@ -161,9 +171,9 @@ func (p *player) readTenTimes(ctx context.Context, pace Pace) error {
 }
 
 // do sends one request, records what came of it, and returns the answer's body if the status is the wanted one.
-func (p *player) do(ctx context.Context, step Step, body any, want int) ([]byte, error) {
+func (p *player) do(ctx context.Context, step Step, want int) ([]byte, error) {
 	begin := time.Now()
-	answer, err := p.client.Do(ctx, step.Method, step.Path, body)
+	answer, err := p.tool.do(ctx, step)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", step.Text, err)
 	}

@@ -118,7 +118,7 @@ func (r *run) set(ctx context.Context) (err error) {
 		}
 	}
 	r.site, err = site.Start(ctx, site.Config{
-		Dir: r.o.Dir, Repository: r.o.Repository, Bin: bin, VaultServer: filepath.Join(r.o.Repository, "build", "bin", "vaultserver"),
+		Dir: r.o.Dir, Repository: r.o.Repository, Bin: bin,
 		AgentPoll: 100 * time.Millisecond, Installed: r.mount,
 		Manager: manager.Config{
 			Now:        func() time.Time { return time.Now().In(r.zone.Load()) },

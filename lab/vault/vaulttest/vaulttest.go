@@ -26,13 +26,6 @@ const logTail = 4 << 10
 // fails, and is never skipped, if the server is not built.
 func Start(t testing.TB, c vault.Config) *vault.Server {
 	t.Helper()
-	if c.Binary == "" {
-		binary, err := vault.Binary()
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.Binary = binary
-	}
 	if c.Dir == "" {
 		c.Dir = testbed.Home(t)
 	}
