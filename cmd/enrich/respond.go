@@ -72,7 +72,9 @@ func newDrill(opts *cli.Options) *cobra.Command {
 			if yes || !preview.Drilled.IsZero() {
 				return ""
 			}
-			return "No drill has succeeded with these agents yet. A vault-seal from before December 2026 takes a drill for an order to SEAL.\nHas each of them the present one? [y/N] "
+			return "No drill has succeeded with these agents yet. An older package does not answer. If you have changed\n" +
+				"wazuh.api.drill_command, a vault-seal from before December 2026 takes a drill for an order to SEAL.\n" +
+				"Has each of them the present one? [y/N] "
 		})
 	})
 	command.Flags().StringVar(&order.Why, "reason", "to see whether a seal would work", "`reason`, which the events and the ledger show")

@@ -32,6 +32,7 @@ const usage = `vault-seal seals the Vault nodes of this host. Wazuh's execd star
 it reads one line from stdin, and reports in the agent's logs/active-responses.log.
 
 usage: vault-seal [-config FILE] < LINE
+       vault-seal drill [-config FILE] < LINE   takes any order for a drill; vault-seal-drill runs this
        vault-seal check [-config FILE]   would it work? It seals nothing. Run it as root
        vault-seal renew [-config FILE]   makes its token last longer. Run it by a timer, once a day, as root
        vault-seal version | -version
@@ -80,9 +81,9 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 	case command == "manual":
 		fmt.Fprint(stdout, manual.Page("vault-seal", version, "seals the Vault nodes of this host", []manual.Section{{Title: "DESCRIPTION", Text: usage}}))
 		return exit.Done
-	case command == "" && isTerminal(stdin):
+	case (command == "" || command == "drill") && isTerminal(stdin):
 		err = errors.New("an order is read from stdin, where wazuh-execd writes it: did you mean vault-seal check?")
-	case command == "", command == "check", command == "renew", command == carryOn:
+	case command == "", command == "drill", command == "check", command == "renew", command == carryOn:
 		config, former, err := atHome(*named)
 		if err != nil {
 			fmt.Fprintf(stderr, "vault-seal: %v\n", err)
@@ -96,7 +97,7 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 		case carryOn:
 			return goOn(ctx, config, stdin, stderr)
 		}
-		return respond(ctx, config, former, stdin, stdout, stderr)
+		return respond(ctx, config, former, command == "drill", stdin, stdout, stderr)
 	default:
 		err = fmt.Errorf("unknown command %q", command)
 	}

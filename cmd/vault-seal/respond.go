@@ -46,10 +46,10 @@ func (r *reporter) report(level sealing.Level, node, text string) {
 }
 
 // respond obeys one line of stdin. Nothing that goes wrong stays unsaid as long as the report file can be written.
-// former says that the configuration lies where the next release does not look.
-func respond(ctx context.Context, configFile string, former bool, stdin *os.File, stdout, stderr io.Writer) int {
+// former says that the configuration lies where the next release does not look. With drill, no line seals.
+func respond(ctx context.Context, configFile string, former, drill bool, stdin *os.File, stdout, stderr io.Writer) int {
 	r := newReporter(stderr)
-	code := handle(ctx, r, configFile, stdin, stdout)
+	code := handle(ctx, r, configFile, drill, stdin, stdout)
 	if former {
 		r.report(sealing.Info, sealing.NoNode, "the configuration is still read from "+configFile+": move it to "+sealing.DefaultConfigFile+
 			", since the next release does not look there")
@@ -60,8 +60,9 @@ func respond(ctx context.Context, configFile string, former bool, stdin *os.File
 	return code
 }
 
-func handle(ctx context.Context, r *reporter, configFile string, stdin *os.File, stdout io.Writer) int {
+func handle(ctx context.Context, r *reporter, configFile string, drill bool, stdin *os.File, stdout io.Writer) int {
 	message, messageErr := readMessage(stdin)
+	message.Drill = message.Drill || drill
 	cfg, configErr := sealing.LoadConfig(configFile)
 	if configErr == nil {
 		r.file = cfg.ReportFile

@@ -119,7 +119,7 @@ func TestAConfigurationInItsFormerPlaceIsUsedAndTold(t *testing.T) {
 	if _, err := io.WriteString(writer, order); err != nil {
 		t.Fatal(err)
 	}
-	if code := respond(t.Context(), a.config, true, stdin, io.Discard, io.Discard); code != exit.Done {
+	if code := respond(t.Context(), a.config, true, false, stdin, io.Discard, io.Discard); code != exit.Done {
 		t.Errorf("exit code %d", code)
 	}
 	lines := strings.Split(strings.TrimSpace(a.report(t)), "\n")

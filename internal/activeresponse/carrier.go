@@ -17,17 +17,24 @@ type API interface {
 	ActiveResponse(ctx context.Context, agent wazuh.AgentID, order wazuhapi.Order) (wazuhapi.Outcome, error)
 }
 
+// Commands are the active responses that orders run on the agents.
+type Commands struct {
+	Seal string
+	// Drill runs drills and roll calls. Only another program keeps them from sealing: an old vault-seal ignores arguments.
+	Drill string
+}
+
 // Carrier is a response.Carrier.
 type Carrier struct {
-	api     API
-	command string
-	sign    func(order.Order) string
+	api      API
+	commands Commands
+	sign     func(order.Order) string
 }
 
 // New returns a carrier whose orders run a command of the agents. What sign gives goes with each order; an empty text
 // says that it is not signed.
-func New(api API, command string, sign func(order.Order) string) *Carrier {
-	return &Carrier{api: api, command: command, sign: sign}
+func New(api API, commands Commands, sign func(order.Order) string) *Carrier {
+	return &Carrier{api: api, commands: commands, sign: sign}
 }
 
 // Carry implements response.Carrier.
@@ -45,7 +52,11 @@ func (c *Carrier) carry(ctx context.Context, content order.Order) (response.Rece
 	if content.RollCall {
 		arguments = append(arguments, order.RollCall)
 	}
-	outcome, err := c.api.ActiveResponse(ctx, content.Agent, wazuhapi.Order{Command: c.command, Arguments: arguments, Routine: content.Action == order.Drill})
+	request := wazuhapi.Order{Command: c.commands.Seal, Arguments: arguments}
+	if content.Action == order.Drill {
+		request.Command, request.Routine = c.commands.Drill, true
+	}
+	outcome, err := c.api.ActiveResponse(ctx, content.Agent, request)
 	receipt := response.Receipt{Delivery: response.Unknown, Reason: string(outcome.Reason), Retry: outcome.Retry}
 	switch outcome.Delivery {
 	case wazuhapi.Sent:

@@ -29,12 +29,14 @@ func (a *api) ActiveResponse(_ context.Context, agent wazuh.AgentID, order wazuh
 	return a.outcome, a.err
 }
 
+var commands = Commands{Seal: "!vault-seal", Drill: "!vault-seal-drill"}
+
 func unsigned(order.Order) string { return "" }
 
 func TestAnOrderNamesItsPlan(t *testing.T) {
 	t.Parallel()
 	a := new(api)
-	if _, err := New(a, "!vault-seal", unsigned).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1"}); err != nil {
+	if _, err := New(a, commands, unsigned).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1"}); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(wazuhapi.Order{Command: "!vault-seal", Arguments: []string{"plan=plan-1"}}, a.order); diff != "" || a.agent != "001" {
@@ -46,7 +48,7 @@ func TestASignedOrderGoesAlong(t *testing.T) {
 	t.Parallel()
 	a := new(api)
 	sign := func(o order.Order) string { return "signed-" + o.Plan }
-	if _, err := New(a, "!vault-seal", sign).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1"}); err != nil {
+	if _, err := New(a, commands, sign).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1"}); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([]string{"plan=plan-1", "order=signed-plan-1"}, a.order.Arguments); diff != "" {
@@ -71,7 +73,7 @@ func TestAReceiptSaysWhatTheAPIAnswers(t *testing.T) {
 		},
 		"nothing": {wazuhapi.Outcome{}, down, response.Receipt{Delivery: response.Unknown}},
 	} {
-		got, err := New(&api{outcome: c.outcome, err: c.err}, "!vault-seal", unsigned).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1"})
+		got, err := New(&api{outcome: c.outcome, err: c.err}, commands, unsigned).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1"})
 		if diff := cmp.Diff(c.want, got); diff != "" || !errors.Is(err, c.err) {
 			t.Errorf("%s: %v\n%s", name, err, diff)
 		}
@@ -89,7 +91,7 @@ func TestAnOrderOfNobodyIsNotSent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	if receipt, err := New(client, "!vault-seal", unsigned).Carry(t.Context(), response.Order{}); err == nil || receipt.Delivery != response.Refused || receipt.Retry {
+	if receipt, err := New(client, commands, unsigned).Carry(t.Context(), response.Order{}); err == nil || receipt.Delivery != response.Refused || receipt.Retry {
 		t.Errorf("%+v, %v", receipt, err)
 	}
 }
@@ -98,10 +100,10 @@ func TestAnOrderOfNobodyIsNotSent(t *testing.T) {
 func TestADrillWithoutASignatureIsStillADrill(t *testing.T) {
 	t.Parallel()
 	a := new(api)
-	if _, err := New(a, "!vault-seal", unsigned).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1", Action: order.Drill}); err != nil {
+	if _, err := New(a, commands, unsigned).carry(t.Context(), order.Order{Agent: "001", Plan: "plan-1", Action: order.Drill}); err != nil {
 		t.Fatal(err)
 	}
-	if got := a.order.Arguments; len(got) != 2 || !order.IsDrill(got[1]) {
-		t.Errorf("the arguments are %q", got)
+	if got := a.order.Arguments; len(got) != 2 || !order.IsDrill(got[1]) || a.order.Command != commands.Drill {
+		t.Errorf("%s gets the arguments %q", a.order.Command, got)
 	}
 }

@@ -50,6 +50,7 @@ type WazuhAPI struct {
 	Timeout      time.Duration `yaml:"timeout" doc:"Deadline of one call. The API gives up on its own work after 10 s."`
 	CheckEvery   time.Duration `yaml:"check_every" doc:"How often the daemon looks whether the API and the agents could carry out a seal, while sealing is armed."`
 	Command      string        `yaml:"command" doc:"Active response to run on the agents: !vault-seal needs no registration on the manager; vault-seal0 needs the <command> and <active-response> blocks."`
+	DrillCommand string        `yaml:"drill_command" doc:"Active response for drills and roll calls. The default cannot seal, whichever vault-seal a node has. Set !vault-seal only while nodes lack vault-seal-drill: one from before December 2026 then seals."`
 }
 
 // Cluster is one Vault cluster: its nodes, and the agents that run on them.
@@ -177,7 +178,8 @@ func Default() Config {
 	return Config{
 		Wazuh: Wazuh{
 			Home: "/var/ossec", Version: "4.14",
-			API: WazuhAPI{OrderKeyFile: "/etc/custom-vault/secrets/order.key", Timeout: 15 * time.Second, CheckEvery: 5 * time.Minute, Command: "!vault-seal"},
+			API: WazuhAPI{OrderKeyFile: "/etc/custom-vault/secrets/order.key", Timeout: 15 * time.Second, CheckEvery: 5 * time.Minute, Command: "!vault-seal",
+				DrillCommand: "!vault-seal-drill"},
 		},
 		Lookup: Lookup{Timeout: 2 * time.Second, Cache: time.Minute, Entries: 10_000, PerSecond: 100, CanaryEvery: 5 * time.Minute},
 		Decide: Decide{

@@ -9,7 +9,6 @@ import (
 
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/activeresponse"
 	"custom-vault/internal/approval"
 	"custom-vault/internal/canary"
 	"custom-vault/internal/config"
@@ -17,7 +16,6 @@ import (
 	"custom-vault/internal/halt"
 	"custom-vault/internal/lockout"
 	"custom-vault/internal/notify"
-	"custom-vault/internal/orderkey"
 	"custom-vault/internal/outbox"
 	"custom-vault/internal/permission"
 	"custom-vault/internal/pipeline"
@@ -142,7 +140,7 @@ func (inst *instance) workers() error {
 	}
 	var carrier response.Carrier // nil: there is no way to tell an agent
 	if inst.api != nil {
-		carrier = activeresponse.New(inst.api, inst.cfg.Wazuh.API.Command, orderkey.Signer{File: inst.cfg.Wazuh.API.OrderKeyFile, Report: inst.report}.Sign)
+		carrier = inst.newCarrier()
 		inst.closers = append(inst.closers, func() error { inst.api.Close(); return nil })
 	}
 	inst.lockouts = inst.newDesk()

@@ -69,7 +69,7 @@ func orderKinds() []Kind {
 			Code: AgentMute, Severity: Error,
 			What: "the Wazuh API accepts orders for an agent, and vault-seal does not answer them",
 			Why:  "this node would stay open in an attack",
-			Do:   "if somebody restarted wazuh-execd alone, wazuh-agentd needs SIGUSR1 to connect to it again; if the drill still fails, install the package custom-vault-agent on the node again, and let the agent read its active-responses.log",
+			Do:   "if somebody restarted wazuh-execd alone, wazuh-agentd needs SIGUSR1 to connect to it again; if the drill still fails, install the package custom-vault-agent of this release on the node (older ones lack vault-seal-drill), and let the agent read its active-responses.log",
 			Run:  "ssh root@{node} pkill -USR1 -x wazuh-agentd && enrich drill --cluster {cluster}",
 		},
 		{

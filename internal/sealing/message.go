@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"custom-vault/internal/order"
@@ -65,14 +66,12 @@ func ParseMessage(line []byte) (Message, error) {
 }
 
 // setArguments takes the arguments' meaning. Of two plans, or two orders, the first counts.
-func (m *Message) setArguments(arguments []json.RawMessage) {
-	for _, raw := range arguments {
-		var text string
-		err := json.Unmarshal(raw, &text)
+func (m *Message) setArguments(arguments []string) {
+	for _, text := range arguments {
 		plan, isPlan := strings.CutPrefix(text, "plan=")
 		signed, isSigned := strings.CutPrefix(text, "order=")
 		switch {
-		case err == nil && text == "": // execd passes on empty ones
+		case text == "": // execd passes on empty ones
 		case text == "check", text == order.Drill, isSigned && signed == order.UnsignedDrill:
 			m.Drill = true
 		case text == order.RollCall:
@@ -81,28 +80,53 @@ func (m *Message) setArguments(arguments []json.RawMessage) {
 			m.Plan = plan
 		case isSigned && m.Signed == "" && signed != "":
 			m.Signed = signed
+		case slices.ContainsFunc(words(text), isDrillWord): // several arguments that somebody has joined or wrapped
+			m.Drill = true
 		default:
 			m.Ignored++
 		}
 	}
 }
 
-// arguments finds them where Wazuh 4 puts them, parameters.extra_args, or Wazuh 5,
-// wazuh.active_response.extra_arguments (read in the source of 5.0.0-beta4, not seen running). Anything else in their
-// place is one argument, to be ignored.
-func arguments(top map[string]json.RawMessage) ([]json.RawMessage, error) {
-	found, err := descend(top, "parameters", "extra_args")
-	if err == nil && found == nil {
-		found, err = descend(top, "wazuh", "active_response", "extra_arguments")
+// words splits an argument that is not understood. A remark such as "this is no drill" has neither plan nor order, and
+// so no words.
+func words(text string) []string {
+	if !strings.Contains(text, "plan=") && !strings.Contains(text, "order=") {
+		return nil
 	}
-	if err != nil || found == nil {
-		return nil, err
+	return strings.FieldsFunc(text, func(r rune) bool { return !order.IsPlain(r) && r != ':' && r != '=' })
+}
+
+func isDrillWord(word string) bool {
+	return word == "check" || word == order.Drill || word == order.RollCall || order.IsDrill(word)
+}
+
+// arguments finds them where Wazuh 4 puts them, parameters.extra_args, and where Wazuh 5 does,
+// wazuh.active_response.extra_arguments. A list is taken as it is; one text, which is Wazuh 5's form, is split at
+// blanks. Any other value is one argument, as JSON.
+func arguments(top map[string]json.RawMessage) (all []string, err error) {
+	for _, path := range [][]string{{"parameters", "extra_args"}, {"wazuh", "active_response", "extra_arguments"}} {
+		found, err := descend(top, path...)
+		if err != nil {
+			return nil, err
+		}
+		var text string
+		if found == nil || json.Unmarshal(found, &text) == nil {
+			all = append(all, strings.Fields(text)...)
+			continue
+		}
+		var list []json.RawMessage
+		if json.Unmarshal(found, &list) != nil {
+			list = []json.RawMessage{found}
+		}
+		for _, raw := range list {
+			if text = ""; json.Unmarshal(raw, &text) != nil {
+				text = string(raw)
+			}
+			all = append(all, text)
+		}
 	}
-	var list []json.RawMessage
-	if json.Unmarshal(found, &list) != nil {
-		list = []json.RawMessage{found}
-	}
-	return list, nil
+	return all, nil
 }
 
 // descend follows names through objects; nil if something on the way is missing or no object.

@@ -41,6 +41,7 @@ func TestInstallerLeavesWhatItNames(t *testing.T) {
 		"etc/custom-vault/secrets":                       0o700,
 		"var/lib/custom-vault":                           0o700,
 		"var/ossec/active-response/bin/vault-seal":       0o750,
+		"var/ossec/active-response/bin/vault-seal-drill": 0o750,
 		"var/ossec/var/vault-seal":                       0o700,
 		"etc/vault-seal":                                 0o700,
 		"etc/vault-seal/vault-seal.yml":                  0o640,

@@ -86,7 +86,7 @@ func (s *Site) configureSeal(h *host) error {
 	text := fmt.Sprintf("nodes:\n  - {name: %s, address: %q%s}\n%sca_file: %q\ntoken_file: %q\norder_keys: %q\nunsigned: refuse\ncluster: %s\n",
 		h.name, h.vault.Address(), control, peers, h.vault.CAFile(), h.etc("token"), h.orderKeys(), Cluster)
 	keys := filepath.Join(h.home(), "etc", "client.keys") // which an agent has since its enrolment
-	script := fmt.Sprintf("#!/bin/sh\nexec active-response/bin/vault-seal.installed -config '%s'\n", h.etc("vault-seal.yml"))
+	script := fmt.Sprintf("#!/bin/sh\nexec active-response/bin/vault-seal.installed -config '%s' \"$@\"\n", h.etc("vault-seal.yml"))
 	return errors.Join(
 		os.WriteFile(h.etc("vault-seal.yml"), []byte(text), 0o600),
 		os.MkdirAll(filepath.Dir(keys), 0o770),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/pem"
+	"os"
 	"regexp"
 	"slices"
 	"testing"
@@ -17,6 +18,9 @@ import (
 
 func start(t *testing.T) (*vault.Client, *provider.Providers) {
 	t.Helper()
+	if os.Getenv(vault.BinaryVariable) == "" {
+		t.Skip("vaultserver lacks these plugins: make test-vault runs this test")
+	}
 	root := vaulttest.StartUnsealed(t, vault.Config{}).Root()
 	providers, err := provider.New(root)
 	must(t, err)

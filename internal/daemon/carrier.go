@@ -1,0 +1,25 @@
+package daemon
+
+import (
+	"custom-vault/internal/activeresponse"
+	"custom-vault/internal/order"
+	"custom-vault/internal/orderkey"
+	"custom-vault/internal/response"
+)
+
+// newCarrier returns the way to the agents. Each order expires by the clock of the host that gets it.
+func (inst *instance) newCarrier() response.Carrier {
+	api := inst.cfg.Wazuh.API
+	signer := orderkey.Signer{File: api.OrderKeyFile, Report: inst.report}
+	return activeresponse.New(inst.api, activeresponse.Commands{Seal: api.Command, Drill: api.DrillCommand}, func(o order.Order) string {
+		var nodes []string
+		for _, cluster := range inst.cfg.Clusters {
+			for _, node := range cluster.Nodes {
+				if cluster.Name == o.Cluster && node.Agent == o.Agent {
+					nodes = append(nodes, node.Name)
+				}
+			}
+		}
+		return signer.Sign(o.ForClock(inst.seals.Ahead(o.Cluster, nodes)))
+	})
+}
