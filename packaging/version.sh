@@ -3,6 +3,8 @@
 # lower than each release.
 set -eu
 cd "$(dirname "$0")/.."
+# sudo make install runs in a clone of another user, which git refuses to read, and must leave no file of root's in it.
+export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=safe.directory GIT_CONFIG_VALUE_0="$(pwd -P)" GIT_OPTIONAL_LOCKS=0
 commit=$(git rev-parse HEAD)
 if tag=$(git describe --tags --exact-match --match 'v[0-9]*' 2>/dev/null); then
   version=$(printf %s "${tag#v}" | tr - '~')

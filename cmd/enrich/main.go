@@ -20,9 +20,11 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/control"
 	"custom-vault/internal/typed"
+	"custom-vault/internal/versions"
 )
 
 func main() {
+	version = versions.OfProgram(version)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	code := run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	stop()

@@ -162,8 +162,8 @@ func brokenFiles(name string, secret bool) map[string]refusal {
 		"is a link to naught": {made(func(path string) error { return os.Symlink(path+".gone", path) }), "symbolic link"},
 		"is a link to a device": {made(func(path string) error { return os.Symlink("/dev/zero", path) }),
 			map[bool]string{true: "symbolic link", false: "but a device"}[secret]},
-		"is huge":      {written(strings.Repeat("x", 5<<20), mode), "larger than"},
-		"is in UTF-16": {written("\xff\xfet\x00", mode), "UTF-16"},
+		"is huge":       {written(strings.Repeat("x", 5<<20), mode), "larger than"},
+		"is cut UTF-16": {written("\xff\xfet", mode), "UTF-16"},
 	}
 	if secret {
 		ways["others may read"] = refusal{written("t\n", 0o644), "mode 0644"}

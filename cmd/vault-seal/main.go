@@ -23,6 +23,7 @@ import (
 	"custom-vault/internal/exit"
 	"custom-vault/internal/manual"
 	"custom-vault/internal/sealing"
+	"custom-vault/internal/versions"
 )
 
 // version is set by the Makefile from git.
@@ -49,6 +50,7 @@ EXIT STATUS
 `
 
 func main() {
+	version = versions.OfProgram(version)
 	signal.Ignore(syscall.SIGPIPE) // whoever does not read stderr to its end must not keep Vault open
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	code := run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)

@@ -15,8 +15,11 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"github.com/tidwall/gjson"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"custom-vault/internal/alert"
+	"custom-vault/internal/smallfile"
 )
 
 // file is a file of lines. Before it is opened, at is the time of its first line.
@@ -72,7 +75,9 @@ func (f *file) measure() (size int64, faults []Fault, err error) {
 	defer f.close()
 	for f.at.IsZero() {
 		line, _, err := f.source.line()
-		f.at = timeOf(line)
+		if f.at = timeOf(line); f.at.IsZero() && isAuditRecord(line) {
+			return 0, nil, fmt.Errorf("%s: %w", f.path, errAuditLog)
+		}
 		if err != nil { // next meets it again
 			break
 		}
@@ -167,7 +172,11 @@ const maxWindow = 128 << 20
 // unpack goes by what a file begins with, and not by its name.
 func (f *file) unpack(opened *os.File) (*source, error) {
 	s := &source{file: opened, lines: bufio.NewReaderSize(watched{f, opened}, 1<<16)}
-	head, _ := s.lines.Peek(4) // a short file is a plain one, and an error comes again
+	head, _ := s.lines.Peek(4)                   // a short file is a plain one, and an error comes again
+	if len(smallfile.ToUTF8(head)) < len(head) { // it has a byte order mark
+		s.lines = bufio.NewReaderSize(transform.NewReader(s.lines, unicode.BOMOverride(transform.Nop)), 1<<16)
+		head, _ = s.lines.Peek(4)
+	}
 	var unpacked io.ReadCloser
 	var err error
 	switch {
@@ -178,7 +187,7 @@ func (f *file) unpack(opened *os.File) (*source, error) {
 		if decoder, err = zstd.NewReader(s.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow)); err == nil {
 			unpacked = decoder.IOReadCloser()
 		}
-	case bytes.HasPrefix(head, []byte("{\n ")), bytes.HasPrefix(head, []byte("{\r\n ")):
+	case bytes.HasPrefix(head, []byte("{\n")), bytes.HasPrefix(head, []byte("{\r\n")):
 		unpacked, err = unindented(s.lines)
 	default:
 		return s, nil
@@ -204,7 +213,7 @@ func (s *source) line() (line []byte, tooLong bool, err error) {
 			s.buffer = append(s.buffer, part...)
 		}
 		if !errors.Is(err, bufio.ErrBufferFull) {
-			return s.buffer, tooLong, err
+			return unwrap(bytes.TrimPrefix(s.buffer, []byte("\ufeff"))), tooLong, err
 		}
 	}
 }

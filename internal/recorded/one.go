@@ -22,6 +22,9 @@ func One(path string, stdin io.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if text = unwrap(smallfile.ToUTF8(text)); isAuditRecord(text) {
+		return nil, fmt.Errorf("%s: %w", path, errAuditLog)
+	}
 	if _, err := alert.Parse(text); err != nil {
 		return nil, fmt.Errorf("alert %s: %w", path, err)
 	}

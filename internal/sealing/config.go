@@ -15,6 +15,7 @@ import (
 
 	"custom-vault/internal/order"
 	"custom-vault/internal/smallfile"
+	"custom-vault/internal/strictyaml"
 )
 
 // Where things are unless said otherwise.
@@ -126,6 +127,9 @@ func LoadConfig(path string) (Config, error) {
 // ParseConfig reads a configuration from YAML, completes it, and refuses what it does not know.
 func ParseConfig(text []byte) (Config, error) {
 	cfg := Config{Timeout: defaultTimeout, ReportFile: DefaultReportFile, MemoryDir: DefaultMemoryDir, OrderKeys: DefaultOrderKeys, HaltFile: DefaultHaltFile, Unsigned: Warn}
+	if err := strictyaml.CheckDepth(text); err != nil {
+		return Config{}, err
+	}
 	decoder := yaml.NewDecoder(bytes.NewReader(text), yaml.Strict())
 	if err := decoder.Decode(&cfg); err != nil && !errors.Is(err, io.EOF) {
 		return Config{}, errors.New(strings.TrimSpace(yaml.FormatError(err, false, false))) // "[line:column] …"

@@ -39,7 +39,8 @@ const (
 	State
 )
 
-// Read reads a whole file. A byte order mark at its beginning, which editors of Windows write, is left out.
+// Read reads a whole file. A byte order mark at its beginning, which editors of Windows write, is left out, and
+// UTF-16 becomes UTF-8.
 func Read(path string, want Want) ([]byte, error) {
 	content, _, err := read(path, want)
 	return content, err
@@ -73,10 +74,11 @@ func read(path string, want Want) (content []byte, info fs.FileInfo, err error) 
 		return nil, nil, fmt.Errorf("%s %s is larger than %d bytes", want.What, path, want.Most)
 	case want.Verbatim:
 		return content, info, nil
-	case bytes.HasPrefix(content, []byte("\xff\xfe")), bytes.HasPrefix(content, []byte("\xfe\xff")):
-		return nil, nil, fmt.Errorf("%s %s is written in UTF-16: save it as plain text", want.What, path)
 	}
-	return bytes.TrimPrefix(content, []byte("\ufeff")), info, nil
+	if content = ToUTF8(content); bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff")) {
+		return nil, nil, fmt.Errorf("%s %s is UTF-16 that ends within a character: save it as UTF-8", want.What, path)
+	}
+	return content, info, nil
 }
 
 // notOpened explains links, which fail with the same words as a file that is missing.

@@ -69,7 +69,7 @@ func TestCertificatesAreReadOrRefusedWithTheReason(t *testing.T) {
 		"damaged":                 {write(t, damaged, 0o644), "cut or damaged", ""},
 		"cut":                     {write(t, good[:len(good)/2], 0o644), "cut or damaged", ""},
 		"DER":                     {write(t, string(block.Bytes), 0o644), "openssl x509 -inform der", ""},
-		"UTF-16":                  {write(t, "\xff\xfe-\x00-\x00", 0o644), "UTF-16", ""},
+		"cut UTF-16":              {write(t, "\xff\xfe-\x00-", 0o644), "UTF-16", ""},
 		"too large":               {write(t, strings.Repeat("x", maxCertificates+1), 0o644), "larger than", ""},
 		"missing":                 {filepath.Join(t.TempDir(), "none"), "no such file", ""},
 		"a folder":                {t.TempDir(), "but a folder", ""},

@@ -78,6 +78,9 @@ func (r *reader) mapping(path string, n *ast.MappingNode, into reflect.Value) {
 	known := make(map[string]place)
 	for _, entry := range n.Values {
 		key := entry.Key.GetToken()
+		if _, rewritten := r.field(into, "yes"); rewritten && entry.Key.Type() == ast.BoolType && strings.EqualFold(key.Value, "true") {
+			key.Value = "yes" // see yaml11
+		}
 		if entry.Key.IsMergeKey() {
 			r.fail(key, path, "anchors, aliases and tags are not taken: write the value itself")
 			continue
@@ -126,6 +129,8 @@ func (r *reader) scalar(path string, node ast.ScalarNode, into reflect.Value) {
 	r.places[path] = where
 	isNumber := node.Type() == ast.IntegerType || node.Type() == ast.FloatType
 	switch at := node.GetToken(); {
+	case at.Type == token.StringType && typographic.MatchString(written):
+		r.misread(at, path, "%s has typographic quotation marks: write straight ones (\")", written)
 	case into.Type() == reflect.TypeFor[time.Duration]():
 		if duration, err := durationOf(written); err != nil {
 			r.misread(at, path, "%q is not a duration such as 30s, 5m or 2d", written)
@@ -134,7 +139,7 @@ func (r *reader) scalar(path string, node ast.ScalarNode, into reflect.Value) {
 		}
 	case isText(into):
 		if err := into.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText([]byte(written)); err != nil {
-			r.misread(at, path, "%v%s", err, nearestChoice(written, into.Interface()))
+			r.misread(at, path, "%s%s", goCall.ReplaceAllString(err.Error(), ""), nearestChoice(written, into.Interface()))
 		}
 	case into.Kind() == reflect.String:
 		if !isString && !isNumber {
@@ -150,12 +155,15 @@ func (r *reader) scalar(path string, node ast.ScalarNode, into reflect.Value) {
 		}
 		into.SetInt(number)
 	case into.Kind() == reflect.Bool:
-		value, ok := node.(*ast.BoolNode)
+		value, ok := yaml11[strings.ToLower(written)]
+		if plain, isBool := node.(*ast.BoolNode); isBool {
+			value, ok = plain.Value, true
+		}
 		if !ok {
 			r.misread(at, path, "%q is neither true nor false", written)
 			return
 		}
-		into.SetBool(value.Value)
+		into.SetBool(value)
 	default:
 		panic(fmt.Sprintf("strictyaml: %s has type %s, which nothing reads", path, into.Type()))
 	}

@@ -35,9 +35,13 @@ type place struct {
 // document leaves out keeps its value. An empty document is a good one. Beside an error there is a document where it is
 // YAML: its reader can look for more mistakes in what could be read.
 func Read(text []byte, into any, tags ...string) (*Document, error) {
+	text = []byte(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(text), "\ufeff")))
 	d := &Document{text: []rune(string(text)), lines: strings.Split(string(text), "\n"), places: make(map[string]place), unread: make(map[string]bool)}
 	if strings.ContainsRune(string(text), 0) {
 		return nil, Mistakes{{Text: "this is no plain text: save it in UTF-8"}}
+	}
+	if err := CheckDepth(text); err != nil {
+		return nil, err
 	}
 	file, err := parser.ParseBytes(text, 0, parser.AllowDuplicateMapKey())
 	if err != nil {

@@ -80,7 +80,7 @@ rooms:
   - name: a
     name: b
     size: 1.5
-    warm: yes
+    warm: yep
     shade: grey
     every: 5
     doors: one
@@ -108,7 +108,7 @@ garden: []
 		`house.yml:2:1: unknown field "roms"; did you mean "rooms"?`,
 		`house.yml:6:5: rooms[0]: "name" is there twice: it already stands at 5:5`,
 		`house.yml:7:11: rooms[0].size: "1.5" is not a whole number`,
-		`house.yml:8:11: rooms[0].warm: "yes" is neither true nor false`,
+		`house.yml:8:11: rooms[0].warm: "yep" is neither true nor false`,
 		`house.yml:9:12: rooms[0].shade: no shade is called "grey"`,
 		`house.yml:10:12: rooms[0].every: "5" is not a duration such as 30s, 5m or 2d`,
 		`house.yml:11:12: rooms[0].doors: a single value stands here where a list is expected`,

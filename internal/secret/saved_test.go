@@ -1,0 +1,35 @@
+package secret
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestSecretsAreReadAsPeopleSaveThem(t *testing.T) {
+	t.Parallel()
+	const token = "not-a-real-token"
+	for content, want := range map[string]struct{ secret, refusal string }{
+		token + " \n":                    {secret: token},
+		token + "\n\n":                   {secret: token},
+		"\r\n\t" + token + "\r\n":        {secret: token},
+		"\xff\xfea\x00b\x00\r\x00\n\x00": {secret: "ab"},
+		" pass word! \n\n":               {secret: " pass word! "},
+		`"pass word!"`:                   {secret: `"pass word!"`},
+		`"` + token + "\"\n":             {refusal: "quotation marks"},
+		"“" + token + "”":                {refusal: "quotation marks"},
+		"export VAULT_TOKEN=hvs.abc\n":   {refusal: "a name before the token"},
+		token + "\n\n" + token:           {refusal: "one line"},
+		" \n":                            {refusal: "is empty"},
+	} {
+		path := filepath.Join(t.TempDir(), "secret")
+		if err := os.WriteFile(path, []byte(content), 0o400); err != nil {
+			t.Fatal(err)
+		}
+		got, err := ReadFile(path)
+		if string(got.Reveal()) != want.secret || err != nil && !strings.Contains(err.Error(), want.refusal) {
+			t.Errorf("%q is read as %q, %v; want %+v", content, got.Reveal(), err, want)
+		}
+	}
+}

@@ -1,0 +1,60 @@
+package strictyaml
+
+import (
+	"net/netip"
+	"strings"
+	"testing"
+)
+
+type saved struct {
+	Yes     bool         `yaml:"yes"`
+	Restart bool         `yaml:"restart"`
+	Name    string       `yaml:"name"`
+	Network netip.Prefix `yaml:"network"`
+}
+
+func TestYAMLIsReadAsToolsSaveIt(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{
+		"true: true\nrestart: false\nname: a b\n", "'yes': Yes\nrestart: off\nname: a b", "\ufeffyes: true\r\nname: >-\r\n  a\r\n  b\r\n",
+	} {
+		var got saved
+		if _, err := Read([]byte(text), &got, "yaml"); err != nil || got != (saved{Yes: true, Name: "a b"}) {
+			t.Errorf("%q: %+v, %v", text, got, err)
+		}
+	}
+}
+
+func TestMistakesOfSavingAreNamed(t *testing.T) {
+	t.Parallel()
+	var indented strings.Builder
+	for i := range 100 {
+		indented.WriteString(strings.Repeat(" ", i) + "a:\n")
+	}
+	for text, want := range map[string]string{
+		"name: “break-glass”":                    "typographic",
+		"network: 10.0.0.0/33":                   "network: prefix length out of range",
+		"name: " + strings.Repeat("[", 20_000):   "nested more than 64",
+		"name: " + strings.Repeat("{a: ", 9_000): "nested more than 64",
+		strings.Repeat("- ", 20_000) + "a":       "nested more than 64",
+		strings.Repeat("? ", 20_000) + "a":       "nested more than 64",
+		indented.String():                        "nested more than 64",
+	} {
+		if _, err := Read([]byte(text), new(saved), "yaml"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.30q: %.200v, want %q", text, err, want)
+		}
+	}
+	long := strings.Repeat("- name: a\n  list: [b, {c: d}]\n  more:\n    - e\n", 500)
+	if err := CheckDepth([]byte(long)); err != nil {
+		t.Errorf("a long list is taken for a deep one: %v", err)
+	}
+}
+
+func FuzzCheckDepth(f *testing.F) {
+	f.Add("a: [b, {c: d}]\ne:\n- - ? f\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		if CheckDepth([]byte(text)) != nil && len(text) <= MaxDepth {
+			t.Errorf("%q is too short to be too deep", text)
+		}
+	})
+}
