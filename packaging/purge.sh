@@ -37,6 +37,9 @@ if [ "$role" = manager ]; then
   if getent passwd custom-vault >/dev/null; then userdel custom-vault; fi
 else
   rm -rf /etc/vault-seal $home/var/vault-seal
+  if [ -f $home/etc/local_internal_options.conf ]; then
+    sed -i '/^# custom-vault: room for/{$!N;/\nlogcollector\.queue_size=100000$/d;D}' $home/etc/local_internal_options.conf
+  fi
   if [ -d /run/systemd/system ]; then
     systemctl disable --now vault-seal-renew.timer 2>/dev/null || true
   fi

@@ -17,6 +17,7 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags := command.Flags()
 	flags.StringVar(&s.Home, "home", s.Home, "`folder` of the Wazuh manager")
 	flags.BoolVar(&s.Yes, "yes", false, "carry out the plan, and ask nothing")
+	flags.BoolVar(&s.Diff, "diff", false, "show each changed line and each request in the plan")
 	flags.BoolVar(&s.Restart, "restart", false, "restart the manager and start the daemon at the end")
 	flags.StringArrayVar(&s.Nodes, "node", nil, "`address` of a Vault node, or AGENT=ADDRESS; may be repeated; otherwise VAULT_ADDR")
 	flags.StringVar(&s.VaultCA, "vault-ca", "", "PEM `file` with the CA of the Vault nodes; otherwise VAULT_CACERT")

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
@@ -11,6 +12,34 @@ import (
 	"custom-vault/internal/display"
 	"custom-vault/internal/secret"
 )
+
+// Summary names each step, with what people have to know of it.
+func (p Plan) Summary() string {
+	var out strings.Builder
+	for i, step := range p {
+		fmt.Fprintf(&out, "%d. %s\n", i+1, step.title())
+		if step.About != "" && (i == 0 || step.About != p[i-1].About) {
+			fmt.Fprintf(&out, "   %s\n", step.About)
+		}
+	}
+	return secret.HideTokens(display.VisibleLines(out.String()))
+}
+
+// UndoSummary says what Undo would do to each thing, the last change first.
+func (j *Journal) UndoSummary() string {
+	var lines []string
+	seen := make(map[string]bool)
+	for _, r := range j.runs {
+		for _, n := range r.notes {
+			if !seen[n.Thing] {
+				lines = append(lines, "  "+n.Thing+map[bool]string{true: ": restored\n", false: ": removed\n"}[n.Before.There])
+			}
+			seen[n.Thing] = true
+		}
+	}
+	slices.Reverse(lines)
+	return display.VisibleLines(strings.Join(lines, ""))
+}
 
 // Write shows each step with what it changes. Texts of others do nothing on a terminal, and tokens are left out.
 func (p Plan) Write(w io.Writer) error {

@@ -3,8 +3,9 @@ package check
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -54,9 +55,9 @@ func (i *Installation) api(ctx context.Context) (found []health.Found, err error
 	defer client.Close()
 	now := time.Now()
 	standing := health.Standing{At: now, Started: now, Responding: health.Responding{Seal: "armed"}} // or the API would not matter
-	info, err := client.Info(ctx)
+	clock, err := client.Clock(ctx)
 	if err == nil {
-		found = i.judgeAPI(info, now)
+		found = i.judgeAPI(clock, time.Now())
 		standing.Responding.Unready, err = Agents(ctx, activeresponse.NewLookout(client, time.Now), i.Config.Clusters)
 		i.agentsSeen.Store(err == nil)
 	}
@@ -93,13 +94,32 @@ func Agents(ctx context.Context, lookout *activeresponse.Lookout, clusters []con
 	return found, err
 }
 
-// judgeAPI judges what the API says of itself.
-func (i *Installation) judgeAPI(info wazuhapi.Info, now time.Time) (found []health.Found) {
-	version := strings.TrimPrefix(info.Version, "v")
-	if ahead := info.Time.Sub(now); !info.Time.IsZero() && ahead.Abs() > time.Minute {
+// apiStartTime is how long after the last of the manager's daemons the API may begin to listen.
+const apiStartTime = 30 * time.Second
+
+// awaitAPI waits for the API of a manager that has just been started.
+func (i *Installation) awaitAPI(ctx context.Context) {
+	pids, _ := filepath.Glob(i.home("var", "run", "wazuh-*.pid")) // then there are none
+	var started time.Time
+	for _, path := range pids {
+		if info, err := os.Stat(path); err == nil && info.ModTime().After(started) && info.ModTime().Before(time.Now()) {
+			started = info.ModTime()
+		}
+	}
+	if addresses := i.Config.Wazuh.API.Addresses; len(addresses) > 0 {
+		wazuhapi.AwaitListening(ctx, addresses[0], started.Add(apiStartTime)) // the probe says what is wrong
+	}
+}
+
+// judgeAPI judges the API's clock, and the version in the manager's files.
+func (i *Installation) judgeAPI(clock, now time.Time) (found []health.Found) {
+	version := i.manager.Version
+	if ahead := clock.Sub(now); !clock.IsZero() && ahead.Abs() > time.Minute {
 		found = fault(health.APIClock, wazuhAPI, nil, "the clock of the Wazuh API differs from this machine's by %s", ahead.Abs().Round(time.Second))
 	}
 	switch {
+	case version == "":
+		return found
 	case !versions.Before(version, "5.0.0"):
 		return append(found, fault(health.WazuhUnsupported, "", nil, "the manager is Wazuh %s", version)...)
 	case queuesocket.DialectOf(version) != queuesocket.DialectOf(i.Config.Wazuh.Version):

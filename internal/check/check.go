@@ -49,6 +49,7 @@ type Unseen struct {
 // Check looks at everything, and then follows a request to Vault through the alarm chain. With full it also sends an
 // event through the chain, and tests the honey paths.
 func (i *Installation) Check(ctx context.Context, full bool) Report {
+	i.awaitAPI(ctx)
 	began, probes := time.Now(), i.probes()
 	var vaults []*vault
 	for _, cluster := range i.Config.Clusters {

@@ -63,6 +63,16 @@ func (i *Installation) nodeFiles(of string, files setup.Prepared) (found []healt
 	return found
 }
 
+// judgeUnits finds a raft cluster with a node for which enrich setup has named no service.
+func (v *vault) judgeUnits(nodes []nodeSeen) []health.Found {
+	for _, n := range nodes {
+		if files, there := v.prepared[n.Name]; there && !files.Restarts && len(nodes) > 1 && n.status.StorageType == "raft" && !n.status.OpenBao {
+			return fault(health.NoVaultUnit, v.cluster.Name, nil, "the vault-seal.yml for node %s of cluster %s names no service", n.Name, v.cluster.Name)
+		}
+	}
+	return nil
+}
+
 // orderKey compares the key that signs orders with its public part. Without that, orders are not meant to be signed.
 func (i *Installation) orderKey(context.Context) ([]health.Found, error) {
 	key := i.Config.Wazuh.API.OrderKeyFile
@@ -117,6 +127,9 @@ func (i *Installation) collected(of, agent, log string) (found []health.Found) {
 		if broken, is := errors.AsType[*ossecconf.Error](err); is {
 			found = append(found, fault(health.AgentConfBroken, path, health.With{"file": path, "line": strconv.Itoa(broken.Line)}, "%s, %s", path, broken)...)
 		} else if err == nil && file.Collects(agent, log) {
+			if buffer := file.Buffer(agent, ossecconf.DefaultBuffer()); buffer.Small() {
+				return fault(health.AgentBufferSmall, of, nil, "by %s, the buffer of agent %s holds %s", path, agent, buffer)
+			}
 			return nil
 		}
 	}

@@ -48,7 +48,7 @@ func (v *vault) probe(ctx context.Context) ([]health.Found, error) {
 		}
 	}()
 	now := time.Now()
-	standing, found := standingOf(cluster, nodes, now), judgeNodes(cluster, nodes)
+	standing, found := standingOf(cluster, nodes, now), append(judgeNodes(cluster, nodes), v.judgeUnits(nodes)...)
 	if cluster.HasToken() && slices.ContainsFunc(nodes, func(n nodeSeen) bool { return n.err == nil && !n.status.Sealed }) {
 		about, err := v.token(ctx, nodes, &standing.Clusters[0])
 		if err != nil {

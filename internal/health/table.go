@@ -40,7 +40,7 @@ func (k Kind) Read() string { return "/usr/share/doc/custom-vault/faults.md#" + 
 
 // Table lists every fault there is, the gravest first.
 func Table() []Kind {
-	all := slices.Concat(runningKinds(), fileKinds(), managerKinds(), rulesKinds(), serverKinds(), vaultKinds())
+	all := slices.Concat(runningKinds(), fileKinds(), managerKinds(), rulesKinds(), serverKinds(), vaultKinds(), siteKinds())
 	slices.SortStableFunc(all, func(a, b Kind) int {
 		return cmp.Compare(slices.Index(Severities(), a.Severity), slices.Index(Severities(), b.Severity))
 	})

@@ -3,7 +3,6 @@ package ossecconf
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strings"
 )
 
@@ -28,7 +27,7 @@ func ForAgent(logs []Log) []byte {
 	for _, log := range logs {
 		text = append(text, log.block()...)
 	}
-	return append(text, "</ossec_config>\n"+End+"\n"...)
+	return append(text, bufferBlock()+"</ossec_config>\n"+End+"\n"...)
 }
 
 // ForAgents gives the agent.conf of a group with the logs that its agents are to read. Each agent has an element of its
@@ -47,7 +46,7 @@ func ForAgents(text []byte, logs []Log) ([]byte, error) {
 		}
 		out.WriteString(log.block())
 		if i == len(logs)-1 || log.Agent != logs[i+1].Agent {
-			out.WriteString("</agent_config>\n")
+			out.WriteString(bufferBlock() + "</agent_config>\n")
 		}
 	}
 	out.WriteString(End)
@@ -70,8 +69,7 @@ func ForAgents(text []byte, logs []Log) ([]byte, error) {
 // Collects reports whether an agent.conf tells an agent to read a file line by line.
 func (f *File) Collects(agent, path string) bool {
 	for _, root := range f.Roots {
-		names, _ := root.Attribute("name")
-		if fits, err := regexp.MatchString("(?i)"+names, agent); err == nil && !fits { // Wazuh knows ^, $ and | here
+		if !appliesTo(root, agent) {
 			continue
 		}
 		for _, block := range root.Children {

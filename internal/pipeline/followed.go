@@ -15,15 +15,19 @@ const followAgain = 2 * time.Minute
 // byHand is the subject of an incident that begins with a seal that nobody here has ordered.
 const byHand = "seal-by-hand"
 
+// unorderedSeal reports whether vault-seal has closed a node without a plan, however close in time to one of ours.
+func unorderedSeal(about *alert.Report) bool {
+	return about != nil && about.Plan == "" && (about.Level == alert.ReportSuccess || about.Level == alert.ReportStopped)
+}
+
 // findUnordered notes that an alert reports a seal that custom-vault has not ordered, with the incident that it belongs
 // to. Orders of custom-vault name their plan, whoever's manager has sent them.
 func (p *Pipeline) findUnordered(ctx context.Context, snap *snapshot, in Identified) error {
-	about := in.Alert.Report
-	if about == nil || about.Plan != "" || about.Level != alert.ReportSuccess && about.Level != alert.ReportStopped || in.Cluster == "" || in.Foreign() {
+	if !unorderedSeal(in.Alert.Report) || in.Cluster == "" || in.Foreign() {
 		return nil
 	}
 	p.reportedSeals[in.Cluster] = in.Alert.Timestamp
-	if snap.now.Sub(in.Alert.Timestamp) > p.cfg.Decide.StaleAfter || snap.triggers[in.Alert.Key].Plan != "" {
+	if snap.now.Sub(in.Alert.Timestamp) > p.cfg.Decide.StaleAfter {
 		return nil
 	}
 	for _, u := range snap.unordered {

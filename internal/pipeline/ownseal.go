@@ -22,7 +22,7 @@ const (
 func sealing(a *alert.Alert) (at time.Time, ok bool) {
 	switch {
 	case a.Report != nil:
-		return a.Timestamp, true
+		return a.Timestamp, !unorderedSeal(a.Report)
 	case a.Operational != nil:
 		return a.Timestamp, slices.Contains([]string{"marked as sealed", "vault is sealed"}, a.Operational.Message)
 	case a.Record != nil:

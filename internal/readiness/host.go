@@ -34,7 +34,7 @@ func Host(cfg sealing.Config) []Finding {
 		}
 		found = append(found, Finding{About: f.about, Verdict: Good, Found: f.good})
 	}
-	return found
+	return append(found, queues(".")...) // vault-seal works in the agent's home
 }
 
 // Peers looks whether the other nodes of the cluster can be asked. Without their answer nobody knows that a standby

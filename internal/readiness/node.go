@@ -55,7 +55,7 @@ func (l *inspection) at(ctx context.Context, cfg sealing.Config, node sealing.No
 		l.say("vault", Good, "it is sealed already", "")
 	default:
 		l.say("vault", Good, "it answers, and is not sealed", "")
-		l.atRole(ctx, client, node)
+		l.atRole(ctx, client, node, status)
 		l.atService(ctx, node)
 	}
 	if err == nil && status.RecoverySeal {
@@ -74,12 +74,19 @@ func (l *inspection) at(ctx context.Context, cfg sealing.Config, node sealing.No
 }
 
 // atRole looks whether the node leads its cluster: Vault seals no other.
-func (l *inspection) atRole(ctx context.Context, client *vaultclient.Client, node sealing.Node) {
+func (l *inspection) atRole(ctx context.Context, client *vaultclient.Client, node sealing.Node, status vaultclient.SealStatus) {
 	leader, err := client.Leader(ctx)
+	l.judgeRole(node, status, leader, err)
+}
+
+func (l *inspection) judgeRole(node sealing.Node, status vaultclient.SealStatus, leader vaultclient.Leader, err error) {
 	switch {
 	case err != nil:
 		why, remedy := sealing.Explain(err)
 		l.say("role", Doubtful, "whether it leads its cluster is not known: "+why, remedy)
+	case leader.HAEnabled && !leader.IsSelf && node.Service == nil && status.StorageType == "raft" && !status.OpenBao:
+		l.say("role", Bad, "it is a standby without a service: Vault refuses to seal the nodes that are left without a quorum",
+			"run enrich setup --vault-unit vault on the manager, and copy this node's files again")
 	case leader.HAEnabled && !leader.IsSelf && node.Service == nil:
 		l.say("role", Doubtful, "it is a standby, which Vault seals only when it has become the leader", "name its service in the configuration, so that vault-seal can restart it")
 	case leader.HAEnabled && !leader.IsSelf:

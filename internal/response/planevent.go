@@ -80,6 +80,17 @@ const maxSentence = 1000
 // sealByHand is for whoever has to do what custom-vault could not.
 const sealByHand = "log in to each Vault server that is still open, and run there, as a Vault administrator: `vault operator seal`"
 
+// closeByHand names no command that the open nodes would refuse: Vault seals only a node that leads.
+func (p *activePlan) closeByHand() string {
+	switch {
+	case p.servesNobody():
+		return "restart or stop Vault on each of these nodes, since Vault refuses to seal them"
+	case len(p.Work.Nodes) > 1:
+		return "on the active Vault node, as a Vault administrator: `vault operator seal`. Restart or stop Vault on each standby, since Vault refuses to seal those"
+	}
+	return sealByHand
+}
+
 // checkByHand is for whoever has to find out why a node would not be sealed.
 const checkByHand = "run `vault-seal check` on each of the others, which says what to do, and then the drill again"
 
@@ -110,13 +121,13 @@ func sentence(plan *activePlan, state, reason string) (said, do string) {
 		return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. %s sealed it %s (%s).", plan.Cluster, confirmed, we, cause, plan.Work.OrderedBy), event.BeforeUnsealing(trigger.From)
 	case stateStuck:
 		return fmt.Sprintf("Vault cluster %s is NOT sealed yet, and the attacker may still get secrets. custom-vault goes on trying until %s. Seal by hand: %s.",
-			plan.Cluster, plan.Deadline.UTC().Format("15:04:05 UTC"), remaining(plan)), sealByHand
+			plan.Cluster, plan.Deadline.UTC().Format("15:04:05 UTC"), remaining(plan)), plan.closeByHand()
 	case statePartly:
 		if plan.servesNobody() {
 			return fmt.Sprintf("Vault cluster %s serves nobody now, and is not closed: with the next node that is unsealed it serves again. Left to do: %s.", plan.Cluster, remaining(plan)),
-				"restart or stop Vault on each of these nodes, since Vault refuses to seal them"
+				plan.closeByHand()
 		}
-		return fmt.Sprintf("Vault cluster %s may still be open%s, and the attacker may still get secrets. Seal by hand: %s.", plan.Cluster, because(reason), remaining(plan)), sealByHand
+		return fmt.Sprintf("Vault cluster %s may still be open%s, and the attacker may still get secrets. Seal by hand: %s.", plan.Cluster, because(reason), remaining(plan)), plan.closeByHand()
 	case stateCancelled:
 		return fmt.Sprintf("custom-vault did not seal Vault cluster %s%s: no order had left.", plan.Cluster, because(reason)),
 			"if the attack goes on, seal Vault by hand, as a Vault administrator: `vault operator seal`"

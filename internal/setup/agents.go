@@ -172,6 +172,7 @@ type Prepared struct {
 	Keys, Token string      // paths
 	Public      []byte      // the text of Keys
 	TokenMode   os.FileMode // 0 if there is no token
+	Restarts    bool        // vault-seal may restart Vault
 	ByGroup     bool        // an agent.conf names the node's logs
 }
 
@@ -182,6 +183,8 @@ func PreparedFor(ctx context.Context, configPath, node string) (Prepared, bool) 
 	if info, err := os.Lstat(p.Token); err == nil {
 		p.TokenMode = info.Mode().Perm()
 	}
+	seal, _ := changeset.File(dir.path("vault-seal.yml")).Read(ctx) // one that cannot be read names no service
+	p.Restarts = bytes.Contains(seal.Text, []byte("service:"))
 	keys, err := changeset.File(p.Keys).Read(ctx)
 	p.Public = keys.Text
 	return p, err == nil && keys.There

@@ -16,6 +16,7 @@ import (
 type Answers struct {
 	Home    string `yaml:"home"`    // of the manager
 	Yes     bool   `yaml:"yes"`     // carry out the plan
+	Diff    bool   `yaml:"diff"`    // the plan shows each changed line and each request
 	Restart bool   `yaml:"restart"` // and restart the manager then
 
 	Cluster string   `yaml:"cluster"`  // name of the Vault cluster

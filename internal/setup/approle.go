@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/changeset"
 	"custom-vault/internal/config"
+	"custom-vault/internal/health"
 	"custom-vault/internal/vaultclient"
 )
 
@@ -19,7 +20,9 @@ import (
 const ownMount = "wazuh"
 
 // roleSettings make tokens that last, and secret ids that work for every login.
-const roleSettings = "token_policies=" + lookupPolicy + " token_no_default_policy=true token_period=24h secret_id_num_uses=0 secret_id_ttl=0"
+func roleSettings(policy string) string {
+	return "token_policies=" + policy + " token_no_default_policy=true token_period=24h secret_id_num_uses=0 secret_id_ttl=0"
+}
 
 // mount is that auth method. Its text is its type.
 type mount struct{ *vaultclient.Client }
@@ -52,13 +55,14 @@ func (m mount) Write(ctx context.Context, state changeset.State) error {
 // role is the daemon's role in that method. Its text is its role id.
 type role struct {
 	*vaultclient.Client
-	name string
+	name   string
+	policy string // of its tokens; empty: lookupPolicy
 }
 
 // role is named after the host: each manager needs an entity of its own.
 func (s *Setup) role() role {
 	host, _ := os.Hostname() // without one the name is still good
-	return role{s.vault, strings.TrimSuffix("custom-vault-"+strings.ToLower(host), "-")}
+	return role{Client: s.vault, name: strings.TrimSuffix("custom-vault-"+strings.ToLower(host), "-")}
 }
 
 func (r role) path() string { return "auth/" + ownMount + "/role/" + r.name }
@@ -83,7 +87,7 @@ func (r role) Write(ctx context.Context, state changeset.State) error {
 		return r.Remove(ctx, r.path())
 	}
 	settings := map[string]any{"role_id": strings.TrimSpace(string(state.Text))}
-	for setting := range strings.FieldsSeq(roleSettings) {
+	for setting := range strings.FieldsSeq(roleSettings(cmp.Or(r.policy, lookupPolicy))) {
 		name, value, _ := strings.Cut(setting, "=")
 		settings[name] = value
 	}
@@ -102,9 +106,10 @@ func (s *Setup) login(ctx context.Context, cluster config.Cluster) ([]changeset.
 		return nil, err
 	}
 	if cluster.TokenFile != "" {
-		return []changeset.Change{tokenFile(ctx, s.vault, secrets, filepath.Base(file), lookupPolicy, "24h")}, nil
+		return []changeset.Change{tokenFile(ctx, s.vault, secrets, filepath.Base(file), health.PolicyOf(cluster), "24h")}, nil
 	}
 	role := s.role()
+	role.policy = health.PolicyOf(cluster)
 	was, err := role.Read(ctx)
 	if err != nil || !was.There && exists(file) { // the secret id belongs to the role of a former host
 		return nil, err
@@ -112,7 +117,7 @@ func (s *Setup) login(ctx context.Context, cluster config.Cluster) ([]changeset.
 	return []changeset.Change{
 		{Thing: mount{s.vault}, Calls: put("sys/auth/" + ownMount), Want: changeset.Exactly(changeset.State{There: true, Text: []byte("approle\n")})},
 		{
-			Thing: role, Calls: put(role.path() + " " + roleSettings), About: "The daemon logs in with this role id.",
+			Thing: role, Calls: put(role.path() + " " + roleSettings(role.policy)), About: "The daemon logs in with this role id.",
 			Want: changeset.Exactly(changeset.State{There: true, Text: []byte(cluster.AppRole.RoleID + "\n")}),
 		},
 		{

@@ -71,8 +71,11 @@ func (s *Setup) clusters(ctx context.Context, cfg config.Config, m wazuhmanager.
 	} else {
 		cluster.TokenFile = filepath.Join(dir, "secrets", "vault-token")
 	}
+	if err := s.askForUnit(ctx, len(cluster.Nodes)); err != nil {
+		return nil, err
+	}
 	device, log, err := s.collected(ctx, s.AuditLog)
-	cluster.AuditDevices = []config.AuditDevice{{Name: device + "/"}}
+	cluster.AuditDevices, cluster.HashIndex.Enabled = []config.AuditDevice{device}, device.Hashed
 	for _, node := range cluster.Nodes {
 		cluster.Sources = append(cluster.Sources, config.Source{Agent: node.Agent, Location: log, Kind: config.SourceAudit})
 		for _, log := range s.ServerLogs {
@@ -80,6 +83,18 @@ func (s *Setup) clusters(ctx context.Context, cfg config.Config, m wazuhmanager.
 		}
 	}
 	return []config.Cluster{cluster}, err
+}
+
+// askForUnit asks which service vault-seal may restart. Without one, a raft cluster cannot be closed.
+func (s *Setup) askForUnit(ctx context.Context, nodes int) error {
+	if nodes < 2 {
+		return nil
+	}
+	const question = "Vault refuses to seal a node without a quorum. Systemd unit that vault-seal may restart then, such as vault (empty: none):"
+	if err := s.ask(ctx, &s.VaultUnit, question); err != nil {
+		return err
+	}
+	return s.check()
 }
 
 // known are the clusters of the configuration, if this run speaks of Vault. Setup does not change what a person may
@@ -102,6 +117,8 @@ func (s *Setup) known(ctx context.Context, clusters []config.Cluster, m wazuhman
 	}
 	devices, err := fileDevices(ctx, s.vault)
 	if err == nil && devices[ownDevice] == nil {
+		status, _ := s.vault.SealStatus(ctx) // without an answer, it is taken for Vault
+		s.openBao = status.OpenBao
 		err = s.addDevice(devices, s.auditLog(first))
 	}
 	return clusters, err

@@ -136,7 +136,7 @@ func (s *Setup) clusterFiles(ctx context.Context, cfg config.Config, m wazuhmana
 	}
 	nodes = append(nodes, own.folder("nodes"))
 	if s.vault != nil {
-		rights, err := policies(s.vault)
+		rights, err := policies(s.vault, clusters[0])
 		if err != nil {
 			return nil, err
 		}
@@ -219,6 +219,9 @@ func withClusters(text []byte, clusters []config.Cluster) []byte {
 		out.WriteString("    sources: # nobody but Vault may be able to write an audit log\n")
 		for _, source := range c.Sources {
 			fmt.Fprintf(&out, "      - {agent: %q, location: %q, kind: %s}\n", source.Agent, source.Location, source.Kind)
+		}
+		if c.HashIndex.Enabled {
+			out.WriteString("    hash_index: {enabled: true}\n")
 		}
 		out.WriteString("    audit_devices:\n")
 		for _, device := range c.AuditDevices {

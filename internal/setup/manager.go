@@ -49,9 +49,23 @@ func found(m wazuhmanager.Manager) string {
 			level, requestLevel, m.ConfFile(), requestLevel)
 	}
 	for _, clash := range m.Rules.Clashes {
+		if clash.File == filepath.Base(articleRules) {
+			continue // the plan removes it
+		}
 		fmt.Fprintf(&out, "WARNING: %s. docs/detections.md says how to give the rules of custom-vault other ids.\n", clash)
 	}
 	return out.String()
+}
+
+// articleRules is the file into which Wazuh's article about Vault puts its rules.
+const articleRules = "etc/rules/vault_audit.xml"
+
+// sealsByRule reports whether Wazuh runs vault-seal by itself, as the article sets it up.
+func sealsByRule(conf *ossecconf.File) bool {
+	return slices.ContainsFunc(conf.Blocks("active-response"), func(block *ossecconf.Element) bool {
+		return strings.TrimSpace(block.Value("command")) == "vault-seal" && block.Value("disabled") != "yes" &&
+			block.Value("rules_id")+block.Value("rules_group")+block.Value("level") != ""
+	})
 }
 
 // requestLevel is the level of an ordinary request to Vault (docs/detections.md).
@@ -76,13 +90,16 @@ func jobList(cfg config.Config) string {
 // names it.
 func managerFiles(ctx context.Context, m wazuhmanager.Manager, list string) ([]changeset.Change, error) {
 	var changes []changeset.Change
-	for _, name := range []string{"etc/decoders/vault_decoder.xml", "etc/rules/vault_audit.xml"} {
+	for _, name := range []string{"etc/decoders/vault_decoder.xml", articleRules} {
 		changes = append(changes, changeset.Change{
 			Thing: changeset.File(filepath.Join(m.Home, name)), Want: changeset.Exactly(changeset.State{}),
 			About: "This file is from Wazuh's article about Vault. Wazuh loads it first, and then ignores the files of custom-vault as duplicates.",
 		})
 	}
 	about := "Wazuh hands alerts about Vault to custom-vault, and knows the command that seals Vault. Nothing runs it by itself."
+	if sealsByRule(m.Conf) {
+		about += " THE AUTOMATIC SEAL OF WAZUH'S ARTICLE IS GONE after this. To arm custom-vault, read docs/respond.md."
+	}
 	if !m.WritesAlerts() {
 		about += " Wazuh writes alerts.json, which is switched off now."
 	}

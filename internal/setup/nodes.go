@@ -55,7 +55,7 @@ func (s *Setup) nodes(ctx context.Context, cluster config.Cluster, agents []wazu
 		return nil, err
 	}
 	for i, node := range nodes {
-		state, err := stateOf(ctx, node, ca)
+		state, err := s.stateOf(ctx, node, ca)
 		if err != nil {
 			return nil, err
 		}
@@ -115,7 +115,7 @@ func complete(given, members []config.Node) ([]config.Node, error) {
 }
 
 // stateOf describes a node. One that is down can be set up, but not one whose certificate the daemon would refuse.
-func stateOf(ctx context.Context, node config.Node, ca []byte) (string, error) {
+func (s *Setup) stateOf(ctx context.Context, node config.Node, ca []byte) (string, error) {
 	client, err := vaultclient.New(vaultclient.Config{Address: node.Address, CAPEM: ca, Timeout: vaultTime})
 	if err != nil {
 		return "", exit.With(exit.Usage, err)
@@ -127,6 +127,7 @@ func stateOf(ctx context.Context, node config.Node, ca []byte) (string, error) {
 	} else if err != nil {
 		return "WARNING, it does not answer (" + string(vaultclient.Classify(err)) + ")", nil
 	}
+	s.openBao = s.openBao || status.OpenBao
 	seal, role := "Shamir seal", "standby"
 	if status.RecoverySeal {
 		seal = "auto-unseal"

@@ -15,6 +15,7 @@ import (
 
 	"custom-vault/internal/changeset"
 	"custom-vault/internal/config"
+	"custom-vault/internal/health"
 	"custom-vault/internal/secret"
 	"custom-vault/internal/wazuhmanager"
 )
@@ -30,10 +31,15 @@ func (s *Setup) vaultCommands(clusters []config.Cluster) string {
 			continue
 		}
 		fmt.Fprintf(&out, "export VAULT_ADDR=%s VAULT_CACERT=%s\n", cluster.Nodes[0].Address, s.placed(cluster.CAFile))
-		for _, policy := range []string{lookupPolicy, sealPolicy} {
+		for _, policy := range []string{health.PolicyOf(cluster), sealPolicy} {
 			fmt.Fprintf(&out, "vault policy write %s /usr/share/custom-vault/vault-policies/%[1]s.hcl\n", policy)
 		}
-		if usesOwnDevice(cluster) {
+		if usesOwnDevice(cluster) && s.openBao {
+			out.WriteString("# Add this to OpenBao's configuration file on every node, and send SIGHUP to each:\n")
+			for line := range strings.Lines(health.OpenBaoDevice(ownDevice, s.auditLog(cluster))) {
+				out.WriteString("#   " + line)
+			}
+		} else if usesOwnDevice(cluster) {
 			fmt.Fprintf(&out, "vault audit enable -path=%s file file_path=%s mode=0600 hmac_accessor=false elide_list_responses=true\n", ownDevice, s.auditLog(cluster))
 		}
 		out.WriteString(secrets)
@@ -50,9 +56,9 @@ func (s *Setup) secretCommands(cluster config.Cluster) string {
 		}
 	}
 	const token = "vault token create -orphan -no-default-policy -policy=%s -period=%s -field=token"
-	create(fmt.Sprintf(token, lookupPolicy, "24h"), "custom-vault", cluster.TokenFile)
+	create(fmt.Sprintf(token, health.PolicyOf(cluster), "24h"), "custom-vault", cluster.TokenFile)
 	if login := cluster.AppRole; login.Mount == ownMount {
-		create(fmt.Sprintf("vault auth enable -path=%s approle\nvault write %s role_id=%s %s\nvault write -f -field=secret_id %[2]s/secret-id", ownMount, s.role().path(), login.RoleID, roleSettings),
+		create(fmt.Sprintf("vault auth enable -path=%s approle\nvault write %s role_id=%s %s\nvault write -f -field=secret_id %[2]s/secret-id", ownMount, s.role().path(), login.RoleID, roleSettings(health.PolicyOf(cluster))),
 			"custom-vault", login.SecretIDFile)
 	}
 	for _, node := range cluster.Nodes {
@@ -87,8 +93,10 @@ func (s *Setup) left(m wazuhmanager.Manager, clusters []config.Cluster) string {
 		step("Install custom-vault-agent on each Vault node, and copy its files there:", s.copyCommands(clusters))
 	}
 	if len(clusters[0].Nodes) > 1 && s.VaultUnit == "" && !isWorker(m) {
-		step("Vault refuses to seal a standby. To let vault-seal restart it, add --vault-unit vault before you copy the files.", "")
+		step("A raft cluster cannot be closed unless vault-seal may restart Vault. If no earlier run has named the unit, run this before you copy the files:",
+			"enrich setup --vault-unit vault\n")
 	}
+	step("The Wazuh indexer refuses many alerts about Vault without this template. Its administrator installs it once:", health.InstallTemplate+"\n")
 	if s.starts() == nil {
 		step("Start the daemon with your service manager, as user custom-vault, or restart it:", "enrich serve --config "+s.Config+"\n")
 	} else if inVault != "" {

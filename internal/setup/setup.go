@@ -9,8 +9,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"custom-vault/internal/changeset"
 	"custom-vault/internal/config"
@@ -19,6 +21,7 @@ import (
 	"custom-vault/internal/terminal"
 	"custom-vault/internal/vaultclient"
 	"custom-vault/internal/wazuh"
+	"custom-vault/internal/wazuhapi"
 	"custom-vault/internal/wazuhmanager"
 )
 
@@ -39,6 +42,8 @@ type Setup struct {
 
 	api     *api                     // nil: nobody has named an administrator
 	vault   *vaultclient.Client      // the same
+	openBao bool                     // the server takes audit devices from its configuration file only
+	article bool                     // the manager was set up by Wazuh's article
 	device  []changeset.Change       // an audit device that Vault lacks
 	grouped map[wazuh.AgentID]string // the group whose agent.conf tells an agent what to read; none: it gets a file
 }
@@ -135,6 +140,7 @@ func (s *Setup) changes(ctx context.Context, manager wazuhmanager.Manager) ([]ch
 	if err != nil {
 		return nil, nil, err
 	}
+	s.article = exists(filepath.Join(manager.Home, articleRules))
 	changes, err := managerFiles(ctx, manager, jobList(cfg))
 	if err != nil {
 		return nil, nil, err
@@ -153,15 +159,21 @@ func (s *Setup) agree(ctx context.Context, plan changeset.Plan) error {
 		return nil // an interrupted run has done all of it
 	}
 	s.say("\nThis has to be changed:")
-	if err := plan.Write(s.Out); err != nil {
+	if !s.Diff {
+		s.say("%sTo see each changed line and each request, add --diff.", plan.Summary())
+	} else if err := plan.Write(s.Out); err != nil {
 		return err
 	}
 	s.say("\nCopies of how it is now are kept in %s.", s.Backups)
 	if s.Yes {
 		return nil
 	}
-	yes, err := s.confirm(ctx, "Do it?")
+	answer, err := terminal.Ask(ctx, s.In, "Do it? d shows the details. [y/N]")
+	yes, err := isYes(answer), ended(ctx, err)
 	switch {
+	case err == nil && strings.EqualFold(answer, "d"):
+		s.Diff = true
+		return s.agree(ctx, plan)
 	case errors.Is(err, terminal.ErrNobody):
 		return exit.With(exit.Unproved, errors.New("nothing is changed: there is no terminal to ask at; to carry out the plan, add --yes"))
 	case err == nil && !yes:
@@ -172,8 +184,30 @@ func (s *Setup) agree(ctx context.Context, plan changeset.Plan) error {
 
 func (s *Setup) confirm(ctx context.Context, question string) (bool, error) {
 	answer, err := terminal.Ask(ctx, s.In, question+" [y/N]")
-	answer = strings.ToLower(answer)
-	return answer == "y" || answer == "yes", ended(ctx, err)
+	return isYes(answer), ended(ctx, err)
+}
+
+func isYes(answer string) bool {
+	return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")
+}
+
+// agreeToUndo shows what would be undone, and asks. Without a terminal it goes on, as scripts for earlier releases
+// expect.
+func (s *Setup) agreeToUndo(ctx context.Context, plan string) error {
+	if plan == "" {
+		return nil
+	}
+	s.say("This will be undone, unless somebody else has changed it since:\n%s", plan)
+	if s.Yes {
+		return nil
+	}
+	switch yes, err := s.confirm(ctx, "Undo it?"); {
+	case yes, errors.Is(err, terminal.ErrNobody):
+		return nil
+	case err != nil:
+		return err
+	}
+	return exit.With(exit.Unproved, errors.New("nothing is changed"))
 }
 
 // ended gives the end of a question its exit code, if somebody has interrupted it.
@@ -222,6 +256,9 @@ func (s *Setup) restart(ctx context.Context, commands [][]string) error {
 		}
 		s.say("done: %s", strings.Join(command, " "))
 	}
+	if s.api != nil && !wazuhapi.AwaitListening(ctx, s.api.address, time.Now().Add(checkTime)) {
+		s.say("WARNING: the Wazuh API does not listen at %s yet. logs/api.log says why.", s.api.address)
+	}
 	return nil
 }
 
@@ -264,6 +301,9 @@ func (s *Setup) Undo(ctx context.Context) (err error) {
 	s.printEarlier(ctx, journal)
 	if err = ended(ctx, err); err != nil {
 		return fmt.Errorf("%w\nThis run has changed nothing", err)
+	}
+	if err := s.agreeToUndo(ctx, journal.UndoSummary()); err != nil {
+		return err
 	}
 	s.detach()
 	if err := errors.Join(s.unmark(restartDue), s.unmark(takenBack)); err != nil {

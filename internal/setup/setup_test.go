@@ -229,7 +229,7 @@ func TestNothingIsDoneUnlessSomebodyAgrees(t *testing.T) {
 	t.Parallel()
 	dir := manager(t, stock(t))
 	before := tree(t, dir)
-	said, err := setUp(t, dir, Answers{Restart: true}, (*Setup).Do)
+	said, err := setUp(t, dir, Answers{Restart: true, Diff: true}, (*Setup).Do)
 	var end *exit.Error
 	if !errors.As(err, &end) || end.Code != exit.Unproved || !strings.Contains(err.Error(), "--yes") {
 		t.Errorf("error %v", err)
@@ -341,6 +341,7 @@ func killed(t *testing.T, dir string, line int) bool {
 func TestVaultIsConnected(t *testing.T) {
 	t.Parallel()
 	dir := manager(t, stock(t))
+	must(t, os.Remove(filepath.Join(dir, "ossec", articleRules)))
 	before := tree(t, dir)
 	said, err := setUp(t, dir, connecting(dir), (*Setup).Do)
 	if err != nil || strings.Contains(said, "PRIVATE") || !strings.Contains(said, "root@127.0.0.1:/etc/vault-seal/") {
@@ -525,7 +526,7 @@ func TestNoSecretIsShown(t *testing.T) {
   </integration>
 </ossec_config>
 `
-	said, _ := setUp(t, manager(t, []byte(conf)), Answers{}, (*Setup).Do)
+	said, _ := setUp(t, manager(t, []byte(conf)), Answers{Diff: true}, (*Setup).Do)
 	if !strings.Contains(said, "-    <level>3</level>") || strings.Contains(said, "planted") {
 		t.Errorf("it says\n%s", said)
 	}

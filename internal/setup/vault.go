@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/changeset"
 	"custom-vault/internal/config"
 	"custom-vault/internal/exit"
+	"custom-vault/internal/health"
 	"custom-vault/internal/secret"
 	"custom-vault/internal/vaultclient"
 	snippets "custom-vault/ossec-snippets"
@@ -107,7 +108,7 @@ func vaultThing(client *vaultclient.Client, name string) (changeset.Thing, bool)
 		return device{client, rest}, true
 	}
 	if rest, found := strings.CutPrefix(name, roleName); found {
-		return role{client, rest}, true
+		return role{Client: client, name: rest}, true
 	}
 	return mount{client}, name == mountName
 }
@@ -244,21 +245,39 @@ func fileDevices(ctx context.Context, client *vaultclient.Client) (map[string]ma
 }
 
 // collected chooses the audit device whose file the agents read: one that suits, else a new one that writes to file.
-func (s *Setup) collected(ctx context.Context, file string) (name, path string, err error) {
-	if s.vault == nil {
-		return ownDevice, file, nil
+func (s *Setup) collected(ctx context.Context, file string) (config.AuditDevice, string, error) {
+	switch {
+	case s.vault == nil && s.article && file == Default().AuditLog:
+		s.say("The agents will go on reading %s, the file of the audit device that Wazuh's article enables.", file)
+		return config.AuditDevice{Name: "file/", Hashed: true}, file, nil
+	case s.vault == nil:
+		return config.AuditDevice{Name: ownDevice + "/"}, file, nil
 	}
 	devices, err := fileDevices(ctx, s.vault)
 	if err != nil {
-		return "", "", err
+		return config.AuditDevice{}, "", err
+	}
+	return s.chooseDevice(devices, file)
+}
+
+// chooseDevice prefers the device that writes to file, even if it hashes accessors: the agents may read that file
+// already, and a second one would raise every alert twice.
+func (s *Setup) chooseDevice(devices map[string]map[string]string, file string) (config.AuditDevice, string, error) {
+	for _, name := range slices.Sorted(maps.Keys(devices)) {
+		unhashed := maps.Clone(devices[name])
+		unhashed["hmac_accessor"] = "false"
+		if unhashed["file_path"] == file && suits(unhashed) && !suits(devices[name]) {
+			s.say("The agents will read %s, the file of the audit device %q. It hashes accessors, so the daemon's token may list them.", file, name)
+			return config.AuditDevice{Name: name + "/", Hashed: true}, file, nil
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
 		if suits(devices[name]) {
 			s.say("The agents will read %s, the file of the audit device %q.", devices[name]["file_path"], name)
-			return name, devices[name]["file_path"], nil
+			return config.AuditDevice{Name: name + "/"}, devices[name]["file_path"], nil
 		}
 	}
-	return ownDevice, file, s.addDevice(devices, file)
+	return config.AuditDevice{Name: ownDevice + "/"}, file, s.addDevice(devices, file)
 }
 
 // suits reports whether an audit device writes all records as JSON into a file, with accessors and without secrets.
@@ -274,6 +293,10 @@ func suits(options map[string]string) bool {
 
 // addDevice plans the audit device of custom-vault. It never touches another one.
 func (s *Setup) addDevice(devices map[string]map[string]string, file string) error {
+	if s.openBao {
+		return fmt.Errorf("OpenBao has no audit device that custom-vault can use, and takes one from its configuration file only. "+
+			"Add this there on every node, send SIGHUP to each, and run this again:\n%s", health.OpenBaoDevice(ownDevice, file))
+	}
 	if devices[ownDevice] != nil {
 		return fmt.Errorf("the audit device %s has options that custom-vault cannot use, and Vault cannot change them. If nothing else needs it: vault audit disable %[1]s", ownDevice)
 	}
@@ -297,9 +320,9 @@ func (s *Setup) addDevice(devices map[string]map[string]string, file string) err
 func put(path string) []string { return []string{"Vault: PUT /v1/" + path} }
 
 // policies are the rights of the two tokens.
-func policies(client *vaultclient.Client) ([]changeset.Change, error) {
+func policies(client *vaultclient.Client, cluster config.Cluster) ([]changeset.Change, error) {
 	var changes []changeset.Change
-	for _, name := range []string{lookupPolicy, sealPolicy} {
+	for _, name := range []string{health.PolicyOf(cluster), sealPolicy} {
 		text, err := snippets.Files.ReadFile("vault-policies/" + name + ".hcl")
 		if err != nil {
 			return nil, err

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/go-resty/resty/v2"
 )
@@ -97,6 +98,7 @@ func (r request) call() string { return r.method + " " + r.path }
 // answer is a 200 with a JSON body.
 type answer struct {
 	body    []byte
+	date    time.Time // of the Date header; zero without one
 	address string
 	token   string // what must not be repeated in messages
 }
@@ -202,7 +204,8 @@ func (c *Client) exchange(ctx context.Context, e *endpoint, req request, authori
 	case !isJSON(resp):
 		return answer{}, badAnswer(e.base, req, "the answer is not application/json")
 	}
-	return answer{body: resp.Body(), address: e.base, token: secrets[0]}, nil
+	date, _ := http.ParseTime(resp.Header().Get("Date"))
+	return answer{body: resp.Body(), date: date, address: e.base, token: secrets[0]}, nil
 }
 
 // isJSON reports whether the answer is one that the API gives to what it has done.

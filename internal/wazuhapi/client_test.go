@@ -45,10 +45,6 @@ func TestTheRequestsAreThoseThatWazuhWasSeenToTake(t *testing.T) {
 			_, err := c.ActiveResponse(ctx, "001", Order{Command: "!vault-seal"})
 			return err
 		},
-		"root": func(ctx context.Context, c *Client) error {
-			_, err := c.Info(ctx)
-			return err
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

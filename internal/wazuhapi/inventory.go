@@ -2,7 +2,6 @@ package wazuhapi
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"time"
@@ -156,40 +155,17 @@ func unlisted(id wazuh.AgentID, refused map[string]failedItem) Reason {
 	return v.reason
 }
 
-// Info is what the API says of itself.
-type Info struct {
-	// Version is the API's, which is the manager's: "4.14.4".
-	Version  string
-	Hostname string
-	// Time is the manager's clock, to the second; the zero time when it does not say.
-	Time time.Time
-}
-
-// Info asks the API for its version. Any user may.
-func (c *Client) Info(ctx context.Context) (Info, error) {
+// Clock logs in and returns the API's time, to the second; the zero time if it does not say. Any user may. It avoids
+// GET /, whose first call after a start parses the API's whole specification and takes up to 12 s.
+func (c *Client) Clock(ctx context.Context) (time.Time, error) {
 	ctx, done, err := c.begin(ctx)
 	if err != nil {
-		return Info{}, err
+		return time.Time{}, err
 	}
 	defer done()
-	req := request{method: http.MethodGet, path: "/", repeatable: true}
-	got, failed := c.do(ctx, req)
+	got, failed := c.do(ctx, request{method: http.MethodGet, path: "/security/users/me/policies", repeatable: true})
 	if failed != nil {
-		return Info{}, failed
+		return time.Time{}, failed
 	}
-	var a struct {
-		Data struct {
-			Version   string `json:"api_version"`
-			Hostname  string `json:"hostname"`
-			Timestamp string `json:"timestamp"`
-		} `json:"data"`
-	}
-	if json.Unmarshal(got.body, &a) != nil || a.Data.Version == "" {
-		return Info{}, badAnswer(got.address, req, "the answer does not name the API's version")
-	}
-	info := Info{Version: printable(a.Data.Version), Hostname: printable(a.Data.Hostname)}
-	if t, err := time.Parse(time.RFC3339, a.Data.Timestamp); err == nil {
-		info.Time = t
-	}
-	return info, nil
+	return got.date, nil
 }

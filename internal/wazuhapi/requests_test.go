@@ -41,7 +41,7 @@ func asked() map[string]func(context.Context, *Client) {
 			_ = c.Withdraw(ctx, "vault-seal", "vault_seal")
 		},
 		"Agents":            func(ctx context.Context, c *Client) { _, _ = c.Agents(ctx, all) },
-		"Info":              func(ctx context.Context, c *Client) { _, _ = c.Info(ctx) },
+		"Clock":             func(ctx context.Context, c *Client) { _, _ = c.Clock(ctx) },
 		"Machines":          func(ctx context.Context, c *Client) { _, _ = c.Machines(ctx) },
 		"ResponsesDisabled": func(ctx context.Context, c *Client) { _, _ = c.ResponsesDisabled(ctx, "001") },
 		"Rights":            func(ctx context.Context, c *Client) { _, _ = c.Rights(ctx) },

@@ -30,6 +30,12 @@
   </localfile>
   -->
 
+  <!-- With the default buffer the agent drops audit lines from about 250 requests a second. These are Wazuh's largest values. -->
+  <client_buffer>
+    <queue_size>100000</queue_size>
+    <events_per_second>1000</events_per_second>
+  </client_buffer>
+
   <!-- The reports of vault-seal. Most agents have this block already. Then leave it out here. -->
   <localfile>
     <log_format>syslog</log_format>

@@ -2,6 +2,8 @@
 if [ "$role" = manager ]; then
   /usr/bin/enrich ruleset install ||
     echo "custom-vault is installed, but the decoders and rules are those of before. Do what is said above, then run: enrich ruleset install" >&2
+  # Wazuh's installer leaves it at 0640. As user wazuh, because that user could have put a link there.
+  setpriv --reuid wazuh --regid wazuh --clear-groups chmod g+w /var/ossec/logs/integrations.log 2>/dev/null || true
   [ -d /var/backups/custom-vault ] || echo "to prepare Wazuh for custom-vault, run: enrich setup"
   if [ -e /etc/systemd/system/custom-vault.service ]; then
     echo "/etc/systemd/system/custom-vault.service is used in place of the packaged unit. Remove it, and run: systemctl daemon-reload"
@@ -13,6 +15,15 @@ if [ "$role" = agent ]; then
   for user in vault openbao; do
     if [ ! -e $audit ] && getent passwd $user >/dev/null; then install -m 0600 -o $user -g "$(id -g $user)" /dev/null $audit; fi
   done
+  # logcollector drops what does not fit into its queue of 1,024 lines, and agent.conf cannot change that. The first value counts.
+  options=/var/ossec/etc/local_internal_options.conf
+  size=$(sed -n 's/^logcollector\.queue_size=[[:space:]]*\([0-9][0-9]*\).*/\1/p' $options 2>/dev/null | head -n 1)
+  if [ "${size:-0}" -lt 100000 ]; then
+    [ -e $options ] || install -m 0640 -o root -g wazuh /dev/null $options
+    [ -s $options ] || echo >> $options
+    sed -i '1i # custom-vault: room for bursts of audit lines\nlogcollector.queue_size=100000' $options
+    echo "the agent's queue for log lines is larger after: systemctl restart wazuh-agent"
+  fi
 fi
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload

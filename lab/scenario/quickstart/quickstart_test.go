@@ -110,10 +110,10 @@ func TestAnAppRoleAndWhatGoesWrong(t *testing.T) {
 	must(t, err)
 	_, err = d.vault.Root().Do(t.Context(), http.MethodPut, "auth/token/revoke", map[string]string{"token": strings.TrimSpace(string(token))})
 	must(t, err)
-	d.says(t, d.enrich("setup", "--yes", "--home", d.home(), "--backups", d.path("backups"), "--vault-token-file", d.path("vault-token")), "1. "+file, "PUT /v1/auth/token/create-orphan")
+	d.says(t, d.enrich("setup", "--yes", "--diff", "--home", d.home(), "--backups", d.path("backups"), "--vault-token-file", d.path("vault-token")), "1. "+file, "PUT /v1/auth/token/create-orphan")
 
 	must(t, os.Remove(d.path("manager/etc/custom-vault/secrets/wazuh-api-password")))
-	d.says(t, d.setup(), "sets the password")
+	d.says(t, d.setup("--diff"), "sets the password")
 
 	if _, err := d.run(t.Context(), d.setup("--undo", "--vault-token-file=", "--api-password-file=")...); err == nil || !strings.Contains(err.Error(), "only an administrator") {
 		t.Fatalf("undone without the secrets: %v", err)
