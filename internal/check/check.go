@@ -63,6 +63,11 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 	logged, unread := runProbes(ctx, []probe{{i.Config.Wazuh.AlertsFile(), i.lastAlerts}})
 	// Of two findings about the same fault the later one counts.
 	found = slices.Concat(logged, found, broken, i.knownToDaemon(trips, slices.Concat(found, broken)))
+	for at, f := range found {
+		if slices.ContainsFunc(vaults, func(v *vault) bool { return v.cluster.Name == f.Of && v.openBao.Load() }) {
+			found[at] = f.OnOpenBao()
+		}
+	}
 	place := health.Place{Config: i.Config, File: i.ConfigPath, User: i.daemon.user, Group: i.daemon.group}
 	faults := health.FaultsOf(began, place.Fill(relevant(found)))
 	if health.Healthy(faults) { // nobody is to load a configuration with faults

@@ -22,6 +22,7 @@ type vault struct {
 	*Installation
 	cluster config.Cluster
 	full    bool                    // somebody has asked for the whole canary
+	openBao atomic.Bool             // a node says that it is OpenBao
 	session atomic.Pointer[session] // nil until Vault has accepted the daemon's token
 }
 
@@ -47,6 +48,7 @@ func (v *vault) probe(ctx context.Context) ([]health.Found, error) {
 			n.client.Close()
 		}
 	}()
+	v.openBao.Store(slices.ContainsFunc(nodes, func(n nodeSeen) bool { return n.status.OpenBao }))
 	now := time.Now()
 	standing, found := standingOf(cluster, nodes, now), append(judgeNodes(cluster, nodes), v.judgeUnits(nodes)...)
 	if cluster.HasToken() && slices.ContainsFunc(nodes, func(n nodeSeen) bool { return n.err == nil && !n.status.Sealed }) {

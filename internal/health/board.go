@@ -156,6 +156,9 @@ func (b *Board) sort(faults []Fault) {
 
 // fault is what was found, with what the table says about it.
 func (k Kind) fault(f Found, since time.Time) Fault {
+	if f.With[onOpenBao] != "" {
+		k = k.forOpenBao(f.With)
+	}
 	return Fault{
 		Code: f.Code, Severity: k.Severity, Of: f.Of, Text: f.Text, Since: since,
 		Why: k.Why, Do: k.Do, Run: k.Command(f.With), Read: k.Read(), Looked: f.Looked,

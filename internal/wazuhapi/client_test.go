@@ -165,7 +165,7 @@ func TestMachinesComeInPages(t *testing.T) {
 func TestInfo(t *testing.T) {
 	t.Parallel()
 	api := newFakeAPI(t, func(w http.ResponseWriter, _ *http.Request) { recordings(t)["root"].write(w) })
-	info, err := clientOf(t, api, nil).Info(t.Context())
+	info, err := clientOf(t, api, nil).Clock(t.Context())
 	want := Info{Version: "4.14.4", Hostname: "wazuh-manager", Time: time.Date(2026, 11, 24, 14, 24, 28, 0, time.UTC)}
 	if err != nil || info != want {
 		t.Errorf("got %+v, %v; want %+v", info, err, want)
@@ -185,11 +185,11 @@ func TestAReserveIsKeptForActiveResponses(t *testing.T) {
 	now := &clock{t: time.Now()}
 	c := clientOf(t, api, func(cfg *Config) { cfg.PerMinute, cfg.Reserve, cfg.Now = 10, 4, now.now })
 	for range 5 { // and one login
-		if _, err := c.Info(t.Context()); err != nil {
+		if _, err := c.Clock(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
-	_, err := c.Info(t.Context())
+	_, err := c.Clock(t.Context())
 	if e := failure(t, err); e.Reason != ReasonHeldBack || e.Delivery != Refused || !e.Retry {
 		t.Errorf("the sixth question: %v", err)
 	}
@@ -210,7 +210,7 @@ func TestAReserveIsKeptForActiveResponses(t *testing.T) {
 		t.Errorf("the API saw %d requests, 10 were allowed", n)
 	}
 	now.add(window)
-	if _, err := c.Info(t.Context()); err != nil {
+	if _, err := c.Clock(t.Context()); err != nil {
 		t.Errorf("a minute later: %v", err)
 	}
 }
@@ -227,7 +227,7 @@ func TestCloseEndsWhatIsUnderWay(t *testing.T) {
 	if e := failure(t, <-result); e.Reason != ReasonCancelled || e.Delivery != Unknown {
 		t.Errorf("got %v", e)
 	}
-	if _, err := c.Info(t.Context()); !errors.Is(err, ErrClosed) {
+	if _, err := c.Clock(t.Context()); !errors.Is(err, ErrClosed) {
 		t.Errorf("after Close: %v", err)
 	}
 	if _, err := c.ActiveResponse(t.Context(), "001", seal()); !errors.Is(err, ErrClosed) {

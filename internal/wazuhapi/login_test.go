@@ -210,7 +210,7 @@ func TestUnreadablePassword(t *testing.T) {
 		"empty": func() ([]byte, error) { return nil, nil },
 		"huge":  func() ([]byte, error) { return make([]byte, maxSecretBytes+1), nil },
 	} {
-		_, err := clientOf(t, api, func(cfg *Config) { cfg.Password = read }).Info(t.Context())
+		_, err := clientOf(t, api, func(cfg *Config) { cfg.Password = read }).Clock(t.Context())
 		if e := failure(t, err); e.Reason != ReasonSecretUnreadable {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -181,7 +181,7 @@ func TestNoVersionOfTLSInCommon(t *testing.T) {
 	old.TLS = &tls.Config{Certificates: api.TLS.Certificates, MinVersion: tls.VersionTLS10, MaxVersion: tls.VersionTLS11} //nolint:gosec // it is to be refused
 	old.StartTLS()
 	t.Cleanup(old.Close)
-	_, err := clientOf(t, api, func(cfg *Config) { cfg.Addresses = []string{old.URL} }).Info(t.Context())
+	_, err := clientOf(t, api, func(cfg *Config) { cfg.Addresses = []string{old.URL} }).Clock(t.Context())
 	if e := failure(t, err); e.Reason != ReasonTLS || e.Delivery != Refused {
 		t.Errorf("got %v", err)
 	}
@@ -199,7 +199,7 @@ func TestPlainHTTPBehindTheAddress(t *testing.T) {
 	go func() { defer close(done); _ = plain.Serve(l) }()
 	t.Cleanup(func() { _ = plain.Close(); <-done })
 	c := clientOf(t, api, func(cfg *Config) { cfg.Addresses = []string{"https://" + l.Addr().String()} })
-	_, err = c.Info(t.Context())
+	_, err = c.Clock(t.Context())
 	if e := failure(t, err); e.Reason != ReasonTLS {
 		t.Errorf("got %v", err)
 	}
@@ -251,7 +251,7 @@ func TestAQuestionInDoubtIsRepeatedElsewhere(t *testing.T) {
 	cuts := startFake(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, cert, ca)
 	works := startFake(t, func(w http.ResponseWriter, _ *http.Request) { all["root"].write(w) }, cert, ca)
 	c := clientOf(t, works, func(cfg *Config) { cfg.Addresses = []string{cuts.URL, works.URL} })
-	if info, err := c.Info(t.Context()); err != nil || info.Version != "4.14.4" {
+	if info, err := c.Clock(t.Context()); err != nil || info.Version != "4.14.4" {
 		t.Errorf("got %+v, %v", info, err)
 	}
 }

@@ -182,6 +182,10 @@ func (m *Manager) start(ctx context.Context) (err error) {
 	if m.conf, err = readConf(m.cfg.OssecConf); err != nil {
 		return err
 	}
+	version := fmt.Appendf(nil, "{\"version\": %q}\n", m.cfg.Release.String())
+	if err := os.WriteFile(filepath.Join(m.cfg.Home, "VERSION.json"), version, 0o644); err != nil {
+		return err
+	}
 	if err := m.StartAnalysisd(); err != nil {
 		return err
 	}
