@@ -25,7 +25,7 @@ func sealedLines(t *testing.T) []string {
 	}
 	return []string{
 		request, line("vault", "/var/log/vault/vault.log", `{"vault_level":"INFO","vault_component":"core","vault_message":"vault is sealed"}`),
-		line("vault-seal", "/var/ossec/logs/active-responses.log", `{"vault_seal_level":"SUCCESS","vault_seal_message":"sealed plan=plan-1 node=vault-1 ms=30"}`),
+		line("vault-seal", "/var/ossec/logs/active-responses.log", `{"vault_seal_level":"SUCCESS","vault_seal_message":"sealed plan=plan-1 node=vault-1 ms=30","vault_seal_plan":"plan-1"}`),
 	}
 }
 

@@ -162,13 +162,19 @@ func TestMachinesComeInPages(t *testing.T) {
 	}
 }
 
-func TestInfo(t *testing.T) {
+func TestTheClockIsReadWithoutTheSlowRootCall(t *testing.T) {
 	t.Parallel()
-	api := newFakeAPI(t, func(w http.ResponseWriter, _ *http.Request) { recordings(t)["root"].write(w) })
-	info, err := clientOf(t, api, nil).Clock(t.Context())
-	want := Info{Version: "4.14.4", Hostname: "wazuh-manager", Time: time.Date(2026, 11, 24, 14, 24, 28, 0, time.UTC)}
-	if err != nil || info != want {
-		t.Errorf("got %+v, %v; want %+v", info, err, want)
+	want := time.Date(2026, 11, 24, 14, 24, 28, 0, time.UTC)
+	api := newFakeAPI(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/" {
+			t.Error("GET / takes up to 12 s after a restart")
+		}
+		w.Header().Set("Date", want.Format(http.TimeFormat))
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write([]byte(`{"data": {"rbac_mode": "white"}, "error": 0}`))
+	})
+	if got, err := clientOf(t, api, nil).Clock(t.Context()); err != nil || !got.Equal(want) {
+		t.Errorf("got %s, %v; want %s", got, err, want)
 	}
 }
 
