@@ -116,8 +116,9 @@ func TestAnOrderLogsInWhereTheTokenIsDead(t *testing.T) {
 	t.Parallel()
 	const fresh = "hvs.FRESHtokenFRESHtoken"
 	for name, prepare := range map[string]func(*testing.T, *agent){
-		"dead":    func(_ *testing.T, a *agent) { a.vault.RevokeOwn(ownToken) },
-		"missing": func(t *testing.T, a *agent) { a.remove(t, "token") },
+		"dead":            func(_ *testing.T, a *agent) { a.vault.RevokeOwn(ownToken) },
+		"missing":         func(t *testing.T, a *agent) { a.remove(t, "token") },
+		"dead on OpenBao": func(_ *testing.T, a *agent) { a.vault.OpenBao(); a.vault.RevokeOwn(ownToken) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

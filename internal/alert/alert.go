@@ -23,6 +23,7 @@ const (
 	GroupEnriched = "vault_enriched" // events that we published about alerts
 	GroupResponse = "vault_response" // events that we published about responses
 	GroupUnread   = "vault_unread"   // lines of Vault's logs that are not understood
+	GroupShutdown = "vault_shutdown" // the server seals itself because its process ends
 	GroupOwn      = "vault_own"      // requests to Vault with a policy of ours, which these policies allow
 	GroupSealer   = "vault_own_seal" // those of them with the sealer's policy
 )

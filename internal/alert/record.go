@@ -16,6 +16,10 @@ type Record struct {
 	Ahead time.Duration `json:",omitempty"` // by how much Vault's clock runs ahead of the manager's, if that is known and matters; see SetClock
 	Error string        `json:",omitempty"` // Vault's own words; some failures have only Response.Failed
 
+	OpenBao        bool `json:",omitempty"` // a built-in mount of OpenBao has handled the request
+	Forwarded      bool `json:",omitempty"` // Error is no failure: a standby has forwarded the request, and the active node logs it again
+	MaybeForwarded bool `json:",omitempty"` // Error is the same for a forwarded request and for a wrong one
+
 	RequestID           string   `json:",omitempty"` // the same in the request's and the response's record
 	Operation           string   `json:",omitempty"`
 	Path                string   `json:",omitempty"`
@@ -107,6 +111,7 @@ func newRecord(doc object) *Record {
 		ClientToken:         text(request.get("client_token"), maxName),
 		ClientTokenAccessor: text(request.get("client_token_accessor"), maxName),
 		WrapTTL:             bounded(request.get("wrap_ttl").integer(), maxSeconds),
+		OpenBao:             strings.HasSuffix(text(request.get("mount_running_version"), maxName), "+builtin.bao"),
 		HasAuth:             auth.isObject(),
 		Auth:                newAuth(objectOf(auth)),
 	}
@@ -121,6 +126,7 @@ func newRecord(doc object) *Record {
 	if len(response) > 0 {
 		r.readResponse(response)
 	}
+	r.readForwarding()
 	return r
 }
 
@@ -253,7 +259,7 @@ type Outcome string
 
 // The outcomes.
 const (
-	Asked  Outcome = "asked"  // a request's record without an error; its response is another record
+	Asked  Outcome = "asked"  // a request's record without an error, or a forwarded one; another record has the answer
 	Done   Outcome = "done"   // a response without an error
 	Denied Outcome = "denied" // refused by policy, or for want of a valid token
 	Failed Outcome = "failed" // any other error
@@ -264,6 +270,8 @@ func (r *Record) Outcome() Outcome {
 	switch {
 	case r.Auth.Judged && !r.Auth.Allowed:
 		return Denied
+	case r.Forwarded, r.MaybeForwarded:
+		return Asked
 	case r.Error != "" && (!r.HasAuth && !r.Cut || strings.Contains(r.Error, "permission denied")):
 		return Denied
 	case r.Error != "" || r.Response.Failed:
@@ -272,24 +280,6 @@ func (r *Record) Outcome() Outcome {
 		return Done
 	}
 	return Asked
-}
-
-// mfaPath is where a login ends that asks for a second factor.
-const mfaPath = "sys/mfa/validate"
-
-// Login reports whether the record is of an attempt to log in: it then has no actor but the one that it makes. Auth
-// backends of every kind log in at login, or below it, on their mount (userpass, approle, ldap, cert, jwt …). A login
-// elsewhere in the path is a name that somebody gave: a user or a role called login has an actor who changed it.
-func (r *Record) Login() bool {
-	if r.Operation != "update" && r.Operation != "create" { // which a plugin can make of it
-		return false
-	}
-	if r.Path == mfaPath {
-		return true
-	}
-	mount := r.mount()
-	return strings.HasPrefix(mount, "auth/") && mount != "auth/token/" && r.MountType != "token" &&
-		strings.HasPrefix(strings.TrimPrefix(r.Path, mount)+"/", "login/")
 }
 
 // mount is the path of the mount. It is missing where nothing is mounted, and in records of old (2020): for an auth

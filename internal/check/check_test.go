@@ -98,7 +98,7 @@ func TestWhatTheTokenMayDo(t *testing.T) {
 	t.Parallel()
 	cluster := config.Cluster{Name: "prod", AuditDevices: []config.AuditDevice{{Name: "file/", Hashed: true}}}
 	all := vaultcluster.Fields{}
-	for _, r := range rightsNeeded(cluster) {
+	for _, r := range rightsNeeded(cluster, false) {
 		all[r.path] = []any{r.capability}
 	}
 	for _, path := range dangerous {
@@ -122,7 +122,7 @@ func TestWhatTheTokenMayDo(t *testing.T) {
 		"it may not ask at all":  {nil, "vault-token-too-weak"},
 		"root may do everything": {changed("sys/audit-hash/file", "root"), ""},
 	} {
-		if got := codes(judgeRights(cluster, c.rights)); got != c.want {
+		if got := codes(judgeRights(cluster, c.rights, false)); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

@@ -88,7 +88,7 @@ func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fie
 	if failure != vaultclient.None && failure != vaultclient.NotPermitted {
 		return found, fmt.Errorf("it does not say what the daemon's token may do: %s", failure)
 	}
-	found = append(found, judgeRights(cluster, rights)...)
+	found = append(found, judgeRights(cluster, rights, status.OpenBao)...)
 	// Before 2.0.0 every Vault allows this, which is one of its known holes. Our token has no right to it.
 	if !status.OpenBao && !versions.Before(status.Version, "2.0.0") && !allows(rights, rekeyStatus, "read") && s.nodes.Knock(ctx, rekeyStatus) == vaultclient.None {
 		found = append(found, fault(health.RekeyOpen, cluster.Name, health.OfNode(s.active), "cluster %s serves %s without checking the token", cluster.Name, rekeyStatus)...)
@@ -169,7 +169,7 @@ func judgeToken(cluster string, self vaultcluster.Fields, renamed func(policy st
 type right struct{ path, capability string }
 
 // rightsNeeded are those that the policy wazuh-lookup gives. A name that nobody has stands for all names.
-func rightsNeeded(cluster config.Cluster) []right {
+func rightsNeeded(cluster config.Cluster, openBao bool) []right {
 	needed := []right{
 		{vaultcluster.LookupAccessor, "update"}, {vaultcluster.Capabilities, "update"}, {vaultcluster.LookupSelf, "read"}, {vaultcluster.RenewSelf, "update"},
 		{vaultcluster.EntityByID + "/x", "read"}, {vaultcluster.GroupByID + "/x", "read"},
@@ -177,6 +177,13 @@ func rightsNeeded(cluster config.Cluster) []right {
 	for _, device := range cluster.AuditDevices {
 		if device.Hashed {
 			needed = append(needed, right{vaultcluster.AuditHash + "/" + strings.Trim(device.Name, "/"), "update"})
+		}
+	}
+	for _, namespace := range cluster.Namespaces {
+		namespace = strings.Trim(namespace, "/") + "/"
+		needed = append(needed, right{namespace + vaultcluster.EntityByID + "/x", "read"})
+		if openBao { // which answers about a token only in its own namespace
+			needed = append(needed, right{namespace + vaultcluster.LookupAccessor, "update"}, right{namespace + vaultcluster.Capabilities, "update"})
 		}
 	}
 	if cluster.HashIndex.Enabled {
@@ -191,7 +198,7 @@ var dangerous = []string{"sys/seal", "sys/raw/x", "sys/audit/x", "sys/auth/x", "
 // pathsToAsk are all paths at which the token's rights matter.
 func pathsToAsk(cluster config.Cluster) []string {
 	paths := append(forbidden(cluster), vaultcluster.AuditDevices, rekeyStatus, sealPolicy)
-	for _, r := range slices.Concat(rightsNeeded(cluster), changing) {
+	for _, r := range slices.Concat(rightsNeeded(cluster, true), changing) {
 		paths = append(paths, r.path)
 	}
 	return paths
@@ -212,12 +219,12 @@ func forbidden(cluster config.Cluster) []string {
 }
 
 // judgeRights compares what the token may do with what it needs.
-func judgeRights(cluster config.Cluster, rights vaultcluster.Fields) (found []health.Found) {
+func judgeRights(cluster config.Cluster, rights vaultcluster.Fields, openBao bool) (found []health.Found) {
 	if rights == nil { // the token may not even ask
 		return fault(health.TokenTooWeak, cluster.Name, nil, "the daemon's token for cluster %s may not do this: update %s", cluster.Name, vaultcluster.Capabilities)
 	}
 	var missing, more []string
-	for _, r := range rightsNeeded(cluster) {
+	for _, r := range rightsNeeded(cluster, openBao) {
 		if !allows(rights, r.path, r.capability) {
 			missing = append(missing, r.capability+" "+r.path)
 		}

@@ -179,7 +179,10 @@ func (p *prober) SealStatus(ctx context.Context, cluster, node string) (sealwatc
 		return sealwatch.NodeStatus{}, err
 	}
 	status, err := client.SealStatus(ctx)
-	return sealwatch.NodeStatus{Sealed: status.Sealed, Raft: status.StorageType == "raft", AutoUnseal: status.RecoverySeal, Clock: status.Clock}, err
+	return sealwatch.NodeStatus{
+		Sealed: status.Sealed, Raft: status.StorageType == "raft", StandbyReads: status.StandbyReads(),
+		AutoUnseal: status.RecoverySeal, Clock: status.Clock,
+	}, err
 }
 
 // LeadsSince says since when the node leads its cluster; zero: it does not.

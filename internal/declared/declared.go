@@ -177,7 +177,7 @@ var keyPaths = regexp.MustCompile(`^sys/(namespaces/.+/)?(generate-root(-token)?
 	`replication/dr/secondary/generate-operation-token|rekey(-recovery-key)?|rotate/(root|recovery))(/|$)`)
 
 // keyWork begins the lines of the server's log about work with unseal keys.
-var keyWork = []string{"root generation ", "rekey ", "security barrier rekeyed"}
+var keyWork = []string{"root generation ", "rekey ", "security barrier rekeyed", "rotation initialized", "root key rotated"}
 
 // OfAlert is Of with what no audit record says. maker is the subject that made the actor's token, or empty. A line of
 // the server's log names nobody, so only its time ties it to a ceremony.

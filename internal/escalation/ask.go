@@ -225,12 +225,22 @@ func FamilyOf(row string) string {
 	return row[:1]
 }
 
+// The Wazuh rule for the first use of a root token after an unseal key was sent, and its timeframe.
+const (
+	rootAfterKeys       = "100963"
+	rootAfterKeysWithin = 10 * time.Minute
+)
+
 // happened reports whether an alert is about more than an attempt. Anybody can begin a rekey or the generation of a
 // root token, without a token or a key.
 func happened(a *alert.Alert) bool {
 	if a.Record == nil {
 		line := a.Operational
-		return line == nil || !strings.HasPrefix(line.Message, "rekey initialized") && !strings.HasPrefix(line.Message, "root generation initialized")
+		begins := func(words string) bool { return strings.HasPrefix(line.Message, words+" initialized") }
+		return line == nil || !slices.ContainsFunc([]string{"rekey", "rotation", "root generation"}, begins)
+	}
+	if issued := a.Record.Auth.IssueTime; a.Rule.ID == rootAfterKeys && a.Record.Time.Sub(issued) > rootAfterKeysWithin {
+		return false // Wazuh cannot compare times: this root token is older than the unseal key that was sent
 	}
 	outcome := a.Record.Outcome()
 	return outcome != alert.Denied && outcome != alert.Failed

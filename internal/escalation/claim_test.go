@@ -57,6 +57,9 @@ func TestTheClaimsAreThoseOfThePack(t *testing.T) {
 			if rule.Level == "3" { // it makes less of what comes twice, and claims nothing
 				continue
 			}
+			if rule.ID == "100875" || rule.ID == rootAfterKeys { // one kind of line after another: they claim no count
+				continue
+			}
 			if len(rule.Others)+len(rule.OtherAttributes) > 0 || rule.Field.Name != "" && rule.Field.Name != "request.operation" {
 				t.Errorf("rule %s has conditions that no claim knows: %+v", rule.ID, rule)
 			}

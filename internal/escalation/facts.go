@@ -15,7 +15,7 @@ import (
 type Facts struct {
 	Rule        RuleFacts `expr:"rule" doc:"The Wazuh rule that raised the alert."`
 	Kind        string    `expr:"kind" doc:"audit (a record of the audit log), operational (a line of the server's log), report (of vault-seal), unread (a line of Vault's logs that custom-vault does not understand) or other."`
-	Operation   string    `expr:"operation" doc:"create, read, update, patch, delete, list or help."`
+	Operation   string    `expr:"operation" doc:"create, read, update, patch, delete, list, scan or help."`
 	Path        string    `expr:"path" doc:"The path without dots and empty parts. Where Vault has two names for one thing, this is the newer one: sys/policies/acl/x, not sys/policy/x."`
 	Unclean     bool      `expr:"unclean" doc:"Vault checked its policies for one path and used another one, because the path had dots, empty parts or a slash at its end."`
 	Outcome     string    `expr:"outcome" doc:"done, denied, failed, or asked: the record is of the request, and another record has the answer."`

@@ -31,12 +31,14 @@ var meanings = map[string]string{
 	"E1":  "what is destroyed can only be restored from a backup of Vault",
 	"E5":  "all secrets in it are lost, and can only be restored from a backup of Vault",
 	"E6":  "applications lose the credentials that Vault gave them",
-	"F1":  "somebody may be guessing passwords",
 }
 
 // meaningOf is that of the first row of the alert that has one; empty: none has.
 func meaningOf(a *alert.Alert) string {
 	for _, row := range escalation.RowsOf(a) {
+		if row == "F1" {
+			return refusedLoginMeaning(a.Record)
+		}
 		if meaning := meanings[row]; meaning != "" {
 			return meaning
 		}

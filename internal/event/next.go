@@ -65,7 +65,7 @@ func nextText(in escalation.Input, d escalation.Decision, incident string) strin
 	case slices.ContainsFunc(d.Held, func(h escalation.Held) bool { return h.Guard == "stale" }):
 		return "find out why this arrives so late: an agent was cut off, or somebody replays old lines of the log. If nobody has handled it yet, " + stopText(in.Identity, record)
 	}
-	if client := record.Client; client.Balancer != "" && client.Address == "" && record.Login() {
+	if client := record.Client; client.Balancer != "" && client.Address == "" && record.Login() && hasPasswords(record) {
 		return "see whom Vault has locked out: `vault read sys/locked-users`. To learn the client's address from now on, let Vault log it: " +
 			"`vault write sys/config/auditing/request-headers/x-forwarded-for hmac=false`"
 	}
@@ -135,6 +135,8 @@ func onceMoreText(in escalation.Input) string {
 
 func withoutActor(a *alert.Alert) string {
 	switch {
+	case a.InGroup(alert.GroupShutdown):
+		return "if no restart was planned, see on the node who stopped the service. Unseal Vault when it runs again; this shows its state: `vault status`"
 	case a.Operational != nil && strings.Contains(a.Operational.Message, "sealed"):
 		return "find out who sealed Vault, and why, before you unseal it: search Wazuh for requests on sys/seal. To see whether a node is sealed, run this on it: `vault status`"
 	case a.Operational != nil && strings.Contains(a.Operational.Message, "audit"):
@@ -179,7 +181,7 @@ func stopText(who identity.Identity, record *alert.Record) string {
 	case record.Cut:
 		return "see there who it was"
 	case record.Login():
-		return "block " + source + " at the firewall, and search Wazuh for a login from there that worked; this shows whom Vault has locked out: `vault read sys/locked-users`"
+		return refusedLoginAdvice(record, source)
 	}
 	return "block " + source + " at the firewall"
 }

@@ -130,6 +130,12 @@ func whatText(record *alert.Record) string {
 
 // answerText says how far it is known what became of a request whose answer is not in the record.
 func answerText(record *alert.Record) string {
+	switch {
+	case record.Forwarded:
+		return " (a standby has forwarded the request to the active node)"
+	case record.MaybeForwarded:
+		return " (either the request was invalid, or a standby has forwarded it to the active node)"
+	}
 	if record.Cut || record.Outcome() != alert.Asked || record.Auth.Judged && !record.Login() {
 		return ""
 	}
@@ -137,7 +143,8 @@ func answerText(record *alert.Record) string {
 }
 
 var verbs = map[string]string{
-	"read": "read", "list": "listed", "create": "created", "update": "updated", "patch": "patched",
+	"read": "read", "list": "listed", "scan": "listed everything below",
+	"create": "created", "update": "updated", "patch": "patched",
 	"delete": "deleted", "help": "asked for help on",
 }
 
@@ -158,7 +165,7 @@ func actText(record *alert.Record) string {
 		return fmt.Sprintf("was not allowed to %s %s", a.do, shown)
 	case outcome == alert.Failed:
 		return fmt.Sprintf("failed to %s %s", a.do, shown)
-	case outcome == alert.Asked && record.Auth.Judged && !record.Cut:
+	case outcome == alert.Asked && record.Auth.Judged && !record.Cut && record.Error == "":
 		return allowedTo + a.do + " " + shown
 	case outcome == alert.Asked:
 		return fmt.Sprintf("tried to %s %s", a.do, shown)
@@ -235,6 +242,8 @@ func messageText(a *alert.Alert) string {
 		on = "agent " + display.Word(string(a.Agent.ID), maxShown)
 	}
 	switch {
+	case a.InGroup(alert.GroupShutdown):
+		return fmt.Sprintf("Vault on %s was shut down by a signal, as at a restart or an upgrade", on)
 	case a.Operational != nil && a.Operational.Message != "":
 		return fmt.Sprintf("Vault's server log on %s says %s", on, quoted(a.Operational.Message))
 	case a.Report != nil:

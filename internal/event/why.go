@@ -1,6 +1,7 @@
 package event
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,7 +15,7 @@ import (
 
 // suspicions say what many requests within a short time can mean, by the operation of the last one.
 var suspicions = map[string]string{
-	"read": "somebody may be copying secrets", "delete": "somebody may be destroying secrets", "": "somebody may be guessing passwords",
+	"read": "somebody may be copying secrets", "delete": "somebody may be destroying secrets",
 }
 
 // label is what descriptions of the pack begin with.
@@ -28,7 +29,8 @@ func whyText(in escalation.Input, d escalation.Decision) string {
 		if e.Verdict() != escalation.Proved {
 			return strings.Join(append(slices.Clone(d.Besides), e.String()), "; ")
 		}
-		return fmt.Sprintf("%d %s within %s; %s", e.Claim.Times, e.Claim.What, spanText(e.Claim.Within), suspicions[e.Claim.Operation])
+		return fmt.Sprintf("%d %s within %s; %s", e.Claim.Times, e.Claim.What, spanText(e.Claim.Within),
+			cmp.Or(suspicions[e.Claim.Operation], refusedLoginMeaning(in.Alert.Record)))
 	}
 	if !d.ByLevel && len(d.Reasons) > 0 {
 		why := strings.Join(d.Reasons, "; ")

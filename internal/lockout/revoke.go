@@ -49,6 +49,8 @@ func (r Revoke) Step(ctx context.Context, task response.Task) (response.Progress
 	switch {
 	case accessor == "" && errors.Is(err, vaultcluster.ErrUnknown):
 		return stopped(task.Before, "the token is known only by a hash of its accessor, and no index has it (clusters[].hash_index): disable the entity instead"), nil
+	case errors.Is(err, vaultcluster.ErrNamespace):
+		return stopped(task.Before, vaultcluster.ErrNamespace.Error()), nil
 	case accessor == "" || err != nil && !errors.Is(err, vaultcluster.ErrGone):
 		return task.Before, fmt.Errorf("find out whose the token is: %w", err)
 	case err == nil:

@@ -145,7 +145,7 @@ func kindOf(record *alert.Record, path string) kind {
 // revokes reports whether a request takes somebody's credentials away.
 func revokes(record *alert.Record, path string) bool {
 	switch {
-	case record.Operation == "read" || record.Operation == "list":
+	case record.Operation == "read" || record.Operation == "list" || record.Operation == "scan":
 		return false
 	case strings.HasPrefix(path, "auth/token/revoke"):
 		return path != "auth/token/revoke-self"

@@ -5,6 +5,7 @@ package observe
 
 import (
 	"container/list"
+	"slices"
 	"strings"
 
 	"custom-vault/internal/alert"
@@ -121,7 +122,12 @@ func (w *Windows) Add(d Doing) Observations {
 	s.prune(d.Accepted.From.Add(-longest).UnixMicro())
 	next := deedOf(d)
 	w.shared.keepPath(next, d.Record)
-	a := w.note(s, next, today)
+	a := next.act
+	if d.Record.Forwarded {
+		s.retract(a.ID)
+	} else {
+		a = w.note(s, next, today)
+	}
 	spans := w.count(s, d.Record.Time.UnixMicro())
 	seen := Observations{
 		Subject: d.Subject, FirstToday: first, Last1m: spans[0], Last5m: spans[1], Last10m: spans[2], Last1h: spans[3],
@@ -129,8 +135,10 @@ func (w *Windows) Add(d Doing) Observations {
 		Usual: s.usual(today), New: s.novelty(a, today), Maker: w.shared.makerOf(d),
 	}
 	s.raisePeak(today, seen)
-	seen.Pattern = w.pattern(s, d, a, seen)
-	w.shared.note(d, a)
+	if !d.Record.Forwarded {
+		seen.Pattern = w.pattern(s, d, a, seen)
+		w.shared.note(d, a)
+	}
 	return seen
 }
 
@@ -183,6 +191,15 @@ func (s *subject) prune(before int64) {
 	if old > 0 {
 		s.Acts = append(s.Acts[:0], s.Acts[old:]...)
 		s.pool.acts -= old
+		s.tidy()
+	}
+}
+
+// retract drops the act of a request that a standby has forwarded: the active node logs it under another id.
+func (s *subject) retract(id uint64) {
+	if i := slices.IndexFunc(s.Acts, func(a act) bool { return a.ID == id }); id != 0 && i >= 0 {
+		s.Acts = slices.Delete(s.Acts, i, i+1)
+		s.pool.acts--
 		s.tidy()
 	}
 }

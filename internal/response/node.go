@@ -30,18 +30,19 @@ const (
 
 // Node is one Vault node in a plan.
 type Node struct {
-	Name      string        `json:"name"`
-	Agent     wazuh.AgentID `json:"agent,omitempty"`
-	State     NodeState     `json:"state"`
-	Since     time.Time     `json:"since,omitzero"`   // when its state was first known
-	Detail    string        `json:"detail,omitempty"` // why the state is not known
-	Proved    time.Time     `json:"proved,omitzero"`  // when it was last known to be sealed or stopped
-	By        wazuh.AgentID `json:"by,omitempty"`     // who says so; empty: the node itself, to the manager
-	Served    time.Time     `json:"served,omitzero"`  // when it was last asked, and said that it is not sealed
-	Raft      bool          `json:"raft,omitempty"`
-	Leads     bool          `json:"leads,omitempty"`       // or nobody has asked whether it does
-	KeyServer bool          `json:"auto_unseal,omitempty"` // a key service unseals it whenever it is started
-	Unlisted  bool          `json:"unlisted,omitempty"`    // the cluster has it, and the configuration does not
+	Name         string        `json:"name"`
+	Agent        wazuh.AgentID `json:"agent,omitempty"`
+	State        NodeState     `json:"state"`
+	Since        time.Time     `json:"since,omitzero"`   // when its state was first known
+	Detail       string        `json:"detail,omitempty"` // why the state is not known
+	Proved       time.Time     `json:"proved,omitzero"`  // when it was last known to be sealed or stopped
+	By           wazuh.AgentID `json:"by,omitempty"`     // who says so; empty: the node itself, to the manager
+	Served       time.Time     `json:"served,omitzero"`  // when it was last asked, and said that it is not sealed
+	Raft         bool          `json:"raft,omitempty"`
+	StandbyReads bool          `json:"standby_reads,omitempty"` // it may serve reads without quorum
+	Leads        bool          `json:"leads,omitempty"`         // or nobody has asked whether it does
+	KeyServer    bool          `json:"auto_unseal,omitempty"`   // a key service unseals it whenever it is started
+	Unlisted     bool          `json:"unlisted,omitempty"`      // the cluster has it, and the configuration does not
 
 	Delivery  Delivery  `json:"delivery,omitempty"` // of the last order
 	Reason    string    `json:"reason,omitempty"`   // why it did not go out
@@ -89,6 +90,7 @@ func (n *Node) answered(status sealwatch.NodeStatus, leads bool, err error, at t
 		n.believeAgent()
 	default:
 		n.Raft, n.KeyServer, n.Leads, n.Detail, n.By = status.Raft, status.AutoUnseal, leads, "", ""
+		n.StandbyReads = status.StandbyReads
 		if status.Sealed {
 			n.State, n.Proved = NodeSealed, at
 		} else {
@@ -132,6 +134,12 @@ func (n *Node) believeAgent() {
 
 // sealedBefore is how vault-seal begins to say, for information, that somebody else was faster.
 const sealedBefore = "already sealed"
+
+// needsQuorum reports whether the node serves nothing without a leader. OpenBao does serve, unless it has refused its
+// agent's seal as a standby: it refuses only with disable_standby_reads, and vault-seal then reports "no quorum".
+func (n *Node) needsQuorum() bool {
+	return n.Raft && (!n.StandbyReads || n.Said.failed() && strings.Contains(n.Said.Text, "no quorum: "))
+}
 
 // stuck reports whether no further order closes the node.
 func (n *Node) stuck() bool {

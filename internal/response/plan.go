@@ -60,7 +60,7 @@ func (p *activePlan) setNodes(target Target) {
 			}
 			if old.Name == now.Name {
 				node.State, node.Since, node.Detail, node.Proved, node.By, node.Served = old.State, old.Since, old.Detail, old.Proved, old.By, old.Served
-				node.Raft, node.Leads, node.KeyServer = old.Raft, old.Leads, old.KeyServer
+				node.Raft, node.StandbyReads, node.Leads, node.KeyServer = old.Raft, old.StandbyReads, old.Leads, old.KeyServer
 			}
 		}
 		p.Work.Nodes[i] = node
@@ -169,7 +169,7 @@ func (p *activePlan) weigh(before []NodeState, at time.Time) {
 	for i := range p.Work.Nodes {
 		switch n := &p.Work.Nodes[i]; {
 		case n.State != NodeServing && n.State != NodeNoQuorum:
-		case lost && n.Raft && !n.Leads:
+		case lost && n.needsQuorum() && !n.Leads:
 			n.State = NodeNoQuorum
 		default:
 			n.State = NodeServing

@@ -18,7 +18,7 @@ var families = []string{"A", "B", "C", "D", "E", "F"}
 // closed are the values of the facts that have only a few, beside the empty text.
 var closed = map[string][]string{
 	"kind":       {"audit", "operational", "report", "unread", "other"},
-	"operation":  {"create", "read", "update", "patch", "delete", "list", "help"},
+	"operation":  {"create", "read", "update", "patch", "delete", "list", "scan", "help"},
 	"outcome":    {"done", "denied", "failed", "asked"},
 	"time.day":   {"mon", "tue", "wed", "thu", "fri", "sat", "sun"},
 	"actor.kind": {"root", "person", "machine"},

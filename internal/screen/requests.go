@@ -82,6 +82,7 @@ type requests struct {
 	byNumber   map[string]*open
 	failed     timeline
 	unanswered timeline
+	uncopied   timeline                   // all requests that have not explained a standby's copy yet
 	failing    map[minute]bool            // when failed requests were sent
 	addresses  map[string]map[string]bool // by cluster: where Vault saw requests of ours come from
 	since      time.Time                  // all requests since then are known
@@ -92,7 +93,8 @@ type requests struct {
 func newRequests() requests {
 	return requests{
 		known: make(map[string]time.Time), guessed: make(map[string]*open), outcomes: make(map[string]alert.Outcome), byNumber: make(map[string]*open),
-		failed: make(timeline), unanswered: make(timeline), failing: make(map[minute]bool), addresses: make(map[string]map[string]bool),
+		failed: make(timeline), unanswered: make(timeline), uncopied: make(timeline),
+		failing: make(map[minute]bool), addresses: make(map[string]map[string]bool),
 	}
 }
 
@@ -101,6 +103,7 @@ func (r *requests) addSent(sent *Request) {
 	r.sent++
 	r.byNumber[o.number] = o
 	r.unanswered.add(o)
+	r.uncopied.add(o)
 }
 
 // setID notes the id of a request. For a failed request it is a guess, which an empty id takes back.
@@ -157,6 +160,7 @@ func (r *requests) forget(since time.Time) {
 	maps.DeleteFunc(r.failing, func(m minute, _ bool) bool { return m.start < minuteOf(m.kind, before).start })
 	r.failed.forget(before)
 	r.unanswered.forget(before)
+	r.uncopied.forget(before)
 }
 
 // remember says whether a record is from a time of which everything is known. What was done before may have been done

@@ -95,7 +95,7 @@ func (s *Screen) Judge(a *alert.Alert, cluster string, now time.Time) Verdict {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.requests.isKnown(a.Record, cluster) {
+	if !a.Record.Forwarded && s.requests.isKnown(a.Record, cluster) {
 		return Lookup
 	}
 	actor, self := a.Record.Actor(), s.self(cluster)
@@ -108,12 +108,15 @@ func (s *Screen) Judge(a *alert.Alert, cluster string, now time.Time) Verdict {
 	// Such as we are with a token that is revoked. What a record that was cut does not tell any more is no such thing.
 	nobody := actor.Acting != alert.ActingToken && actor.Acting != alert.ActingUnknown && actor.Accessor+actor.EntityID == ""
 	w := PendingSuspect{Alert: a, Cluster: cluster, Until: now.Add(SuspectTimeout), sentBefore: s.requests.sent}
+	mayBeOurs := self.is(actor) || asksLikeUs(a) || nobody && s.requests.addresses[cluster][a.Record.RemoteAddress]
 	switch {
+	case a.Record.Forwarded && mayBeOurs && s.explainForwarded(w):
+		return Lookup
 	case self.is(actor):
 		return s.suspect(w, Suspect)
 	case asksLikeUs(a):
 		return s.suspect(w, Stranger)
-	case nobody && s.requests.matchAnonymous(w):
+	case nobody && !a.Record.Forwarded && s.requests.matchAnonymous(w):
 		return Lookup
 	}
 	return Foreign

@@ -37,17 +37,22 @@ type cluster struct {
 
 // view is what the other nodes say at one moment.
 type view struct {
-	open   int    // nodes that are not sealed, or may not be
-	raft   bool   // one of them has that storage
-	leader member // the one that leads; nil: none of them says so
+	open    int      // nodes that are not sealed, or may not be
+	raft    bool     // one of them has that storage
+	reads   bool     // one of them may serve reads without quorum
+	serving []member // the one that leads, and standbys that may serve reads
 }
 
-// poll asks all other nodes at once. It tells the node that leads to seal, where that has not happened by itself.
+// poll asks all other nodes at once. It tells the nodes that serve to seal, where that has not happened by itself.
 func (c *cluster) poll(ctx context.Context) view {
 	now := pollMembers(ctx, c.others)
-	if now.leader != nil && time.Since(c.begun) >= headStart && !time.Now().Before(c.next) {
-		c.onStep("another node leads the cluster, and is not sealed yet: it is told to seal from here, too")
-		_ = now.leader.Seal(ctx) // what it answers proves nothing; it is looked at again
+	if len(now.serving) > 0 && time.Since(c.begun) >= headStart && !time.Now().Before(c.next) {
+		c.onStep("another node leads the cluster or serves reads, and is not sealed yet: it is told to seal from here, too")
+		var told sync.WaitGroup
+		for _, other := range now.serving {
+			told.Go(func() { _ = other.Seal(ctx) }) // what it answers proves nothing; it is looked at again
+		}
+		told.Wait()
 		c.next = time.Now().Add(effectTime)
 	}
 	return now
@@ -67,17 +72,18 @@ func pollMembers(ctx context.Context, others []member) view {
 			if err == nil && status.Sealed || refusesConnections(err) {
 				return
 			}
-			leads := false
-			if err == nil {
+			serves := status.StandbyReads()
+			if err == nil && !serves {
 				leader, err := other.Leader(ctx)
-				leads = err == nil && leader.IsSelf
+				serves = err == nil && leader.IsSelf
 			}
 			mu.Lock()
 			defer mu.Unlock()
 			found.open++
 			found.raft = found.raft || status.StorageType == raft
-			if leads {
-				found.leader = other
+			found.reads = found.reads || status.StandbyReads()
+			if serves {
+				found.serving = append(found.serving, other)
 			}
 		})
 	}
@@ -94,7 +100,7 @@ func (c *cluster) closeOthers(ctx context.Context, all int) {
 	again := time.NewTicker(requestEvery)
 	defer again.Stop()
 	for {
-		if now := c.poll(ctx); now.open == 0 || now.raft && now.open < quorum(all) {
+		if now := c.poll(ctx); now.open == 0 || now.raft && now.open < quorum(all) && !now.reads {
 			return
 		}
 		select {

@@ -10,11 +10,12 @@ import (
 
 // NodeStatus is what a node says of itself.
 type NodeStatus struct {
-	Sealed     bool
-	Raft       bool      // its storage is raft, which serves nobody without a majority of the nodes
-	AutoUnseal bool      // a key service unseals it whenever it is started
-	Leads      time.Time // since when it leads its cluster; zero: another node does, or nobody can
-	Clock      time.Time // what its clock showed, in whole seconds; zero: it does not say
+	Sealed       bool
+	Raft         bool      // its storage is raft, which has no leader without a majority of the nodes
+	StandbyReads bool      // it may serve reads without a leader, as OpenBao does
+	AutoUnseal   bool      // a key service unseals it whenever it is started
+	Leads        time.Time // since when it leads its cluster; zero: another node does, or nobody can
+	Clock        time.Time // what its clock showed, in whole seconds; zero: it does not say
 }
 
 // Word is what a node last said of itself, and when it was asked for that.
@@ -106,12 +107,16 @@ type sealKey struct {
 
 // needed is how many nodes have to be sealed so that none serves.
 func (c *cluster) needed() int {
+	needed := len(c.nodes)
 	for _, status := range c.statuses {
+		if status.StandbyReads {
+			return len(c.nodes)
+		}
 		if status.Raft {
-			return len(c.nodes) - len(c.nodes)/2
+			needed = len(c.nodes) - len(c.nodes)/2
 		}
 	}
-	return len(c.nodes)
+	return needed
 }
 
 // closed says whether, by the nodes' own words, none can serve. A node that was never asked may.

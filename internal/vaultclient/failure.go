@@ -26,11 +26,12 @@ const (
 	None            Failure = ""
 	Gone            Failure = "gone"               // 400 invalid accessor: revoked, expired, never was, or a hash
 	NotFound        Failure = "not found"          // 404: no such entity, group, policy or path
-	OwnTokenInvalid Failure = "own token invalid"  // 403 with "invalid token": ours is revoked, expired or wrong
+	OwnTokenInvalid Failure = "own token invalid"  // 403 with "invalid token", or OpenBao's bare one: ours is revoked, expired or wrong
 	NotPermitted    Failure = "not permitted"      // 403 without: our policy, our entity disabled, wrong address
 	OwnTokenTooLong Failure = "own token too long" // 431: ours is longer than the server takes a header
 	Rejected        Failure = "rejected"           // any other 4xx
 	Unanswerable    Failure = "unanswerable"       // the node is well, and yet has no answer to this question
+	OtherNamespace  Failure = "other namespace"    // OpenBao: the token that was asked about belongs to another namespace
 	Sealed          Failure = "sealed"             // 503 Vault is sealed, or not initialised
 	Standby         Failure = "standby"            // a node that leads not and knows no leader, or may not seal
 	Lagging         Failure = "lagging"            // 412: a standby that has not heard yet of our token
@@ -46,8 +47,8 @@ const (
 
 // Failures lists all of them but None, for metrics that start at zero.
 func Failures() []Failure {
-	return []Failure{Gone, NotFound, OwnTokenInvalid, NotPermitted, OwnTokenTooLong, Rejected, Unanswerable, Sealed, Standby,
-		Lagging, Throttled, ServerError, Redirect, BadAnswer, TLS, Timeout, Canceled, Unreachable}
+	return []Failure{Gone, NotFound, OwnTokenInvalid, NotPermitted, OwnTokenTooLong, Rejected, Unanswerable, OtherNamespace,
+		Sealed, Standby, Lagging, Throttled, ServerError, Redirect, BadAnswer, TLS, Timeout, Canceled, Unreachable}
 }
 
 // AnswersNothing reports whether the failure says nothing about what was asked, so that another node, or the same one
@@ -148,6 +149,8 @@ func classifyAnswer(answer *api.ResponseError) Failure {
 		return Throttled
 	case answer.RawError && code < 500:
 		return BadAnswer // Vault's own refusals are JSON: a proxy or another server speaks here
+	case strings.Contains(text, "cannot lookup token in different namespace"):
+		return OtherNamespace
 	case aboutNamespace(text), code == http.StatusNotFound && text != "":
 		return Unanswerable // a 404 about an object has no text: this one is about the path
 	case code == recoverySecondary, code == performanceStandby, strings.Contains(text, "DR secondary"):
@@ -257,6 +260,9 @@ func (c *Client) failed(ctx context.Context, op string, err error) error {
 	case ended != nil:
 		e.Failure, e.text = Classify(ended), ended.Error()
 	case errors.As(err, &answer):
+		if c.deadOnOpenBao(ctx, op, err) {
+			e.Failure = OwnTokenInvalid
+		}
 		e.Status = answer.StatusCode
 		e.text = strconv.Itoa(answer.StatusCode) + " " + strings.Join(answer.Errors, "; ")
 		if answer.RawError {

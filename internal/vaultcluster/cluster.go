@@ -36,7 +36,7 @@ func (noTrace) Sending(string, string, time.Time) func(string) { return func(str
 // Options say whom to ask. Only Nodes is required.
 type Options struct {
 	Nodes      []*vaultclient.Client // in the order in which they are tried
-	Namespaces []string              // in which ReadIn and ListIn may ask
+	Namespaces []string              // in which ReadIn and ListIn may ask, and in which accessors are sought
 	Pause      time.Duration         // how long a node is left alone that failed three times in a row
 	Trace      Trace
 	Now        func() time.Time
@@ -56,6 +56,8 @@ type Cluster struct {
 	invalid atomic.Bool  // Vault said so of our token: asking on would only fill the audit log
 	held    atomic.Bool  // our token is new, and only Call may ask yet
 	hung    hung
+
+	namespaces namespaceCache
 	// onInvalidToken is called once for a token that turns out to be invalid.
 	onInvalidToken func()
 
@@ -93,6 +95,7 @@ func New(opts Options) *Cluster {
 		trace: opts.Trace, now: opts.Now, onInvalidToken: func() {},
 		calls: make(map[string]int64), failures: make(map[vaultclient.Failure]int64),
 	}
+	c.namespaces.all = append([]string{""}, opts.Namespaces...)
 	for _, client := range opts.Nodes {
 		c.nodes = append(c.nodes, newNode(client, opts))
 	}
@@ -151,6 +154,10 @@ func (c *Cluster) Knock(ctx context.Context, path string) vaultclient.Failure {
 func (c *Cluster) ask(ctx context.Context, q question) (Fields, vaultclient.Failure) {
 	if c.invalid.Load() || c.held.Load() {
 		return nil, vaultclient.OwnTokenInvalid
+	}
+	if id := q.namespaceID(); id != "" {
+		answer, failure := c.callInTokenNamespace(ctx, q, id)
+		return answer.Data, failure
 	}
 	answer, failure := c.call(ctx, q)
 	return answer.Data, failure

@@ -11,6 +11,7 @@ import (
 var (
 	ErrGone         = errors.New("token is gone: revoked, expired, used up, or never was")
 	ErrUnknown      = errors.New("not known")
+	ErrNamespace    = errors.New("the token belongs to a namespace that clusters[].namespaces does not name")
 	ErrUnreachable  = errors.New("vault does not answer")
 	ErrNotPermitted = errors.New("the daemon's token may not ask")
 )
@@ -31,6 +32,8 @@ func ErrorOf(failure vaultclient.Failure) error {
 	case vaultclient.Unanswerable:
 		return fmt.Errorf("%w: vault answers other questions, and has no answer to this one: the namespace or the path does not exist, is sealed or locked, "+
 			"or what vault keeps about it is damaged; its server log may say more", ErrUnknown)
+	case vaultclient.OtherNamespace:
+		return fmt.Errorf("%w: %w", ErrUnknown, ErrNamespace)
 	case vaultclient.NotFound, vaultclient.Rejected:
 		return fmt.Errorf("%w: %s", ErrUnknown, failure)
 	default:

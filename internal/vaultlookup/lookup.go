@@ -3,6 +3,7 @@ package vaultlookup
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/identity"
@@ -52,8 +53,10 @@ func (r *Resolver) Lookup(ctx context.Context, key string) (identity.Identity, e
 	return withToken(base, token, ask, 0), nil
 }
 
-// isEntityID tells an entity's id, a UUID, from an accessor, which has no dashes.
+// isEntityID tells an entity's id, a UUID, from an accessor, which has no dashes. On OpenBao both end in
+// a dot and the id of their namespace.
 func isEntityID(key string) bool {
+	key, _, _ = strings.Cut(key, ".")
 	if len(key) != 36 {
 		return false
 	}

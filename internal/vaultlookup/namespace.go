@@ -9,8 +9,8 @@ import (
 	"custom-vault/internal/vaultcluster"
 )
 
-// notConfigured is why there is no answer where the record belongs to a namespace that we may not ask in.
-const notConfigured vaultclient.Failure = "namespace not configured"
+// notConfigured is why there is no answer where a token or an entity belongs to a namespace that we may not ask in.
+const notConfigured = vaultclient.OtherNamespace
 
 // places lists where an entity is looked for. Vault shows it only in its own namespace. That is mostly the record's, or
 // one above it, since a token may act below its namespace.

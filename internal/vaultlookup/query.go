@@ -93,11 +93,14 @@ func withRecord(base identity.Identity, a *alert.Alert) identity.Identity {
 func nobody(record *alert.Record, acting alert.Acting) identity.Reason {
 	switch acting {
 	case alert.ActingLogin:
-		if record.Error == "" && !record.Response.Failed {
+		if record.Forwarded || record.Error == "" && !record.Response.Failed {
 			return identity.ReasonLogin
 		}
 		return identity.ReasonFailedLogin
 	case alert.ActingInvalidToken:
+		if record.Forwarded {
+			return identity.ReasonNoAccessor // the standby may not have heard of a new token yet
+		}
 		return identity.ReasonInvalidToken
 	case alert.ActingHeldBack:
 		if record.ClientTokenAccessor == "" {

@@ -17,6 +17,8 @@ type Place struct {
 	Path  string   // asked at Vault
 	All   []string // capabilities that are needed together
 	Any   []string // at least one of these
+	// RootOnly: only the root namespace has the path. OpenBao answers about a token relative to its namespace.
+	RootOnly bool
 }
 
 // Capabilities of Vault.
@@ -42,10 +44,10 @@ func DefaultPlaces(secretMounts ...string) []Place {
 		{Power: "can mint tokens", Path: "auth/token/create", Any: write},
 		{Power: "can mint orphan tokens", Path: "auth/token/create-orphan", All: []string{capSudo}, Any: write},
 		{Power: "can change auth methods", Path: "sys/auth/" + probe, All: []string{capSudo}, Any: write},
-		{Power: "can disable audit", Path: "sys/audit/" + probe, All: []string{capDelete, capSudo}},
-		{Power: identity.PowerSeal, Path: "sys/seal", All: []string{capUpdate, capSudo}},
-		{Power: "can read raw storage", Path: "sys/raw/" + probe, All: []string{capRead, capSudo}},
-		{Power: "can take snapshots", Path: "sys/storage/raft/snapshot", All: []string{capRead}},
+		{Power: "can disable audit", Path: "sys/audit/" + probe, All: []string{capDelete, capSudo}, RootOnly: true},
+		{Power: identity.PowerSeal, Path: "sys/seal", All: []string{capUpdate, capSudo}, RootOnly: true},
+		{Power: "can read raw storage", Path: "sys/raw/" + probe, All: []string{capRead, capSudo}, RootOnly: true},
+		{Power: "can take snapshots", Path: "sys/storage/raft/snapshot", All: []string{capRead}, RootOnly: true},
 		{Power: "can change plugins", Path: "sys/plugins/catalog/secret/" + probe, All: []string{capSudo}, Any: write},
 		{Power: "can change identities", Path: "identity/entity/id/" + probe, Any: write},
 		{Power: "can revoke any token", Path: "auth/token/revoke-accessor", Any: write},
@@ -69,7 +71,9 @@ func DefaultPlaces(secretMounts ...string) []Place {
 func (r *Resolver) fetchReach(ctx context.Context, accessor string) (*identity.Reach, vaultclient.Failure) {
 	var paths []string
 	for _, place := range r.opts.Places {
-		paths = append(paths, place.Path)
+		if !place.RootOnly || !strings.Contains(accessor, ".") {
+			paths = append(paths, place.Path)
+		}
 	}
 	slices.Sort(paths)
 	paths = slices.Compact(paths)

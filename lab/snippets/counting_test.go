@@ -77,6 +77,26 @@ func countingNoticed(t *testing.T, m *Manager, rule int) bool {
 	return false
 }
 
+// Lines of the server log.
+const (
+	shutdown = "==> Vault shutdown triggered"
+	mounted  = `successfully mounted: type=token version="v2.6.2+builtin.bao" path=token/`
+	enabled  = "enabled audit backend: path=wazuh/ type=file"
+)
+
+// serverLog gives messages of the component core as an agent sends them.
+func serverLog(messages ...string) func(*testing.T) []string {
+	return func(*testing.T) (logs []string) {
+		for _, message := range messages {
+			if message != shutdown {
+				message = "2026-11-24T12:00:00.000Z [INFO]  core: " + message
+			}
+			logs = append(logs, "Nov 24 12:00:00 vault-1 vault: "+message)
+		}
+		return logs
+	}
+}
+
 func lastRule(t *testing.T, m *Manager, c counting) int {
 	t.Helper()
 	session := m.Session()
@@ -109,6 +129,11 @@ func countings() []counting {
 		{"five clients behind a load balancer fail once each", proxied(5, true), time.Minute, badProxied, proxyFails},
 		{"the load balancer is not accused", proxied(5, true), time.Minute, badLogins, proxyFails},
 		{"both lines that Vault writes about one sealing", twice(sealed), time.Second, sealedToo, sealedToo},
+		{"a shutdown", serverLog(shutdown, "marked as sealed"), time.Second, 100875, 100875},
+		{"the second line of a shutdown", serverLog(shutdown, "marked as sealed", "vault is sealed"), 4 * time.Second, 100876, 100876},
+		{"a seal long after a shutdown", serverLog(shutdown, "marked as sealed"), time.Minute, 100875, sealed},
+		{"OpenBao opens its devices after an unseal", serverLog(mounted, enabled, enabled), time.Second, 100726, 100726},
+		{"a device is added later", serverLog(mounted, enabled), time.Minute, 100726, 100703},
 		{"two sealings", twice(sealed), time.Minute, sealedToo, sealed},
 		{"a honey secret is not hidden by being the tenth", then(reading(9, "read"), 100800), time.Second, reads, 100800},
 		{"an audit device's removal is not hidden by being the tenth", then(reading(9, "list"), 100700), time.Second, deletes, 100700},

@@ -119,6 +119,12 @@
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{"log":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"mount_running_version\\")(?3))*+\\"mount_running_version\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <order>request.mount_running_version</order>
+</decoder>
+
+<decoder name="vault-audit-docker">
+  <parent>vault-audit</parent>
   <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{"log":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"remote_address\\")(?3))*+\\"remote_address\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.remote_address</order>
 </decoder>
@@ -214,8 +220,8 @@
      ("core", "audit") for the program name. So the rules that need the level do not fire for these lines. Other programs may also be called core or audit, so
      the decoder takes only the messages that rules look for. -->
 <decoder name="vault">
-  <program_name type="pcre2">^(?:core|audit)$</program_name>
-  <prematch type="pcre2">^(?:marked as sealed|vault is (?:un)?sealed|post-unseal setup failed|(?:enabled|disabled) audit backend|(?:enable|disable) audit mount failed|failed to audit re(?:quest|sponse)|failed to create audit entry|log re(?:quest|sponse) underlying pipeline error|(?:audit: )?backend failed to (?:log|include)|panic during logging|root generation (?:initialized|finished|canceled)|rekey initialized|security barrier rekeyed|login attempts exceeded|mount tuning of audit_non_hmac_|applying snapshot\s*$|Error determining plugin version)</prematch>
+  <program_name type="pcre2">^(?:core|audit|seals)$</program_name>
+  <prematch type="pcre2">^(?:marked as sealed|vault is (?:un)?sealed|post-unseal setup failed|(?:enabled|disabled) audit backend|(?:enable|disable) audit mount failed|failed to audit re(?:quest|sponse)|failed to create audit entry|log re(?:quest|sponse) underlying pipeline error|(?:audit: )?backend failed to (?:log|include)|panic during logging|root generation (?:initialized|finished|canceled)|(?:rekey|rotation) initialized|root key rotated|adding new audit device|successfully mounted: .*builtin[.]bao|security barrier rekeyed|login attempts exceeded|mount tuning of audit_non_hmac_|applying snapshot\s*$|Error determining plugin version)</prematch>
 </decoder>
 
 <!-- 2.4 Lines from a file without a header, in other time zones ("+0100"). Here the 32 characters end inside the level, and Wazuh finds no program name. [INFO]
@@ -234,6 +240,11 @@
 <!-- 2.6 Some messages have several lines. This is the only further line that rules look for. -->
 <decoder name="vault">
   <prematch type="pcre2">^\s*\|\s+event not processed by enough 'sink' nodes</prematch>
+</decoder>
+
+<!-- 2.7 The line about a shutdown has neither a time nor a component. -->
+<decoder name="vault">
+  <prematch type="pcre2">(?:^|std(?:out|err) F |^\{"log":")(?:==>|==\\u003e) (?:Vault|OpenBao) shutdown triggered</prematch>
 </decoder>
 
 <!-- Fields of all these formats. Wazuh tries children with one name one after the other, even if an earlier one has matched. -->

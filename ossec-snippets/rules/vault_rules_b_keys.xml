@@ -83,6 +83,23 @@
     </mitre>
   </rule>
 
+  <!-- From Vault 2.0 on, the response to a key is hashed as a whole, and 100736 cannot see which key was the last one. The server log tells at once (100738).
+       The audit log tells when the new token is first used. The rule needs two keys, and uses them up, so that it fires once. The daemon
+       needs one, and compares the age of the token (root-token-generated). -->
+  <rule id="100963" level="15" frequency="3" timeframe="600">
+    <if_sid>100730,100614</if_sid>
+    <if_matched_sid>100735</if_matched_sid>
+    <field name="auth.display_name" type="pcre2">^root$</field>
+    <field name="request.path" type="pcre2">^(?!sys/(?:seal$|step-down$|generate-|decode-token$))</field>
+    <different_field>auth.accessor</different_field>
+    <same_location />
+    <description>[Vault B3] Root token probably generated: one is used after somebody else sent unseal keys for it: $(request.operation) $(request.path), from $(request.remote_address).</description>
+    <group>vault_b3,vault_b1,</group>
+    <mitre>
+      <id>T1098</id>
+    </mitre>
+  </rule>
+
   <rule id="100737" level="12">
     <if_sid>100600</if_sid>
     <field name="vault_message" type="pcre2">^root generation initialized\b</field>
@@ -103,10 +120,10 @@
     </mitre>
   </rule>
 
-  <!-- Vault has no audit record of a rekey, so only the server log shows it. -->
+  <!-- Vault before 2.0 has no audit record of a rekey, so only the server log shows it. OpenBao calls it a rotation. -->
   <rule id="100739" level="13">
     <if_sid>100600</if_sid>
-    <field name="vault_message" type="pcre2">^rekey initialized\b</field>
+    <field name="vault_message" type="pcre2">^(?:rekey|rotation) initialized\b</field>
     <description>[Vault B4] New unseal keys are being made: $(vault_message)</description>
     <group>vault_b4,</group>
     <mitre>
@@ -126,7 +143,7 @@
 
   <rule id="100741" level="15">
     <if_sid>100600</if_sid>
-    <field name="vault_message" type="pcre2">^security barrier rekeyed\b</field>
+    <field name="vault_message" type="pcre2">^(?:security barrier rekeyed|root key rotated)\b</field>
     <description>[Vault B4] Unseal keys were replaced: $(vault_message)</description>
     <group>vault_b4,</group>
     <mitre>
@@ -134,7 +151,7 @@
     </mitre>
   </rule>
 
-  <!-- OpenBao has an audit record of it. -->
+  <!-- OpenBao and Vault from 2.0 on have audit records of it. -->
   <rule id="100742" level="13">
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>

@@ -73,14 +73,26 @@
     </mitre>
   </rule>
 
+  <!-- A time of 0 means never. -->
   <rule id="100835" level="12">
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/config$</field>
-    <field name="request.data.delete_version_after" type="pcre2">\S</field>
+    <field name="request.data.delete_version_after" type="pcre2">^(?!(?:[+-]?[0.]++(?:[num]?s|[mhd])?)+$)\S</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/config"|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1config"</regex>
     <description>[Vault E3] Secrets of a whole mount will delete themselves after a time: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <group>vault_e3,</group>
+    <mitre>
+      <id>T1490</id>
+    </mitre>
+  </rule>
+
+  <!-- Vault hashes the time unless the mount's audit_non_hmac_request_keys names it. Terraform sends 0 with each change of the mount's settings. -->
+  <rule id="100841" level="11">
+    <if_sid>100835</if_sid>
+    <field name="request.data.delete_version_after" type="pcre2">^hmac-sha256:</field>
+    <description>[Vault E3] Time set after which the secrets of a whole mount are deleted. It is not known, and may be 0 for never: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
     <mitre>
       <id>T1490</id>

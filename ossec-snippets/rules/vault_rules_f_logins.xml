@@ -3,10 +3,12 @@
 -->
 <group name="vault,vault_detections,">
 
+  <!-- OIDC logs in with a read of its callback. A read of login is no attempt: Kerberos begins with one, which always fails. -->
   <rule id="100850" level="5">
     <if_sid>100613,100624,100625</if_sid>
-    <field name="request.operation" type="pcre2">^(?:create|update)$</field>
-    <field name="request.path" type="pcre2">^auth/(?:(?!/(?:roles?|users|groups|map|certs|config)/).)+/login(?:/|$)</field>
+    <field name="request.operation" type="pcre2">^(?:create|update|read)$</field>
+    <field name="request.path" type="pcre2">^auth/(?:(?!/(?:roles?|users|groups|map|certs|config)/).)+/(?:login(?:/|$)|callback$)|^sys/mfa/validate$</field>
+    <regex type="pcre2">"operation\\?"\s*:\s*\\?"(?:create|update)|/oidc/callback</regex>
     <description>[Vault F1] Login failed: $(request.path), from $(request.remote_address).</description>
     <group>authentication_failed,vault_f1,</group>
     <mitre>

@@ -41,4 +41,30 @@
     <group>vault_ordinary,</group>
   </rule>
 
+  <!-- Vault seals itself when its process is told to end, as at each upgrade and each move of a pod. A request to seal has an audit record (100744). -->
+  <rule id="100874" level="4">
+    <if_sid>100600</if_sid>
+    <field name="vault_message" type="pcre2">(?:^|std(?:out|err) F |^\{"log":")(?:==>|==\\u003e) (?:Vault|OpenBao) shutdown triggered</field>
+    <description>[Vault operational] Info: Vault has got a signal to shut down.</description>
+    <group>vault_ordinary,</group>
+  </rule>
+
+  <rule id="100875" level="8" frequency="2" timeframe="5">
+    <if_sid>100605</if_sid>
+    <if_matched_sid>100874</if_matched_sid>
+    <same_location />
+    <field name="vault_message" type="pcre2">^marked as sealed\s*$</field>
+    <description>[Vault operational] Vault shuts down, and is sealed for that.</description>
+    <group>service_availability,vault_shutdown,</group>
+  </rule>
+
+  <rule id="100876" level="3" frequency="2" timeframe="120">
+    <if_sid>100605</if_sid>
+    <if_matched_sid>100874</if_matched_sid>
+    <same_location />
+    <field name="vault_message" type="pcre2">^vault is sealed\s*$</field>
+    <description>[Vault operational] Info: Second line about the same shutdown.</description>
+    <group>vault_ordinary,</group>
+  </rule>
+
 </group>

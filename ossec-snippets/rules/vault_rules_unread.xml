@@ -21,7 +21,7 @@
   <!-- Wazuh takes the first 32 characters for a date and so loses the level. The rest of the line begins with the component. -->
   <rule id="100892" level="3">
     <if_sid>100891</if_sid>
-    <program_name type="pcre2">^(?:core|audit|auth|events|expiration|identity|policy|quotas|replication|rollback|seal|secrets|service_registration|storage|system|token)(?:\.|$)</program_name>
+    <program_name type="pcre2">^(?:core|audit|auth|events|expiration|identity|policy|quotas|replication|rollback|seals?|secrets|service_registration|storage|system|token)(?:\.|$)</program_name>
     <description>[Vault] Line of the server log without its level: set out_format in the agent's block, as in agent.xml.</description>
   </rule>
 
@@ -36,7 +36,7 @@
        from a file without out_format, Wazuh takes core and audit for names of programs. -->
   <rule id="100894" level="3">
     <if_sid>100600</if_sid>
-    <program_name type="pcre2">^(?!(?:core|audit)$)</program_name>
+    <program_name type="pcre2">^(?!(?:core|audit|seals)$)</program_name>
     <regex type="pcre2">^(?!error=|\||==>|[A-Z][\w ()/-]*:(?: |$)|(?:\d\S*\s+){0,2}\[\w+\]\s)\S</regex>
     <description>[Vault] Line of Vault's server log that custom-vault does not understand.</description>
   </rule>

@@ -23,7 +23,10 @@ path "sys/ha-status" { capabilities = ["read"] }
 # The path of a LIST request ends with a slash. Vault demands sudo for this one.
 path "auth/token/accessors/" { capabilities = ["list", "sudo"] }
 
-# Vault Enterprise and OpenBao: the namespaces in clusters[].namespaces. A + stands for one name.
+# Namespaces in clusters[].namespaces (Vault Enterprise and OpenBao): add these lines for each, with its path in place of the +, such as team1/dev.
+# The + itself stands for every namespace of the first level.
+# path "+/auth/token/lookup-accessor" { capabilities = ["update"] }
+# path "+/sys/capabilities-accessor"  { capabilities = ["update"] }
 # path "+/auth/token/accessors/" { capabilities = ["list", "sudo"] }
 # path "+/identity/entity/id/*"  { capabilities = ["read"] }
 # path "+/identity/group/id/*"   { capabilities = ["read"] }

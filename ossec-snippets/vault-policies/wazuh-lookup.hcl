@@ -14,7 +14,10 @@ path "identity/entity/id/*" { capabilities = ["read"] }
 path "identity/group/id/*"  { capabilities = ["read"] }
 path "sys/policies/acl/*"   { capabilities = ["read"] }
 
-# Vault Enterprise and OpenBao: entities of the namespaces in clusters[].namespaces. A + stands for one name.
+# Namespaces in clusters[].namespaces (Vault Enterprise and OpenBao): add these lines for each, with its path in place of the +, such as team1/dev.
+# The + itself stands for every namespace of the first level.
+# path "+/auth/token/lookup-accessor" { capabilities = ["update"] }
+# path "+/sys/capabilities-accessor"  { capabilities = ["update"] }
 # path "+/identity/entity/id/*" { capabilities = ["read"] }
 # path "+/identity/group/id/*"  { capabilities = ["read"] }
 

@@ -14,7 +14,9 @@ path "identity/entity/id/+" {
   allowed_parameters = { "disabled" = [true, false] }
 }
 
-# Vault Enterprise and OpenBao: entities of the namespaces in clusters[].namespaces. A + stands for one name.
+# Namespaces in clusters[].namespaces (Vault Enterprise and OpenBao): add these lines for each, with its path in place of the +, such as team1/dev.
+# The + itself stands for every namespace of the first level.
+# path "+/auth/token/revoke-accessor" { capabilities = ["update"] }
 # path "+/identity/entity/id/+" {
 #   capabilities       = ["update"]
 #   allowed_parameters = { "disabled" = [true, false] }

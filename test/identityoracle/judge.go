@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -35,6 +36,7 @@ type truth struct {
 		Device string            `json:"device"`
 		Hashes map[string]string `json:"accessor_hashes"` // accessor → hash on that device
 	} `json:"files"`
+	OpenBao  json.RawMessage  `json:"openbao"` // is there in a recording of OpenBao
 	Actors   map[string]actor `json:"actors"`
 	Requests []struct {
 		ID     string `json:"id"`
@@ -54,6 +56,7 @@ type actor struct {
 
 	EntityName string   `json:"entity_name"`
 	Aliases    []string `json:"aliases"` // auth/userpass/bob
+	Namespace  string   `json:"namespace"`
 	Kind       string   `json:"kind"`
 }
 
@@ -167,17 +170,20 @@ func stage(log string, known truth, shuffle bool) (resolver *vaultlookup.Resolve
 		}
 	}()
 	tell(fake, known, shuffle)
+	namespaces := tellNamespaces(fake, known)
 	fake.Recorded("recorded", known.Files[log].Hashes)
 	client, err := vaultclient.New(vaultclient.Config{Address: fake.URL, CAPEM: fake.CAPEM, Token: secret.New([]byte(ownToken))})
 	if err != nil {
 		return nil, nil, err
 	}
-	cluster := vaultcluster.New(vaultcluster.Options{Nodes: []*vaultclient.Client{client}})
-	index, err := accessorindex.New(accessorindex.Options{Vault: cluster, Devices: []string{"recorded"}, PerSecond: 1e6, Every: time.Millisecond})
+	cluster := vaultcluster.New(vaultcluster.Options{Nodes: []*vaultclient.Client{client}, Namespaces: namespaces})
+	index, err := accessorindex.New(accessorindex.Options{
+		Vault: cluster, Namespaces: namespaces, Devices: []string{"recorded"}, PerSecond: 1e6, Every: time.Millisecond,
+	})
 	if err != nil {
 		return nil, nil, err
 	}
-	resolver, err = vaultlookup.New(vaultlookup.Options{Vault: cluster, Index: index, Deadline: 10 * time.Second})
+	resolver, err = vaultlookup.New(vaultlookup.Options{Vault: cluster, Index: index, Namespaces: namespaces, Deadline: 10 * time.Second})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -219,9 +225,27 @@ func tell(fake *vaultfake.Server, known truth, shuffle bool) {
 			at := strings.LastIndexByte(alias, '/') + 1
 			aliases = append(aliases, map[string]any{"name": alias[at:], "mount_path": alias[:at], "mount_type": "userpass"})
 		}
-		fake.Entity(of.entityID(), map[string]any{"name": is.EntityName, "aliases": aliases, "disabled": false})
+		fake.Entity(of.entityID(), map[string]any{"name": is.EntityName, "aliases": aliases, "disabled": false, "namespace": of.namespace()})
 	}
 }
+
+// tellNamespaces makes the fake the server of the recording, and returns the namespaces of the actors.
+func tellNamespaces(fake *vaultfake.Server, known truth) (paths []string) {
+	if known.OpenBao != nil {
+		fake.OpenBao()
+	}
+	for _, a := range known.Actors {
+		if _, id, ok := strings.Cut(cmp.Or(a.Accessor, a.entityID()), "."); ok && a.namespace() != "" {
+			fake.Namespace(id, a.namespace())
+			paths = append(paths, a.namespace())
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// namespace is as the audit log has it: team1/.
+func (a actor) namespace() string { return strings.TrimPrefix(strings.Trim(a.Namespace, "/")+"/", "/") }
 
 // nextOther gives the next actor of whom Vault's answer is another: a second login of the same user is not.
 func nextOther(actors []actor, at int) actor {

@@ -70,6 +70,7 @@ type Server struct {
 	ids      []string // of successful answers
 	sealed   bool
 	standby  bool
+	openBao  bool
 	distance time.Duration
 
 	answering string // id of the request that is being answered
@@ -165,6 +166,8 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, id, path string,
 	defer s.mu.Unlock()
 	s.answering = id
 	switch {
+	case s.openBao && s.answerAsOpenBao(w, r, path, body):
+		return
 	case path == "sys/seal-status":
 		plain(w, map[string]any{"type": "shamir", "initialized": true, "sealed": s.sealed, "t": 2, "n": 3, "progress": 0, "version": "1.21.4", "storage_type": "inmem"})
 		return
@@ -193,11 +196,15 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, id, path string,
 		fail(w, 403, "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n")
 		return
 	}
-	if !known || slices.ContainsFunc(s.denied, func(prefix string) bool { return strings.HasPrefix(r.Header.Get("X-Vault-Namespace")+path, prefix) }) {
+	if !known || s.denies(r.Header.Get("X-Vault-Namespace")+path) {
 		fail(w, 403, "1 error occurred:\n\t* permission denied\n\n")
 		return
 	}
 	s.route(w, r, path, body, accessor)
+}
+
+func (s *Server) denies(path string) bool {
+	return slices.ContainsFunc(s.denied, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }
 
 func (s *Server) route(w http.ResponseWriter, r *http.Request, path string, body map[string]any, own string) {

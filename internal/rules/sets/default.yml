@@ -338,7 +338,7 @@ rules:
   - name: new-entity
     description: Somebody logs in for the first time, with an auth method for machines. Innocent for a new service.
     row: F9
-    when: login and entity_created and mount_type in ["cert", "aws", "approle", "jwt"] and declared.job == ""
+    when: login and operation != "read" and entity_created and mount_type in ["cert", "aws", "approle", "jwt"] and declared.job == ""
     severity: 8 # with a sweep it is told: a service that starts for the first time does the same
     action: watch
     cooldown: 24h
@@ -346,6 +346,7 @@ rules:
     references: [T1078]
     matches: [{login: true, entity_created: true, mount_type: approle}]
     ignores:
+      - {login: true, operation: read, entity_created: true, mount_type: jwt} # a person, by OIDC
       - {login: true, mount_type: approle}
       - {entity_created: true, mount_type: approle}
       - {login: true, entity_created: true, mount_type: userpass}
@@ -618,6 +619,28 @@ rules:
     references: [T1555.006]
     matches: [{rule: {rows: [B9]}}]
     ignores: [{rule: {rows: [B8]}}, {rule: {rows: [B9]}, declared: {job: nightly-snapshot}}]
+
+  - name: root-token-generated
+    description: >
+      Somebody uses a root token that Vault made at the moment at which it accepted an unseal key. From Vault 2.0 on, the audit log does not
+      show which key was the last one. Innocent during a ceremony that is not declared.
+    row: B3
+    when: >
+      actor.kind == "root" and not declared.ceremony
+      and any(around, .rule == "100735" and .done and .age <= actor.age + duration("2s") and actor.age <= .age + duration("2s"))
+    severity: 15
+    action: notify
+    cooldown: 1h
+    reasons: ["somebody at {address} uses a root token that was generated with unseal keys"]
+    references: [T1098]
+    matches: [{actor: {kind: root, age: 1h}, around: [{rule: "100735", done: true, age: 1h}]}]
+    ignores:
+      - {actor: {kind: person, age: 1h}, around: [{rule: "100735", done: true, age: 1h}]}
+      - {actor: {kind: root, age: 1h}, around: [{rule: "100735", done: true, age: 1h}], declared: {ceremony: true}}
+      - {actor: {kind: root, age: 1h}, around: [{rule: "100733", done: true, age: 1h}]}
+      - {actor: {kind: root, age: 1h}, around: [{rule: "100735", done: false, age: 1h}]}
+      - {actor: {kind: root, age: 1h}, around: [{rule: "100735", done: true, age: 2h}]}
+      - {actor: {kind: root, age: 2h}, around: [{rule: "100735", done: true, age: 1h}]}
 
   - name: generate-root-loop
     description: Somebody without a token starts and cancels the generation of a root token again and again, perhaps to make custom-vault seal Vault.
