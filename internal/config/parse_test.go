@@ -126,7 +126,7 @@ func TestMistakesAreToldWithTheirPlace(t *testing.T) {
 		"doubled section":    {whole + "lookup: {}\n", `is there twice: it already stands at`, "34:1"},
 		"text for a number":  {edited(t, "seals_per_day: 2", "seals_per_day: two"), `decide.seals_per_day: "two" is not a whole number`, "28:18"},
 		"a broken number":    {edited(t, "seals_per_day: 2", "seals_per_day: 1.5"), `decide.seals_per_day: "1.5" is not a whole number`, "28:18"},
-		"a quoted number":    {edited(t, "seals_per_day: 2", `seals_per_day: "2"`), `is not a whole number`, "28:18"},
+		"a quoted fraction":  {edited(t, "seals_per_day: 2", `seals_per_day: "2.5"`), `is not a whole number`, "28:18"},
 		"no boolean":         {edited(t, "hashed: true", "hashed: yep"), `clusters[0].audit_devices[0].hashed: "yep" is neither true nor false`, "23:31"},
 		"true for text":      {edited(t, "user: vault-seal", "user: true"), `wazuh.api.user: true is not text: put it in quotes`, "8:11"},
 		"bad duration":       {edited(t, "timeout: 20s", "timeout: soon"), `wazuh.api.timeout: "soon" is not a duration such as 30s, 5m or 2d`, "10:14"},

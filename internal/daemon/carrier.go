@@ -12,14 +12,19 @@ func (inst *instance) newCarrier() response.Carrier {
 	api := inst.cfg.Wazuh.API
 	signer := orderkey.Signer{File: api.OrderKeyFile, Report: inst.report}
 	return activeresponse.New(inst.api, activeresponse.Commands{Seal: api.Command, Drill: api.DrillCommand}, func(o order.Order) string {
-		var nodes []string
-		for _, cluster := range inst.cfg.Clusters {
-			for _, node := range cluster.Nodes {
-				if cluster.Name == o.Cluster && node.Agent == o.Agent {
-					nodes = append(nodes, node.Name)
-				}
+		return signer.Sign(inst.forNodeClock(o))
+	})
+}
+
+// forNodeClock moves an order's expiry by the clock offset that the agent's nodes have last reported.
+func (inst *instance) forNodeClock(o order.Order) order.Order {
+	var nodes []string
+	for _, cluster := range inst.cfg.Clusters {
+		for _, node := range cluster.Nodes {
+			if cluster.Name == o.Cluster && node.Agent == o.Agent {
+				nodes = append(nodes, node.Name)
 			}
 		}
-		return signer.Sign(o.ForClock(inst.seals.Ahead(o.Cluster, nodes)))
-	})
+	}
+	return o.ForClock(inst.seals.Ahead(o.Cluster, nodes))
 }

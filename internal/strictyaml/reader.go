@@ -137,6 +137,12 @@ func (r *reader) scalar(path string, node ast.ScalarNode, into reflect.Value) {
 		} else {
 			into.SetInt(int64(duration))
 		}
+	case into.Type() == reflect.TypeFor[time.Time]():
+		if moment, ok := timestampOf(written); ok {
+			into.Set(reflect.ValueOf(moment))
+		} else {
+			r.misread(at, path, "%q is not a time with its zone, such as 2026-12-24T09:00:00+01:00", written)
+		}
 	case isText(into):
 		if err := into.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText([]byte(written)); err != nil {
 			r.misread(at, path, "%s%s", goCall.ReplaceAllString(err.Error(), ""), nearestChoice(written, into.Interface()))
@@ -181,6 +187,10 @@ func textOf(node ast.ScalarNode) (text string, isString bool) {
 }
 
 func numberOf(node ast.ScalarNode) (int64, bool) {
+	if quoted, ok := node.(*ast.StringNode); ok { // as templates write it
+		number, err := strconv.ParseInt(quoted.Value, 10, 64)
+		return number, err == nil
+	}
 	integer, ok := node.(*ast.IntegerNode)
 	if !ok {
 		return 0, false

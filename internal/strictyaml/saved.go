@@ -3,6 +3,8 @@ package strictyaml
 import (
 	"fmt"
 	"regexp"
+	"strings"
+	"time"
 
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/token"
@@ -59,3 +61,15 @@ var goCall = regexp.MustCompile(`\b(?:[a-z]+\.)?(?:Parse[A-Za-z]*|Atoi)(?:\("(?:
 // yaml11 are the words that YAML 1.1 takes for booleans besides true and false. Ansible and PyYAML write them, and turn
 // a key such as yes into true.
 var yaml11 = map[string]bool{"yes": true, "on": true, "no": false, "off": false}
+
+// timestampOf reads RFC 3339, also with a blank for the T, as YAML writes it, and without seconds. A time without a zone
+// is refused: nobody knows whose it is.
+func timestampOf(text string) (time.Time, bool) {
+	text = strings.ReplaceAll(strings.Replace(strings.ToUpper(text), " ", "T", 1), " ", "")
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700"} {
+		if moment, err := time.Parse(layout, text); err == nil {
+			return moment, true
+		}
+	}
+	return time.Time{}, false
+}

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 )
 
 type saved struct {
@@ -11,6 +12,8 @@ type saved struct {
 	Restart bool         `yaml:"restart"`
 	Name    string       `yaml:"name"`
 	Network netip.Prefix `yaml:"network"`
+	Size    int          `yaml:"size"`
+	From    time.Time    `yaml:"from"`
 }
 
 func TestYAMLIsReadAsToolsSaveIt(t *testing.T) {
@@ -25,6 +28,17 @@ func TestYAMLIsReadAsToolsSaveIt(t *testing.T) {
 	}
 }
 
+func TestTimesAndNumbersAreReadAsToolsSaveThem(t *testing.T) {
+	t.Parallel()
+	for _, from := range []string{"2026-12-24 09:00:00+01:00", "2026-12-24T09:00+01:00", "2026-12-24 09:00:00 +0100", "2026-12-24T08:00:00.000Z"} {
+		var got saved
+		_, err := Read([]byte("size: '2'\nfrom: "+from), &got, "yaml")
+		if err != nil || got.Size != 2 || !got.From.Equal(time.Date(2026, 12, 24, 8, 0, 0, 0, time.UTC)) {
+			t.Errorf("%s: %+v, %v", from, got, err)
+		}
+	}
+}
+
 func TestMistakesOfSavingAreNamed(t *testing.T) {
 	t.Parallel()
 	var indented strings.Builder
@@ -33,6 +47,8 @@ func TestMistakesOfSavingAreNamed(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"name: “break-glass”":                    "typographic",
+		"name:\u00a0a\nsize: 1\n":                "no-break space",
+		"from: 2026-12-24 09:00":                 "is not a time with its zone",
 		"network: 10.0.0.0/33":                   "network: prefix length out of range",
 		"name: " + strings.Repeat("[", 20_000):   "nested more than 64",
 		"name: " + strings.Repeat("{a: ", 9_000): "nested more than 64",

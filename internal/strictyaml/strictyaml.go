@@ -75,6 +75,12 @@ func (d *Document) syntax(err error) error {
 		return Mistakes{{Text: strings.TrimSpace(yaml.FormatError(err, false, false))}}
 	}
 	at := placeOf(located.GetToken())
+	for line := max(at.line-1, 1); line <= min(at.line+1, len(d.lines)); line++ { // the parser may stumble a line later
+		if before, _, found := strings.Cut(d.lines[line-1], "\u00a0"); found {
+			at = place{line: line, column: len([]rune(before)) + 1}
+			return Mistakes{d.mistake(at, "this is a no-break space, as text from a web page has: write a blank")}
+		}
+	}
 	if at.line >= 1 && at.line <= len(d.lines) && strings.HasPrefix(strings.TrimLeft(d.lines[at.line-1], " "), "\t") {
 		return Mistakes{d.mistake(at, "the line begins with a tab: YAML takes blanks only")}
 	}
