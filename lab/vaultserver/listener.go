@@ -23,6 +23,7 @@ func openListener(o options) (net.Listener, error) {
 		}
 		config = &tls.Config{
 			Certificates: []tls.Certificate{pair},
+			ClientAuth:   tls.RequestClientCert, // for the auth method cert, which verifies it
 			MinVersion:   tls.VersionTLS12,
 			NextProtos:   []string{"h2", "http/1.1"},
 		}

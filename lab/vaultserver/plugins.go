@@ -4,8 +4,10 @@ import (
 	"maps"
 	"slices"
 
+	jwt "github.com/hashicorp/vault-plugin-auth-jwt"
 	kv "github.com/hashicorp/vault-plugin-secrets-kv"
 	"github.com/hashicorp/vault/builtin/credential/approle"
+	"github.com/hashicorp/vault/builtin/credential/cert"
 	"github.com/hashicorp/vault/builtin/credential/userpass"
 	"github.com/hashicorp/vault/sdk/helper/consts"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -15,6 +17,9 @@ import (
 func authMethods() map[string]logical.Factory {
 	return map[string]logical.Factory{
 		"approle":  approle.Factory,
+		"cert":     cert.Factory,
+		"jwt":      jwt.Factory,
+		"oidc":     jwt.Factory,
 		"userpass": userpass.Factory,
 	}
 }

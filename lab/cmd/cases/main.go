@@ -40,15 +40,17 @@ func run(ctx context.Context, args []string) int {
 		fmt.Fprintln(os.Stderr, "cases:", err)
 		return 2
 	}
-	good := 0
+	good, played := 0, len(folders)
 	cases.Run(ctx, folders, cases.Options{Repository: *repository, AtOnce: *atOnce, Patience: *patience, Keep: *keep}, func(r cases.Result) {
 		r.Print(os.Stdout)
 		if r.OK() {
 			good++
+		} else if r.Skipped() {
+			played--
 		}
 	})
-	fmt.Printf("cases: %d of %d\n", good, len(folders))
-	if good < len(folders) {
+	fmt.Printf("cases: %d of %d\n", good, played)
+	if good < played {
 		return 1
 	}
 	return 0

@@ -42,11 +42,20 @@ type Result struct {
 	Kept string
 }
 
+var errSkipped = errors.New("not played")
+
+// Skipped reports whether the case is for other versions of Vault. It is then not OK, and has not failed.
+func (r Result) Skipped() bool { return errors.Is(r.Err, errSkipped) }
+
 // OK says whether everything was as it has to be.
 func (r Result) OK() bool { return r.Err == nil && len(r.Problems) == 0 }
 
 // Print writes the result for people.
 func (r Result) Print(out io.Writer) {
+	if r.Skipped() {
+		fmt.Fprintf(out, "skip %5.1fs  %s: %v\n", r.Took.Seconds(), r.Name, r.Err)
+		return
+	}
 	verdict := "ok  "
 	if !r.OK() {
 		verdict = "FAIL"
@@ -143,7 +152,7 @@ func Play(ctx context.Context, folder string, o Options) (r Result) {
 		return r
 	}
 	defer func() {
-		if o.Keep && !r.OK() {
+		if o.Keep && !r.OK() && !r.Skipped() {
 			r.Kept, r.Err = dir.Path(), errors.Join(r.Err, dir.Keep())
 			return
 		}

@@ -62,7 +62,9 @@ func TestCasesThatDoNotEndRightYetCanBeRead(t *testing.T) {
 
 func wantOK(t *testing.T, r Result) {
 	t.Helper()
-	if !r.OK() {
+	if r.Skipped() {
+		t.Logf("%s: %v", r.Name, r.Err)
+	} else if !r.OK() {
 		var out strings.Builder
 		r.Print(&out)
 		t.Error(out.String())

@@ -26,7 +26,10 @@ const (
 
 // Case is what expect.json says. The tags are its keys, which README.md explains.
 type Case struct {
-	About   string            `yaml:"about"`
+	About string `yaml:"about"`
+	// OnlyOnVault are the versions on which the case can happen, where it needs a fault of Vault. Empty: all.
+	OnlyOnVault []string `yaml:"only_on_vault"`
+
 	Config  map[string]any    `yaml:"config"`
 	People  map[string]Person `yaml:"people"`
 	Engines []provider.Engine `yaml:"engines"`

@@ -79,6 +79,13 @@ func play(ctx context.Context, c *Case, dir string, o Options) (problems, seen [
 		return nil, nil, fmt.Errorf("set the stage: %w", err)
 	}
 	defer func() { err = errors.Join(err, p.close()) }()
+	status, err := p.Vault.SealStatus(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(c.OnlyOnVault) > 0 && !slices.Contains(c.OnlyOnVault, status.Version) {
+		return nil, nil, fmt.Errorf("%w: it needs Vault %s, and this is %s", errSkipped, strings.Join(c.OnlyOnVault, " or "), status.Version)
+	}
 	for i, step := range c.Steps {
 		if err := step.do(ctx, p); err != nil {
 			return p.said, p.seen(), fmt.Errorf("step %d: %w", i+1, err)

@@ -18,14 +18,18 @@ import (
 
 func start(t *testing.T) (*vault.Client, *provider.Providers) {
 	t.Helper()
-	if os.Getenv(vault.BinaryVariable) == "" {
-		t.Skip("vaultserver lacks these plugins: make test-vault runs this test")
-	}
 	root := vaulttest.StartUnsealed(t, vault.Config{}).Root()
 	providers, err := provider.New(root)
 	must(t, err)
 	t.Cleanup(providers.Close)
 	return root, providers
+}
+
+func needsCompleteVault(t *testing.T) {
+	t.Helper()
+	if os.Getenv(vault.BinaryVariable) == "" {
+		t.Skip("vaultserver lacks the plugin: make test-vault runs this test")
+	}
 }
 
 func must(t *testing.T, err error) {
@@ -47,6 +51,9 @@ func TestEachMethodLogsInUnderTheNameThatVaultGives(t *testing.T) {
 		provider.OIDC:       {"^carla$", "role", "carla@example.com"},
 	} {
 		t.Run(string(method), func(t *testing.T) {
+			if method == provider.Kubernetes {
+				needsCompleteVault(t)
+			}
 			account, err := providers.Enroll(t.Context(), provider.Principal{
 				Method: method, Name: "carla", Role: "backup", Policies: []string{"reader"}, Claims: map[string]string{"email": "carla@example.com"},
 			})
@@ -73,6 +80,7 @@ func TestEachMethodLogsInUnderTheNameThatVaultGives(t *testing.T) {
 
 func TestEnginesServe(t *testing.T) {
 	t.Parallel()
+	needsCompleteVault(t)
 	root, providers := start(t)
 	write := func(ctx context.Context, path, field string, body map[string]any) string {
 		data, err := root.Write(ctx, path, body)

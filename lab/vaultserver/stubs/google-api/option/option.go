@@ -3,3 +3,6 @@ package option
 
 // WithUserAgent is accepted and ignored.
 func WithUserAgent(string) any { return nil }
+
+// WithTokenSource is accepted and ignored.
+func WithTokenSource(any) any { return nil }
