@@ -132,7 +132,7 @@ func (d *day) startWazuh(ctx context.Context) error {
 	d.manager, err = manager.Start(ctx, manager.Config{
 		Home: d.home(), Rules: manager.Snippets(filepath.Join(d.home(), "etc")), OssecConf: string(conf), TmpDir: d.path("tmp"),
 		Users:  []serverapi.User{{Name: "wazuh", Password: "Aa1!administrator", Admin: true}},
-		Agents: []agent.Config{{ID: agentID, Name: nodeName, Home: agentHome, IP: "127.0.0.9"}, {ID: "002", Name: "second", Groups: []string{"elsewhere"}}},
+		Agents: []agent.Config{{ID: agentID, Name: nodeName, Home: agentHome, IP: "127.0.0.9", Queues: true}, {ID: "002", Name: "second", Groups: []string{"elsewhere"}}},
 		API:    serverapi.Config{PerMinute: -1, LoginAttempts: 10_000},
 	})
 	if err != nil {

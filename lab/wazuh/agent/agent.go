@@ -1,7 +1,7 @@
 // Package agent stands in for a Wazuh agent: its logcollector, its agentd and its execd, each of which can be stopped,
 // suspended and started alone, because that is how real agents fail.
 //
-// It may import cjson, execd and osseclog. It reaches the manager only through Config.Send, as a real agent does
+// It may import cjson, execd, osseclog and osxml. It reaches the manager only through Config.Send, as a real agent does
 // through remoted.
 package agent
 
@@ -20,6 +20,7 @@ import (
 
 	"custom-vault/lab/wazuh/execd"
 	"custom-vault/lab/wazuh/osseclog"
+	"custom-vault/lab/wazuh/osxml"
 )
 
 // responsesLog is what active responses write into; the agent collects it as syslog.
@@ -44,6 +45,9 @@ type Config struct {
 	Poll time.Duration
 	// Disorder, when not 0, seeds the disorder of batches.
 	Disorder uint64
+	// Queues gives the agent the real one's two queues, which drop lines. Their sizes come from
+	// etc/local_internal_options.conf, etc/ossec.conf and agent.conf. Without it no line is lost or delayed.
+	Queues bool
 	// Send hands a datagram to the manager's remoted, which puts it on analysisd's queue.
 	Send func(frame []byte)
 	// ResponsesDisabled is <active-response><disabled>yes.
@@ -62,6 +66,7 @@ type Config struct {
 type Agent struct {
 	cfg       Config
 	followers []*follower
+	queues    *queues // nil without Config.Queues
 	disorder  *disorder
 	stop      context.CancelFunc
 	wait      sync.WaitGroup
@@ -95,11 +100,11 @@ func Start(cfg Config) (*Agent, error) {
 	}
 	a.StartAgentd()
 	a.lastActive = cfg.Now()
-	a.startLogcollector(cfg.Files)
+	a.startLogcollector(cfg.Files, nil)
 	return a, nil
 }
 
-func (a *Agent) startLogcollector(files []File) {
+func (a *Agent) startLogcollector(files []File, conf []*osxml.Element) {
 	a.followers = nil
 	for _, f := range append(slices.Clone(files), File{Path: filepath.Join(a.cfg.Home, responsesLog), Location: "/var/ossec/" + responsesLog}) {
 		follower := &follower{file: f, log: a.logger("wazuh-logcollector")}
@@ -108,6 +113,11 @@ func (a *Agent) startLogcollector(files []File) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	a.stop = cancel
+	if a.cfg.Queues {
+		q := &queues{Agent: a, sizes: readQueueSizes(a.cfg.Home, conf)}
+		a.queues = q
+		a.wait.Go(func() { q.dispatch(ctx) })
+	}
 	a.wait.Go(func() { a.logcollector(ctx) })
 }
 
@@ -120,10 +130,10 @@ func (a *Agent) stopLogcollector() {
 }
 
 // TakeFiles has logcollector read these files besides the configured ones: agentd restarts it when the manager has
-// handed out another agent.conf.
-func (a *Agent) TakeFiles(shared []File) {
+// handed out another agent.conf. conf are the elements of that file for this agent.
+func (a *Agent) TakeFiles(shared []File, conf ...*osxml.Element) {
 	a.stopLogcollector()
-	a.startLogcollector(slices.Concat(a.cfg.Files, shared))
+	a.startLogcollector(slices.Concat(a.cfg.Files, shared), conf)
 }
 
 func (a *Agent) prepare() error {
@@ -178,7 +188,9 @@ func (a *Agent) sendBatch(ctx context.Context) {
 		}
 	}
 	a.disorder.shuffle(batch)
-	if len(batch) > 0 && a.waitForAgentd(ctx) {
+	if a.queues != nil {
+		a.queues.put(batch)
+	} else if len(batch) > 0 && a.waitForAgentd(ctx) {
 		for _, frame := range batch {
 			a.cfg.Send(frame)
 		}
@@ -202,7 +214,7 @@ func (a *Agent) waitForAgentd(ctx context.Context) bool {
 	}
 }
 
-// Collect lets logcollector read now, and returns when what it found has been sent.
+// Collect lets logcollector read now, and returns when what it found has been sent, or with Config.Queues, queued.
 func (a *Agent) Collect(ctx context.Context) error {
 	done := make(chan struct{})
 	select {

@@ -62,25 +62,24 @@ func (m *Manager) Restart(ctx context.Context) error {
 		return err
 	}
 	for _, c := range m.fleet() {
-		files, err := sharedFiles(shared, c.agent.Name())
+		files, own, err := sharedFiles(shared, c.agent.Name())
 		if err == nil {
 			err = c.agent.WriteSharedConfig(conf.arConf())
 		}
 		if err != nil {
 			return err
 		}
-		c.agent.TakeFiles(files)
+		c.agent.TakeFiles(files, own...)
 	}
 	return m.StartIntegratord(ctx)
 }
 
-// sharedFiles are the files that an agent.conf has an agent read.
-func sharedFiles(text []byte, name string) ([]agent.File, error) {
+// sharedFiles are the files that an agent.conf has an agent read, and its elements for that agent.
+func sharedFiles(text []byte, name string) (files []agent.File, own []*osxml.Element, err error) {
 	roots, err := osxml.Read(text)
 	if err != nil {
-		return nil, fmt.Errorf("read agent.conf: %w", err)
+		return nil, nil, fmt.Errorf("read agent.conf: %w", err)
 	}
-	var files []agent.File
 	for _, root := range roots {
 		if wanted, given := root.Attribute("name"); given {
 			match, err := osregex.CompileMatch(wanted)
@@ -88,6 +87,7 @@ func sharedFiles(text []byte, name string) ([]agent.File, error) {
 				continue
 			}
 		}
+		own = append(own, root)
 		for _, block := range root.Children {
 			var file agent.File
 			for _, setting := range block.Children {
@@ -105,5 +105,5 @@ func sharedFiles(text []byte, name string) ([]agent.File, error) {
 			}
 		}
 	}
-	return files, nil
+	return files, own, nil
 }
