@@ -11,11 +11,22 @@ func newCheck(opts *cli.Options) *cobra.Command {
 	command := &cobra.Command{Use: "check", Short: "Look for everything that is wrong, and say what mends it; it changes nothing", Args: cobra.NoArgs}
 	asJSON := command.Flags().Bool("json", false, "print the faults as JSON")
 	canary := command.Flags().Bool("canary", false, "also send a test event through Wazuh, and test the honey paths")
-	command.RunE = func(cmd *cobra.Command, _ []string) error {
+	address := command.Flags().String("indexer", "", "`address` of the Wazuh indexer, at which to look for the index template")
+	ca := command.Flags().String("indexer-ca", "/etc/filebeat/certs/root-ca.pem", "PEM `file` with its CA")
+	user := command.Flags().String("indexer-user", "admin", "`name` of a user who may read its templates")
+	password := command.Flags().String("indexer-password-file", "", "`file` with that user's password")
+	command.RunE = func(cmd *cobra.Command, _ []string) (err error) {
+		var indexer *check.Indexer
+		if *address != "" {
+			if indexer, err = check.NewIndexer(*address, *ca, *user, *password); err != nil {
+				return cli.Usage(err)
+			}
+		}
 		installation, err := check.Open(cmd.Context(), opts.Config, version)
 		if err != nil {
 			return cli.Coded(err)
 		}
+		installation.Indexer = indexer
 		report := installation.Check(cmd.Context(), *canary)
 		if err := cli.Show(cmd, *asJSON, report, report.Write); err != nil {
 			return err

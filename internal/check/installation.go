@@ -32,6 +32,7 @@ type Installation struct {
 	ConfigPath string
 	Version    string          // of the program that runs now
 	Config     config.Config   // as far as it can be read
+	Indexer    *Indexer        // nil: nobody has named it
 	daemon     account         // whom the daemon runs as, and this process, too
 	wazuh      account         // whom Wazuh's daemons run as
 	ossec      *ossecconf.File // nil where it cannot be read
@@ -127,6 +128,7 @@ func (i *Installation) probes() []probe {
 		{"systemd", i.atBoot},
 		{"what the package has installed", i.packaged},
 		{"what enrich setup has made", i.setUp},
+		{"the Wazuh indexer", i.indexTemplate},
 		{"the mounts", i.mounts},
 		{i.Config.Wazuh.API.OrderKeyFile, i.orderKey},
 		{"the responses", i.responding},

@@ -11,12 +11,15 @@ import (
 const (
 	AgentBufferSmall Code = "agent-buffer-small"
 	NoVaultUnit      Code = "no-vault-unit"
+	TemplateUnseen   Code = "index-template-unseen"
 	TemplateMissing  Code = "index-template-missing"
 )
 
 // InstallTemplate gives the Wazuh indexer our index template. curl asks for the password.
-const InstallTemplate = "curl -fsS -u admin --cacert /etc/filebeat/certs/root-ca.pem -X PUT -H Content-Type:application/json " +
-	"--data-binary @/usr/share/custom-vault/indexer/custom-vault.json https://127.0.0.1:9200/_template/custom-vault"
+const InstallTemplate = putTemplate + "https://127.0.0.1:9200/_template/custom-vault"
+
+const putTemplate = "curl -fsS -u admin --cacert /etc/filebeat/certs/root-ca.pem -X PUT -H Content-Type:application/json " +
+	"--data-binary @/usr/share/custom-vault/indexer/custom-vault.json "
 
 // OpenBaoDevice is the block of OpenBao's configuration file that declares an audit device for custom-vault.
 func OpenBaoDevice(name, file string) string {
@@ -76,8 +79,16 @@ func siteKinds() []Kind {
 			Code: TemplateMissing, Severity: Warning,
 			What: "the Wazuh indexer does not have the index template custom-vault",
 			Why:  "the keys of request bodies become fields, so anybody can make the indexer refuse alerts",
-			Do:   "install the template, with the address of your indexer; it holds from the next day's index on",
-			Run:  InstallTemplate,
+			Do:   "install the template; it holds from the next day's index on",
+			Run:  putTemplate + "{url}",
+			Or:   InstallTemplate,
+		},
+		{
+			Code: TemplateUnseen, Severity: Note,
+			What: "enrich check has no login for the Wazuh indexer, and cannot look for the index template",
+			Why:  "without the template anybody can make the indexer refuse alerts",
+			Do:   "name the indexer, and a file with the password of its administrator",
+			Run:  "enrich check --indexer https://127.0.0.1:9200 --indexer-password-file /root/indexer-password",
 		},
 	}
 }

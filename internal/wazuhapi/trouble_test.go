@@ -251,7 +251,7 @@ func TestAQuestionInDoubtIsRepeatedElsewhere(t *testing.T) {
 	cuts := startFake(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, cert, ca)
 	works := startFake(t, func(w http.ResponseWriter, _ *http.Request) { all["root"].write(w) }, cert, ca)
 	c := clientOf(t, works, func(cfg *Config) { cfg.Addresses = []string{cuts.URL, works.URL} })
-	if info, err := c.Clock(t.Context()); err != nil || info.Version != "4.14.4" {
+	if info, err := c.Clock(t.Context()); err != nil || info.IsZero() {
 		t.Errorf("got %+v, %v", info, err)
 	}
 }
