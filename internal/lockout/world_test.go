@@ -39,6 +39,8 @@ type world struct {
 	who   *vaultlookup.Resolver
 	took  []observe.Revocation
 
+	namespaces []string
+
 	now    time.Time
 	spares map[string]string // by accessor or entity
 	ready  error
@@ -56,17 +58,18 @@ type world struct {
 
 var errDead = errors.New("the process was killed")
 
-func newWorld(t *testing.T) *world {
+func newWorld(t *testing.T, namespaces ...string) *world {
 	t.Helper()
-	w := &world{t: t, fake: vaultfake.ForTest(t, vaultfake.Good), now: start, spares: make(map[string]string), life: -1, kept: make(map[string]Disabled)}
-	w.looks = vaultcluster.New(vaultcluster.Options{Nodes: []*vaultclient.Client{testbed.Client(t, w.fake)}})
+	w := &world{t: t, fake: vaultfake.ForTest(t, vaultfake.Good), now: start, namespaces: namespaces,
+		spares: make(map[string]string), life: -1, kept: make(map[string]Disabled)}
+	w.looks = vaultcluster.New(vaultcluster.Options{Nodes: []*vaultclient.Client{testbed.Client(t, w.fake)}, Namespaces: namespaces})
 	w.fake.Own("hvs.RESPONDER", "responder", map[string]any{})
 	client, err := vaultclient.NewResponder(vaultclient.Config{Address: w.fake.URL, CAPEM: w.fake.CAPEM, Token: secret.New([]byte("hvs.RESPONDER")), Timeout: 2 * testbed.Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.stops = vaultcluster.New(vaultcluster.Options{Nodes: []*vaultclient.Client{client}})
-	if w.who, err = vaultlookup.New(vaultlookup.Options{Vault: w.looks, Deadline: testbed.Patience}); err != nil {
+	w.stops = vaultcluster.New(vaultcluster.Options{Nodes: []*vaultclient.Client{client}, Namespaces: namespaces})
+	if w.who, err = vaultlookup.New(vaultlookup.Options{Vault: w.looks, Namespaces: namespaces, Deadline: testbed.Patience}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { w.who.Close(); w.looks.Close(); w.stops.Close() })
@@ -79,7 +82,8 @@ func (w *world) desk() *Desk {
 		Store: mortalStore{w}, Now: func() time.Time { return w.now }, ObserveOnly: w.closed, Took: func(r observe.Revocation) { w.took = append(w.took, r) },
 		Again: func(_ context.Context, p response.Plan) error { w.again = append(w.again, p.ID); return nil },
 		Clusters: map[string]Cluster{"prod": {
-			Lookups: mortalVault{w, w.looks}, Stops: mortalVault{w, w.stops}, Ready: func() error { return w.ready }, Changed: w.who.ForgetEntity,
+			Namespaces: w.namespaces,
+			Lookups:    mortalVault{w, w.looks}, Stops: mortalVault{w, w.stops}, Ready: func() error { return w.ready }, Changed: w.who.ForgetEntity,
 			Who: func(ctx context.Context, key string) (identity.Identity, error) {
 				if !w.lives() {
 					return identity.Identity{}, errDead

@@ -35,6 +35,9 @@ func TestWhoeverWasRevokedIsKnownAgain(t *testing.T) {
 		record  alert.Record
 		want    Pattern
 	}{
+		"the dead token, on OpenBao": {"address:198.51.100.7", alert.Record{
+			Type: "response", Operation: "read", Path: "secret/data/x", MountClass: "secret", OpenBao: true, ClientToken: "hash-1", Error: "permission denied",
+		}, Pattern{Revoked: true}},
 		"the dead token":                     {"address:198.51.100.7", dead, Pattern{Revoked: true}},
 		"another dead token":                 {"address:198.51.100.7", func() alert.Record { r := dead; r.ClientToken = "hash-2b"; return r }(), Pattern{}},
 		"a new token":                        {"entity:bob", use("t2", "bob", "hash-3", "203.0.113.1", soon), Pattern{Reminted: true}},

@@ -39,10 +39,11 @@ func (n *namespaceCache) set(id string, paths []string) {
 	n.byID[id] = paths
 }
 
-// namespaceID is the suffix of the accessor that a question is about; empty for a token of the root namespace.
+// namespaceID is the suffix of the accessor or the lease that a question is about; empty in the root namespace.
 func (q question) namespaceID() string {
 	accessor, _ := q.body["accessor"].(string)
-	_, id, _ := strings.Cut(accessor, ".")
+	lease, _ := q.body["lease_id"].(string)
+	_, id, _ := strings.Cut(accessor+lease[strings.LastIndexByte(lease, '/')+1:], ".")
 	return id
 }
 
@@ -57,7 +58,11 @@ func (c *Cluster) callInTokenNamespace(ctx context.Context, q question, id strin
 		case failure == vaultclient.OtherNamespace:
 			left = slices.DeleteFunc(slices.Clone(left), func(path string) bool { return path == q.namespace })
 			c.namespaces.set(id, left)
-		case failure == vaultclient.None:
+		case failure == vaultclient.Rejected && q.path == LookupLease: // "invalid lease", which other namespaces say, too
+			if result == vaultclient.OtherNamespace {
+				result = failure
+			}
+		case failure == vaultclient.None && q.path != LookupLease:
 			c.namespaces.set(id, []string{q.namespace})
 			return answer, failure
 		case q.namespace != "" && (failure == vaultclient.NotPermitted || failure == vaultclient.Unanswerable):

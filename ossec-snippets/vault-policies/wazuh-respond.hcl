@@ -17,6 +17,7 @@ path "identity/entity/id/+" {
 # Namespaces in clusters[].namespaces (Vault Enterprise and OpenBao): add these lines for each, with its path in place of the +, such as team1/dev.
 # The + itself stands for every namespace of the first level.
 # path "+/auth/token/revoke-accessor" { capabilities = ["update"] }
+# path "+/sys/leases/lookup"          { capabilities = ["update"] }
 # path "+/identity/entity/id/+" {
 #   capabilities       = ["update"]
 #   allowed_parameters = { "disabled" = [true, false] }

@@ -21,6 +21,8 @@ func (s *Server) answerAsOpenBao(w http.ResponseWriter, r *http.Request, path st
 	entity, writesEntity := strings.CutPrefix(path, "identity/entity/id/")
 	home, _ := s.entities[entity]["namespace"].(string)
 	writesEntity = writesEntity && r.Method != http.MethodGet
+	lease, _ := body["lease_id"].(string)
+	_, leaseIn, _ := strings.Cut(lease, ".")
 	switch {
 	case path == "sys/seal-status":
 		plain(w, map[string]any{
@@ -37,6 +39,8 @@ func (s *Server) answerAsOpenBao(w http.ResponseWriter, r *http.Request, path st
 		fail(w, 400, "1 error occurred:\n\t* invalid accessor\n\n")
 	case accessor != "" && s.spaces[id] != namespace:
 		fail(w, 500, "1 error occurred:\n\t* cannot lookup token in different namespace\n\n")
+	case lease != "" && s.spaces[leaseIn] != namespace: // by its source (loadEntryInternal): no recording has this
+		fail(w, 400, "invalid lease")
 	case writesEntity && home != namespace:
 		fail(w, 400, "entity not found from id")
 	case s.standby && !writesEntity && path != "auth/token/revoke-accessor" && path != "auth/token/renew-self" && path != "sys/ha-status":
