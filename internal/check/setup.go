@@ -66,7 +66,7 @@ func (i *Installation) nodeFiles(of string, files setup.Prepared) (found []healt
 // judgeUnits finds a raft cluster with a node for which enrich setup has named no service.
 func (v *vault) judgeUnits(nodes []nodeSeen) []health.Found {
 	for _, n := range nodes {
-		if files, there := v.prepared[n.Name]; there && !files.Restarts && len(nodes) > 1 && n.status.StorageType == "raft" && !n.status.OpenBao {
+		if files, there := v.prepared[n.Name]; there && !files.Restarts && len(nodes) > 1 && n.status.StorageType == "raft" && !n.status.StandbyReads() {
 			return fault(health.NoVaultUnit, v.cluster.Name, nil, "the vault-seal.yml for node %s of cluster %s names no service", n.Name, v.cluster.Name)
 		}
 	}

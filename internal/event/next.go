@@ -182,6 +182,9 @@ func stopText(who identity.Identity, record *alert.Record) string {
 		return "see there who it was"
 	case record.Login():
 		return refusedLoginAdvice(record, source)
+	case record.Actor().Acting == alert.ActingInvalidToken || record.Actor().Acting == alert.ActingHeldBack:
+		// After a revocation the token's owner goes on using it, too.
+		return "find out who is behind " + source + ": Vault refuses the token, and it may be its owner who has not noticed yet"
 	}
 	return "block " + source + " at the firewall"
 }

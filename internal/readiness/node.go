@@ -84,7 +84,7 @@ func (l *inspection) judgeRole(node sealing.Node, status vaultclient.SealStatus,
 	case err != nil:
 		why, remedy := sealing.Explain(err)
 		l.say("role", Doubtful, "whether it leads its cluster is not known: "+why, remedy)
-	case leader.HAEnabled && !leader.IsSelf && node.Service == nil && status.StorageType == "raft" && !status.OpenBao:
+	case leader.HAEnabled && !leader.IsSelf && node.Service == nil && status.StorageType == "raft" && !status.StandbyReads():
 		l.say("role", Bad, "it is a standby without a service: Vault refuses to seal the nodes that are left without a quorum",
 			"run enrich setup --vault-unit vault on the manager, and copy this node's files again")
 	case leader.HAEnabled && !leader.IsSelf && node.Service == nil:
