@@ -7,7 +7,24 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/vault"
+	"custom-vault/lab/vault/provider"
 )
+
+// leasedSecret returns a path whose read gives a lease: of the database engine, or of vaultserver's test backend.
+func leasedSecret(t *testing.T, server *vault.Server) string {
+	t.Helper()
+	if !server.HasCLI() {
+		must(t, write(server.Root(), t, "sys/mounts/db", map[string]any{"type": "leased-kv"}))
+		must(t, write(server.Root(), t, "db/creds", map[string]any{"password": "x", "ttl": "1h"}))
+		return "db/creds"
+	}
+	providers, err := provider.New(server.Root())
+	must(t, err)
+	t.Cleanup(providers.Close)
+	must(t, providers.Mount(t.Context(), provider.Database))
+	return "database/creds/app"
+}
 
 // A thief's reads seal Vault. People release it, unseal it, and work through the checklist.
 func TestTheWayBackFromASeal(t *testing.T) {
@@ -15,8 +32,7 @@ func TestTheWayBackFromASeal(t *testing.T) {
 	s, ctx := install(t, site.Config{}, "armed"), t.Context()
 	root := s.Vault.Root()
 	s.respondsWithToken(t)
-	must(t, write(root, t, "sys/mounts/db", map[string]any{"type": "leased-kv"}))
-	must(t, write(root, t, "db/creds", map[string]any{"password": "x", "ttl": "1h"}))
+	leased := leasedSecret(t, s.Vault)
 	must(t, root.WriteSecret(ctx, "secret", "payroll", map[string]string{"key": "old"}))
 	must(t, root.WritePolicy(ctx, "thief", `path "*" { capabilities = ["read"] }`))
 	account, err := root.AddPerson(ctx, "mallory", "thief")
@@ -25,7 +41,7 @@ func TestTheWayBackFromASeal(t *testing.T) {
 	mallory, err := account.Login(ctx)
 	must(t, err)
 	thief := root.WithToken(mallory.ClientToken)
-	_, err = thief.Read(ctx, "db/creds")
+	_, err = thief.Read(ctx, leased)
 	must(t, err)
 	for range 12 {
 		_, _ = thief.Read(ctx, "secret/data/payroll") // the last ones may meet the seal
