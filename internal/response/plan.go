@@ -200,7 +200,8 @@ func (p *activePlan) quorumLost() bool {
 func (p *activePlan) noteSilence() {
 	for _, n := range p.open() {
 		if p.Action == escalation.Drill && n.Delivery == Sent && n.Said == nil {
-			n.Detail = fmt.Sprintf("agent %s took the order and reported nothing: is active-response/bin/vault-seal there, does the agent read logs/active-responses.log, and does vault-seal.yml call the node %s?", n.Agent, n.Name)
+			n.Detail = fmt.Sprintf("agent %s took the order and reported nothing: is active-response/bin/vault-seal there, with vault-seal-drill of the same release, "+
+				"does the agent read logs/active-responses.log, and does vault-seal.yml call the node %s?", n.Agent, n.Name)
 		}
 	}
 }
