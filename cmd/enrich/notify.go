@@ -75,7 +75,7 @@ func newSilenceAdd(opts *cli.Options) *cobra.Command {
 		}
 		return daemon.Silence(ctx, s)
 	})
-	command.Flags().StringVar(&s.Subject, "subject", "", "`actor`: id or name of an entity, an accessor, or what an incident calls its subject")
+	command.Flags().StringVar(&s.Subject, "subject", "", "`actor`: a login name, a role, an entity, an accessor, or what an incident calls its subject")
 	command.Flags().StringVar(&s.Rule, "rule", "", "`name` of a rule of custom-vault, or id of a rule of Wazuh")
 	command.Flags().StringVar(&s.Cluster, "cluster", "", "only in the cluster of this `name`")
 	command.Flags().StringVar(&until, "until", "24h", "`time` when it ends, at most 30 days from now: 2026-11-24, 2026-11-24T14:00:00Z, or in 12h or 7d")

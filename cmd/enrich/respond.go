@@ -88,7 +88,7 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 	var lasts time.Duration
 	var dryRun bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "revoke ACCESSOR|ENTITY", "Revoke a token, or disable an entity, and see Vault confirm it", cobra.ExactArgs(1),
+	command = cli.Asking(opts, "revoke ACCESSOR|NAME", "Revoke a token, or disable an entity, and see Vault confirm it", cobra.ExactArgs(1),
 		func(ctx context.Context, daemon *control.Finder, args []string) (_ cli.Said, err error) {
 			if asked.Whom, err = vaultlookup.ReadKey(args[0], command.InOrStdin()); err != nil {
 				return nil, cli.Usage(err)
@@ -111,7 +111,7 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 }
 
 func newUndo(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "undo INCIDENT|ENTITY", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
+	return cli.Asking(opts, "undo INCIDENT|NAME", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
 		return daemon.Undo(ctx, args[0])
 	})
 }

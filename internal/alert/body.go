@@ -8,18 +8,39 @@ import (
 )
 
 // bodyOf finds the audit record in a log line: behind the device's prefix, the header of a relay or of a container's
-// log, and inside Docker's json-file, where it is a text in a record. It is empty where the line holds none, and inner
-// where the line is a further part of a record that was cut: its first object stands inside of another one then.
+// log, and inside the JSON of a log shipper. It is empty where the line holds none, and inner where the line is a further
+// part of a record that was cut: its first object stands inside of another one then.
 func bodyOf(line []byte) (body []byte, inner bool) {
 	body, inner = fromObject(line)
-	if text, wrapped := bytes.CutPrefix(body, []byte(dockerLog)); wrapped {
+	if text, wrapped := bytes.CutPrefix(body, []byte(dockerLog)); wrapped && bytes.HasPrefix(text, []byte(`"`)) { // it may be cut
 		return fromObject(unquoted(text))
 	}
-	return body, inner
+	if inner || bytes.HasPrefix(body, []byte(`{"auth":`)) { // nearly every line
+		return body, inner
+	}
+	return unwrapped(body)
 }
 
 // dockerLog is how a line of Docker's json-file begins.
 const dockerLog = `{"log":`
+
+// unwrapped takes a record out of a whole object that is none itself. The record is one of its members, or the text of its
+// member log or message. Nothing is sought inside a record, where clients choose keys and values.
+func unwrapped(body []byte) (record []byte, inner bool) {
+	wrapper, whole := mended(body)
+	if !whole || isInner(body[len(wrapper):]) || wrapper.get("request").exists() || wrapper.get("auth").exists() {
+		return body, false
+	}
+	for key, member := range wrapper.members() {
+		switch name := string(key); {
+		case member.isObject() && member.get("request").isObject():
+			return member, false
+		case (name == "log" || name == "message") && bytes.HasPrefix(member, []byte(`"`)):
+			return fromObject(unquoted(member))
+		}
+	}
+	return body, false
+}
 
 // fromObject cuts off what stands before the first JSON object that has a member. Braces may stand in a prefix. The
 // object is an inner one where the name of a member stands before it.

@@ -43,7 +43,7 @@ func earlierOf(previousOutput []byte) []Counted {
 			Time: stamp(doc.get("time")), RequestID: text(request.get("id"), maxName), Operation: text(request.get("operation"), maxName),
 			RemoteAddress: text(request.get("remote_address"), maxName), Auth: Auth{Accessor: text(doc.get("auth").get("accessor"), maxName)},
 		}
-		if counted, ok := record.Counted(); ok {
+		if counted, _ := record.Counted(); counted.RequestID != "" { // see dateByAlert for those without a time
 			counted.ForwardedFor = forwardedFor(request.get("headers").get("x-forwarded-for"))
 			earlier = append(earlier, counted)
 		}

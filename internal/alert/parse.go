@@ -22,7 +22,9 @@ var (
 )
 
 // MayConcern is a cheap test that every line of ours passes and nearly every other line fails.
-func MayConcern(line []byte) bool { return bytes.Contains(line, []byte(`"vault`)) }
+func MayConcern(line []byte) bool {
+	return bytes.Contains(line, []byte(`"vault`)) || bytes.Contains(line, []byte(`Agent buffer: '`))
+}
 
 // TimeLayout is analysisd's form (format/to_json.c); it writes local time with its offset.
 const TimeLayout = "2006-01-02T15:04:05.000-0700"
@@ -80,7 +82,7 @@ func read(doc object) (*Alert, error) {
 		return a, nil
 	}
 	if !a.InGroup(GroupVault) {
-		return nil, ErrNotVault
+		return nil, a.notVault(doc.get("data"))
 	}
 	a.classify(doc)
 	return a, nil
@@ -110,6 +112,7 @@ func (a *Alert) classify(doc object) {
 		a.Kind = KindAudit
 		a.Record = recordOf(doc.get("full_log").plain(), data)
 		a.Earlier = earlierOf(doc.get("previous_output").plain())
+		a.dateByAlert()
 	case a.Decoder == "vault-seal":
 		a.Kind = KindReport
 		a.Report = &Report{
@@ -150,18 +153,20 @@ func recordOf(fullLog []byte, data value) *Record {
 	if doc, ok := parseObject(body); ok {
 		return newRecord(doc)
 	}
-	decoded := data.get("type").exists()
-	if len(body) == 0 || decoded {
+	rest, whole := mended(body)
+	if whole && !isInner(body[len(rest):]) { // a label or the end of a wrapper follows
+		return newRecord(objectOf(rest))
+	}
+	if decoded := data.get("type").exists(); len(body) == 0 || decoded {
 		record := newRecord(objectOf(data))
 		record.cut(len(body) > 0 || !decoded)
 		return record
 	}
-	rest, whole := mended(body)
-	if whole && isInner(body[len(rest):]) {
+	if whole {
 		return &Record{Cut: true}
 	}
 	record := newRecord(objectOf(rest))
-	record.cut(!whole)
+	record.cut(true)
 	return record
 }
 

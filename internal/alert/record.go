@@ -10,11 +10,12 @@ import (
 
 // Record is what an audit record of Vault says (vault: audit/types.go).
 type Record struct {
-	Cut   bool          `json:",omitempty"` // a part is missing: the record was cut, glued to another one or flooded on its way. What is empty may be that part
-	Type  string        `json:",omitempty"` // request or response; empty when a flooded record lost it
-	Time  time.Time     // Vault's clock, less Ahead
-	Ahead time.Duration `json:",omitempty"` // by how much Vault's clock runs ahead of the manager's, if that is known and matters; see SetClock
-	Error string        `json:",omitempty"` // Vault's own words; some failures have only Response.Failed
+	Cut     bool          `json:",omitempty"` // a part is missing: the record was cut, glued to another one or flooded on its way. What is empty may be that part
+	Type    string        `json:",omitempty"` // request or response; empty when a flooded record lost it
+	Time    time.Time     // Vault's clock, less Ahead
+	Undated bool          `json:",omitempty"` // the record has no key time, and Time is that of the alert
+	Ahead   time.Duration `json:",omitempty"` // by how much Vault's clock runs ahead of the manager's, if that is known and matters; see SetClock
+	Error   string        `json:",omitempty"` // Vault's own words; some failures have only Response.Failed
 
 	OpenBao        bool `json:",omitempty"` // a built-in mount of OpenBao has handled the request
 	Forwarded      bool `json:",omitempty"` // Error is no failure: a standby has forwarded the request, and the active node logs it again
@@ -115,6 +116,7 @@ func newRecord(doc object) *Record {
 		HasAuth:             auth.isObject(),
 		Auth:                newAuth(objectOf(auth)),
 	}
+	r.Undated = r.RequestID != "" && !doc.get("time").exists()
 	if r.MountType == "transit" && strings.Contains(r.Path, "/decrypt/") {
 		r.Items = max(1, lengthOf(request.get("data").get("batch_input")))
 	}
@@ -206,7 +208,7 @@ func lengthOf(list value) int {
 // glued to it, they may be that one's.
 func (r *Record) cut(cut bool) {
 	if cut {
-		r.Cut, r.Response = true, Response{Failed: r.Response.Failed}
+		r.Cut, r.Undated, r.Response = true, false, Response{Failed: r.Response.Failed}
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/display"
 	"custom-vault/internal/escalation"
+	"custom-vault/internal/identity"
 	"custom-vault/internal/incident"
 	"custom-vault/internal/ledger"
 	"custom-vault/internal/store"
@@ -122,10 +123,13 @@ func (s *seen) searchable() []string {
 	who := s.in.Identity
 	texts := []string{s.AlertID, s.Key.String(), s.RuleID, s.Agent, s.Subject, who.Name(), who.Accessor, who.AccessorHash, who.Token.DisplayName}
 	if who.Entity != nil {
-		texts = append(texts, who.Entity.ID, who.Entity.Name)
+		texts = append(texts, who.Entity.ID)
 		for _, alias := range who.Entity.Aliases {
 			texts = append(texts, alias.Name)
 		}
+	}
+	for handle := range who.Handles() {
+		texts = append(texts, handle.String())
 	}
 	texts = append(append(texts, who.Policies.All...), s.decision.Matched...)
 	if s.in.Alert == nil || s.in.Alert.Record == nil {
@@ -141,7 +145,7 @@ func hasWords(words, texts []string) (where string, all bool) {
 	for _, word := range words {
 		at := ""
 		for _, text := range texts {
-			if strings.Contains(strings.ToLower(text), strings.ToLower(word)) {
+			if strings.Contains(strings.ToLower(text), strings.ToLower(word)) || strings.EqualFold(text, string(identity.ParseRef(word))) {
 				at = text
 				break
 			}

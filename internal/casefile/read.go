@@ -96,6 +96,15 @@ func read(ctx context.Context, from *store.Reader, id string, mostBefore int) (m
 	if len(own) == maxAlerts {
 		notes = append(notes, "of "+display.Count(m.row.Alerts, "alert")+" some are left out, about which no rule asked anything")
 	}
+	losses, err := from.Losses(ctx, m.row.Opened.Add(-2*lookBack))
+	if err != nil {
+		return m, nil, err
+	}
+	for _, l := range losses {
+		if l.Cluster == m.row.Cluster && l.Overlaps(m.row.Opened.Add(-lookBack), m.row.Last) {
+			notes = append(notes, "incomplete: "+l.String()+". The actor may have done more: read Vault's own audit file")
+		}
+	}
 	old := 0
 	for i, row := range slices.Concat(before, own) {
 		s, err := decode(row)

@@ -58,11 +58,13 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 		vaults, probes = append(vaults, v), append(probes, probe{"Vault cluster " + cluster.Name, v.probe})
 	}
 	found, unseen := runProbes(ctx, probes)
+	names, namesAsked := i.judgeNames(vaults)
+	found = append(found, names...)
 	trips, broken := i.testChain(ctx, vaults, found)
 	// Now the newest records are ours, and show how Vault writes at present.
 	logged, unread := runProbes(ctx, []probe{{i.Config.Wazuh.AlertsFile(), i.lastAlerts}})
 	// Of two findings about the same fault the later one counts.
-	found = slices.Concat(logged, found, broken, i.knownToDaemon(trips, slices.Concat(found, broken)))
+	found = slices.Concat(logged, found, broken, i.knownToDaemon(trips, slices.Concat(found, broken), namesAsked))
 	for at, f := range found {
 		if slices.ContainsFunc(vaults, func(v *vault) bool { return v.cluster.Name == f.Of && v.openBao.Load() }) {
 			found[at] = f.OnOpenBao()

@@ -40,7 +40,7 @@ func (i *Installation) daemonRuns(context.Context) ([]health.Found, error) {
 
 // knownToDaemon are the faults of the running daemon, without those that this check has just looked for itself: the
 // daemon needs up to a minute to notice that they are over.
-func (i *Installation) knownToDaemon(trips []Trip, own []health.Found) (found []health.Found) {
+func (i *Installation) knownToDaemon(trips []Trip, own []health.Found, namesAsked bool) (found []health.Found) {
 	ofAPI := []health.Code{health.APIUnreachable, health.APILoginRefused, health.APINotPermitted, health.AgentAway, health.AgentTooOld, health.AgentDisabled, health.AgentUnseen}
 	for _, f := range i.status.Faults {
 		back := slices.ContainsFunc(trips, func(t Trip) bool { return t.Cluster == f.Of })
@@ -48,6 +48,7 @@ func (i *Installation) knownToDaemon(trips []Trip, own []health.Found) (found []
 		switch {
 		case f.Looked != "", f.Code == health.RuleIDsTaken && i.managerErr == nil: // by the same probes
 		case f.Code == health.SilentLog && back, slices.Contains(ofAPI, f.Code) && i.agentsSeen.Load():
+		case namesAsked && slices.Contains([]health.Code{health.DeclaredUnknown, health.DeclaredAmbiguous, health.DeclaredUnchecked}, f.Code):
 		case again && f.Code != health.SilentLog: // the daemon's canary knows more about the dead link
 		default:
 			found = append(found, health.Found{Code: f.Code, Of: f.Of, Text: f.Text, Since: f.Since, Looked: "the running daemon"})

@@ -89,7 +89,7 @@ func (i *Installation) jobs(context.Context) ([]health.Found, error) {
 	}
 	jobs := make([]wazuhrules.Job, len(i.Config.Declared.Jobs))
 	for at, job := range i.Config.Declared.Jobs {
-		jobs[at] = wazuhrules.Job{Name: job.Name, Entity: job.Entity}
+		jobs[at] = wazuhrules.Job{Name: job.Name, Entity: string(job.Entity)}
 	}
 	want, _ := wazuhrules.ListOf(jobs)
 	path := i.home(wazuhrules.List)

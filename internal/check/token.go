@@ -57,7 +57,7 @@ func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Clu
 			s.active, status = n.Node, n.status
 		}
 	}
-	s.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Trace: s.requests.Of(cluster.Name)})
+	s.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: v.namespaces(), Trace: s.requests.Of(cluster.Name)})
 	keeper := owntoken.New(owntoken.Options{Vault: s.nodes, Source: sourceOf(cluster), Cluster: cluster.Name, Memory: memory})
 	var self vaultcluster.Fields
 	if err := keeper.Begin(ctx); err == nil && keeper.State().Valid {

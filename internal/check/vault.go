@@ -21,9 +21,10 @@ import (
 type vault struct {
 	*Installation
 	cluster config.Cluster
-	full    bool                    // somebody has asked for the whole canary
-	openBao atomic.Bool             // a node says that it is OpenBao
-	session atomic.Pointer[session] // nil until Vault has accepted the daemon's token
+	full    bool                              // somebody has asked for the whole canary
+	openBao atomic.Bool                       // a node says that it is OpenBao
+	names   atomic.Pointer[health.Resolution] // nil until Vault was asked about the declared names
+	session atomic.Pointer[session]           // nil until Vault has accepted the daemon's token
 }
 
 func (v *vault) close() {
@@ -57,6 +58,9 @@ func (v *vault) probe(ctx context.Context) ([]health.Found, error) {
 			return found, err
 		}
 		found = append(found, about...)
+		if s := v.session.Load(); s != nil {
+			v.resolveNames(ctx, s)
+		}
 	}
 	return append(found, health.Assess(standing)...), nil
 }

@@ -1,5 +1,5 @@
 // Package closure is the certificate that a Vault cluster was closed: one small signed file, which anybody can check on
-// any machine with the public key alone. It is pure, and may import display, ledger and wazuh. It must never certify a
+// any machine with the public key alone. It is pure, and may import display, ledger, loss and wazuh. It must never certify a
 // cluster of which some node is not proved to be sealed or stopped.
 package closure
 
@@ -13,6 +13,7 @@ import (
 
 	"custom-vault/internal/display"
 	"custom-vault/internal/ledger"
+	"custom-vault/internal/loss"
 	"custom-vault/internal/wazuh"
 )
 
@@ -31,6 +32,8 @@ type Certificate struct {
 	Nodes     []Node    `json:"nodes"`
 	// LastRead is the last read of a secret that the daemon had seen in the audit log when it signed.
 	LastRead Read `json:"last_read,omitzero"`
+	// Incomplete lists known losses of audit records in the hour before the seal. LastRead may then be too early.
+	Incomplete []loss.Loss `json:"incomplete,omitempty"`
 
 	Ledger ledger.Signed `json:"ledger"` // the head of the ledger that has all of this
 }
@@ -115,6 +118,9 @@ func (c Certificate) Write(w io.Writer, _ time.Time) error {
 	}
 	if !c.LastRead.At.IsZero() {
 		s.Say("last read", stamp(c.LastRead.At)+", as far as the audit log had reached the manager")
+	}
+	for _, l := range c.Incomplete {
+		s.Say("incomplete", l.String()+", so there may have been more reads")
 	}
 	s.Say("ordered by", c.OrderedBy)
 	for _, o := range c.Orders {

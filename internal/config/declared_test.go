@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"custom-vault/internal/declared"
 )
 
 const declarations = `declared:
@@ -28,7 +30,7 @@ func TestWhatOperatorsDeclareIsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := cfg.Declared
-	if d.Networks[0].CIDRs[1] != netip.MustParsePrefix("2001:db8::/48") || d.Jobs[0].Zone.String() != "Europe/Berlin" ||
+	if d.Networks[0].CIDRs[1] != declared.Addresses(netip.MustParsePrefix("2001:db8::/48")) || d.Jobs[0].Zone.String() != "Europe/Berlin" ||
 		!d.Ceremonies[0].From.Equal(time.Date(2026, 12, 24, 8, 0, 0, 0, time.UTC)) || d.Windows[0].Length != 4*time.Hour || d.Protected[0] != "break-glass" {
 		t.Errorf("%+v", d)
 	}
@@ -37,7 +39,7 @@ func TestWhatOperatorsDeclareIsRead(t *testing.T) {
 func TestDeclarationsThatCannotHoldAreRefused(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ old, by, says string }{
-		"an address":           {"10.20.0.0/16", "10.20.0.0", `4:34: declared.networks[0].cidrs[0]: `},
+		"no address":           {"10.20.0.0/16", "10.20.0", `4:34: declared.networks[0].cidrs[0]: `},
 		"everybody's balancer": {"10.20.1.0/24", "0.0.0.0/0", `declared.balancers[1]: it holds`},
 		"no balancer":          {"10.20.1.0/24", "lb.example", `2:26: declared.balancers[1]: "lb.example" is no address`},
 		"an unknown network":   {"networks: [datacentre], paths", "networks: [office], paths", `6:56: declared.jobs[0].networks[0]: "office" is none of declared.networks`},

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"path"
 	"strings"
 	"time"
 
@@ -97,6 +98,9 @@ func lookup(ctx context.Context, cfg config.Config, cluster config.Cluster, key 
 	if err := v.token.Login(ctx); err != nil {
 		return identity.Identity{}, withTrouble(err, v.nodes)
 	}
+	if key, err = v.keyOf(ctx, cfg, cluster.Name, key); err != nil {
+		return identity.Identity{}, withTrouble(err, v.nodes)
+	}
 	who, err := v.Lookup(ctx, key)
 	return who, withTrouble(err, v.nodes)
 }
@@ -115,9 +119,9 @@ const recalled = 100
 // recall gives what was last known of somebody, and when Vault said so, or else when the alert was handled. at is zero
 // where nothing was. It reads the store of a daemon that may run, and changes nothing.
 func recall(ctx context.Context, cfg config.Config, cluster, key string) (who identity.Identity, at time.Time, err error) {
-	err = store.EachIdentity(ctx, cfg.Store.Dir, cluster, key, recalled, func(text string, kept time.Time) (enough bool) {
+	err = store.EachIdentity(ctx, cfg.Store.Dir, cluster, path.Base(key), recalled, func(text string, kept time.Time) (enough bool) {
 		var seen identity.Identity
-		if json.Unmarshal([]byte(text), &seen) != nil || seen.Accessor != key && seen.AccessorHash != key && (seen.Entity == nil || seen.Entity.ID != key) {
+		if json.Unmarshal([]byte(text), &seen) != nil || !identity.ParseRef(key).Fits(seen) {
 			return false // the text has the key elsewhere: somebody may have put it there
 		}
 		if at.IsZero() || seen.Confidence == identity.Confirmed {

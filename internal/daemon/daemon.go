@@ -255,6 +255,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { return inst.lockouts.Run(ctx) })
 	running.Go(func() error { inst.seals.Run(ctx); return nil })
 	running.Go(func() error { inst.watchHosts(ctx); return nil })
+	running.Go(func() error { inst.keepLosses(ctx); return nil })
 	running.Go(func() error { inst.runDrills(ctx); return nil })
 	running.Go(func() error { limitMemory(ctx); return nil })
 	running.Go(func() error { return inst.runPruning(ctx) })
@@ -265,6 +266,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	}
 	for _, v := range inst.resolvers.clusters {
 		running.Go(func() error { v.run(ctx); return nil })
+		running.Go(func() error { v.names.run(ctx, inst.cfg.Declared); return nil })
 	}
 	err = running.Wait()
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {

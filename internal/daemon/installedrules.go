@@ -40,11 +40,17 @@ func (r *installedRules) meaning(rule string) string {
 	return r.found.Base.Meaning(rule)
 }
 
+func (r *installedRules) tuned(rule string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.found.Tuned(rule)
+}
+
 // DeclaredJobs is the list of declared jobs for Wazuh, and the names of those that Wazuh cannot know.
 func DeclaredJobs(cfg config.Config) (list string, unknown []string) {
 	jobs := make([]wazuhrules.Job, len(cfg.Declared.Jobs))
 	for i, job := range cfg.Declared.Jobs {
-		jobs[i] = wazuhrules.Job{Name: job.Name, Entity: job.Entity}
+		jobs[i] = wazuhrules.Job{Name: job.Name, Entity: string(job.Entity)}
 	}
 	return wazuhrules.ListOf(jobs)
 }

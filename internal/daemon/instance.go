@@ -84,7 +84,7 @@ func (inst *instance) assemble() (err error) {
 	inst.closers = append(inst.closers, func() error { inst.resolvers.close(); return nil })
 	inst.rules.refresh(inst.cfg, time.Now())
 	deps := pipeline.Deps{
-		Meaning: inst.rules.meaning, Unhide: inst.unhide,
+		Meaning: inst.rules.meaning, Tuned: inst.rules.tuned, Directory: inst.resolvers.directory, Unhide: inst.unhide,
 		Store: inst.pipelineStore(), Resolver: inst.resolvers, Screen: inst.screen, Rules: set.RuleSet, Report: inst.report, Committed: inst.committed,
 		OnRead:       inst.progress.setReadUntil,
 		RetryLookups: inst.resolvers.retry, Memory: inst.memory,

@@ -203,6 +203,7 @@ func (inst *instance) certify(ctx context.Context) error {
 		if plan.Ended.After(inst.started) { // else the reads may be from after an unseal
 			certificate.LastRead = inst.lastReads.of(plan.Cluster)
 		}
+		certificate.Incomplete = inst.memory.Losses.Between(plan.Cluster, plan.Started.Add(-certifiedLookBack), plan.Ended)
 		text, err := certificate.Sign(inst.ledgerKey)
 		if errors.Is(err, closure.ErrOpen) { // an earlier release has not kept when each node was proved
 			continue

@@ -200,7 +200,7 @@ func (inst *instance) spares(cluster string, who identity.Identity) string {
 		return "the token is that of custom-vault on another Wazuh manager (clusters[].peers)"
 	case onlySeals(who.Policies.All):
 		return "the token is that of vault-seal, which cannot seal Vault without it"
-	case inst.cfg.Declared.Protects(who):
+	case inst.cfg.Declared.With(inst.resolvers.directory(cluster)).Protects(who):
 		return "the actor is protected (declared.protected)"
 	}
 	return ""

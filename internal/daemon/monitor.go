@@ -35,6 +35,7 @@ type monitor struct {
 	instance     *instance // the one that runs
 	publishers   map[outbox.Destination]*heartbeat
 	sourceErrors map[follow.Source]sourceError
+	undated      map[[2]string]health.Dating // by cluster and agent
 	recordsAhead map[[2]string]health.Dating // by cluster and agent
 	sealers      map[wazuh.AgentID]tokenReport
 	closed       map[string]string // endpoints at which nobody is answered, and why
@@ -56,6 +57,7 @@ type sourceError struct {
 func newMonitor(version, configFile string) *monitor {
 	m := &monitor{
 		Metrics: metrics.New(version, nil), configFile: configFile, board: health.NewBoard(), started: time.Now(), sourceErrors: make(map[follow.Source]sourceError), closed: make(map[string]string),
+		undated:      make(map[[2]string]health.Dating),
 		recordsAhead: make(map[[2]string]health.Dating), sealers: make(map[wazuh.AgentID]tokenReport),
 		pipeline: newHeartbeat("line of stages"), publishers: map[outbox.Destination]*heartbeat{outbox.Analysisd: newPublisherHeartbeat(outbox.Analysisd)},
 	}
@@ -164,6 +166,12 @@ func (m *monitor) noteRecordsAhead(d pipeline.Dated) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.recordsAhead[[2]string{d.Cluster, string(d.Agent)}] = health.Dating{Cluster: d.Cluster, Agent: string(d.Agent), Ahead: d.Ahead, At: time.Now()}
+}
+
+func (m *monitor) noteUndated(u pipeline.Undated) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.undated[[2]string{u.Cluster, string(u.Agent)}] = health.Dating{Cluster: u.Cluster, Agent: string(u.Agent), At: time.Now()}
 }
 
 // workers are the parts of the daemon that must go on: the pipeline, the publishers, and the responder with one runner

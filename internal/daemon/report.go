@@ -55,6 +55,8 @@ func (m *monitor) Report(what any) {
 		m.setSourceError(what.Source, what.Err)
 	case pipeline.Dated:
 		m.noteRecordsAhead(what)
+	case pipeline.Undated:
+		m.noteUndated(what)
 	case *pipeline.Decided:
 		m.noteSealer(what)
 	case pipeline.Heartbeat:

@@ -75,6 +75,11 @@ func (d *Daemon) findRevocable(ctx context.Context, asked control.Revoking) (r r
 func (inst *instance) find(ctx context.Context, cluster, key string) (found lockout.Found, err error) {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
+	if v, ok := inst.resolvers.clusters[cluster]; ok {
+		if key, err = v.keyOf(ctx, inst.cfg, cluster, key); err != nil {
+			return found, err
+		}
+	}
 	for {
 		found, err = inst.lockouts.Find(ctx, cluster, key)
 		if !errors.Is(err, lockout.ErrNotYet) || !wait.For(ctx, readyAgain) {
@@ -130,7 +135,16 @@ func (d *Daemon) Undo(ctx context.Context, who unixsocket.Peer, of string) (said
 	if inst == nil {
 		return said, control.ErrStarting
 	}
-	texts, err := inst.lockouts.Undo(ctx, of, permission.PersonOf(who).Name(nameOf))
+	by := permission.PersonOf(who).Name(nameOf)
+	texts, err := inst.lockouts.Undo(ctx, of, by)
+	for cluster, v := range inst.resolvers.clusters {
+		if err != nil || len(texts) > 0 {
+			break
+		}
+		if entity, unknown := v.keyOf(ctx, inst.cfg, cluster, of); unknown == nil { // it may be a name
+			texts, err = inst.lockouts.Undo(ctx, entity, by)
+		}
+	}
 	switch {
 	case err != nil:
 		return said, fmt.Errorf("%w: %w", control.ErrHeld, err)

@@ -123,6 +123,9 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 		return err
 	}
 	s.memory.Restore(waits)
+	if err := s.restoreLosses(ctx, now); err != nil {
+		return err
+	}
 	revoked, err := s.store.Revocations(ctx, now.Add(-observe.RevocationFor))
 	if err != nil {
 		return err

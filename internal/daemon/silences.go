@@ -33,6 +33,9 @@ func (d *Daemon) Silence(ctx context.Context, who unixsocket.Peer, s escalation.
 	}
 	s.Why = display.Line(s.Why, maxWhy)
 	s, err := s.Begun(permission.PersonOf(who).Name(nameOf), time.Now(), inst.ruleList)
+	if err == nil {
+		s.Subject, err = inst.silenceSubject(ctx, s.Cluster, s.Subject)
+	}
 	if err != nil {
 		return s, fmt.Errorf("%w: %w", control.ErrHeld, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/halt"
 	"custom-vault/internal/health"
 	"custom-vault/internal/lockout"
+	"custom-vault/internal/loss"
 	"custom-vault/internal/orderkey"
 	"custom-vault/internal/response"
 	"custom-vault/internal/vaultclient"
@@ -26,7 +27,7 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 	f := health.Standing{At: time.Now(), Started: m.started, Refused: m.refused, Retention: m.retention}
 	f.Loaded, f.Analysisd, f.Starting = m.loaded, m.analysisd, inst == nil || !inst.inspection.done()
 	f.Responding.NoLogin, f.Responding.NoAPI, f.Responding.Unready, f.Responding.Looked = m.readiness.noLogin, m.readiness.noAPI, m.readiness.unready, m.readiness.checked
-	f.Dated = slices.Collect(maps.Values(m.recordsAhead))
+	f.Dated, f.Undated = slices.Collect(maps.Values(m.recordsAhead)), slices.Collect(maps.Values(m.undated))
 	for name, why := range m.closed {
 		f.Closed = append(f.Closed, health.Endpoint{Name: name, Why: why})
 	}
@@ -49,11 +50,12 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 	f.Receivers = inst.receiverStandings()
 	f.Stray = inst.stray()
 	f.Clashes = inst.rules.refresh(inst.cfg, f.At)
-	f.Inspected = inst.inspection.last()
+	f.Inspected, f.Names = inst.inspection.last(), inst.nameFaults(f.At)
 	f.Unheard = inst.unheard() // before what the nodes say, so that no answer falls between the two
 	f.Clusters = inst.clusterStandings()
 	f.Sealers = m.sealerStandings(inst.cfg)
 	for _, cluster := range inst.cfg.Clusters {
+		f.Losses = append(f.Losses, inst.memory.Losses.Between(cluster.Name, f.At.Add(-loss.Keep), f.At)...)
 		node, ahead := inst.seals.WorstClock(cluster.Name)
 		f.Clocks = append(f.Clocks, health.Clock{Cluster: cluster.Name, Node: node, Ahead: ahead})
 		if inst.seals.Status(cluster.Name).Sealed {
@@ -187,6 +189,7 @@ func (inst *instance) clusterStandings() []health.Cluster {
 	for _, cluster := range inst.cfg.Clusters {
 		if v, ok := inst.resolvers.clusters[cluster.Name]; ok {
 			f := v.facts(cluster)
+			f.NamesUnasked = v.names.last.Load() == nil && len(inst.cfg.Declared.Names(time.Now())) > 0
 			f.ResponderUntried = errors.Is(v.stops.ready(), lockout.ErrNotYet)
 			f.Responder = v.stops.missing(wantsStops(inst.cfg.Decide))
 			if c := inst.canaries[cluster.Name]; c != nil {

@@ -27,32 +27,37 @@ type vault struct {
 	nodes *vaultcluster.Cluster
 	token *owntoken.Keeper
 	index *accessorindex.Index // nil: hashed accessors are not looked up
-	stops *stopper             // nil: nobody can be revoked or disabled
+	names nameCache
+	stops *stopper // nil: nobody can be revoked or disabled
 	// retry is given when lookups that gave too little may give more: a node is back, our token is valid again, the
 	// index grew. nil: nobody waits for it.
 	retry wait.Signal
 }
 
 func newVault(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *owntoken.Memory, log logrus.FieldLogger) (*vault, error) {
-	clients, err := clientsOf(cfg, cluster, ca, vaultclient.New)
+	clients, err := clientsOf(cfg, cluster, ca, func(c vaultclient.Config) (*vaultclient.Client, error) {
+		c.MaxAnswer = vaultlookup.MaxAnswer
+		return vaultclient.New(c)
+	})
 	if err != nil {
 		return nil, err
 	}
-	v := new(vault)
+	v := &vault{names: nameCache{changed: wait.NewSignal()}}
 	logReport := func(what any) {
 		if entry, ok := what.(report.Entry); ok {
 			entry.Text = "lookup: " + entry.Text
 			logTo(log.WithField("cluster", cluster.Name), entry)
 		}
 	}
-	v.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: namespacesOf(cluster), Trace: requests.Of(cluster.Name), Report: logReport, OnRecovery: v.signalRetry})
+	v.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: namespacesOf(cluster), Trace: requests.Of(cluster.Name), Report: logReport, OnRecovery: v.recovered})
 	devices := hashedDevices(cluster)
+	v.names.finder = vaultlookup.Finder{Vault: v.nodes, Namespaces: namespacesOf(cluster), Devices: devices}
 	v.token = owntoken.New(owntoken.Options{
-		Vault: v.nodes, Source: tokenSource(cluster), Devices: devices, Cluster: cluster.Name, Memory: own, Report: logReport, OnToken: v.signalRetry,
+		Vault: v.nodes, Source: tokenSource(cluster), Devices: devices, Cluster: cluster.Name, Memory: own, Report: logReport, OnToken: v.recovered,
 	})
 	options := vaultlookup.Options{
 		Vault: v.nodes, Deadline: cfg.Lookup.Timeout, TTL: cfg.Lookup.Cache, Entries: cfg.Lookup.Entries, PerSecond: cfg.Lookup.PerSecond,
-		Places: vaultlookup.DefaultPlaces(cluster.SecretMounts...), DevicesChanged: v.rehash, Namespaces: namespacesOf(cluster),
+		Places: vaultlookup.DefaultPlaces(cluster.SecretMounts...), DevicesChanged: v.rehash, NamesChanged: v.names.changed.Give, Namespaces: namespacesOf(cluster),
 	}
 	if cluster.HashIndex.Enabled {
 		v.index, err = accessorindex.New(accessorindex.Options{
@@ -139,9 +144,16 @@ func (v *vault) close() {
 
 func (v *vault) signalRetry() { v.retry.Give() }
 
+// recovered is called when Vault can be asked again.
+func (v *vault) recovered() {
+	v.signalRetry()
+	v.names.changed.Give()
+}
+
 // rehash is called when an audit device was enabled or disabled.
 func (v *vault) rehash() {
 	v.token.Rehash()
+	v.names.changed.Give()
 	if v.index != nil {
 		v.index.Doubt()
 	}

@@ -19,56 +19,31 @@ type Declared struct {
 	Networks   []Network   `yaml:"networks" doc:"Networks from which people and machines use Vault. Rules then notice requests from elsewhere."`
 	Balancers  []Addresses `yaml:"balancers" doc:"Load balancers and proxies before Vault, such as 10.0.0.5 or 10.0.0.0/29. Their header X-Forwarded-For is believed, where Vault audits it."`
 	Jobs       []Job       `yaml:"jobs" doc:"Machines that read or change much, such as a backup, Terraform or External Secrets. What fits the declaration is normal."`
-	Protected  []Who       `yaml:"protected" doc:"People and machines that custom-vault must not stop, such as the account for emergencies: ids or names of entities, or accessors."`
+	Protected  []Who       `yaml:"protected" doc:"People and machines that custom-vault must not stop, such as the account for emergencies: login names, roles, ids or names of entities, or accessors."`
 	Responders []Who       `yaml:"responders" doc:"People whose work it is to revoke tokens and disable accounts, written in the same way."`
 	Ceremonies []Ceremony  `yaml:"ceremonies" doc:"Planned work with unseal keys or root tokens."`
 	HoneyPaths []Path      `yaml:"honey_paths" doc:"Secrets that nobody needs for work. Whoever reads one is probably an attacker."`
 	Policies   string      `yaml:"policies" doc:"Folder with the policies that were reviewed, such as a checkout of your repository: NAME.hcl for each, those of a namespace in folders of its name. Rules can then tell a policy that is written with another text. It takes clusters[].audit_devices."`
 	Zone       Zone        `yaml:"zone" doc:"Time zone of the hours and days that conditions of rules name, such as Europe/Berlin; UTC if it is empty."`
 	Windows    []Window    `yaml:"windows" doc:"Times of maintenance. Events come as ever, and nobody is stopped and nothing is sealed."`
+
+	Directory identity.Directory `yaml:"-"` // see With
 }
 
 // Network is addresses that belong together.
 type Network struct {
-	Name  string         `yaml:"name" doc:"Name of the network, as rules and jobs know it." required:"true"`
-	CIDRs []netip.Prefix `yaml:"cidrs" doc:"Its addresses, such as 10.20.0.0/16." required:"true"`
-}
-
-// Job is what a machine does as a matter of course.
-type Job struct {
-	Name     string   `yaml:"name" doc:"Name of the job, as events show it." required:"true"`
-	Entity   string   `yaml:"entity" doc:"Id or name of the entity that does it."`
-	Role     string   `yaml:"role" doc:"Or the role by which it logs in, with the mount: approle/backup."`
-	Networks []string `yaml:"networks" doc:"Names of the networks that it comes from; empty: any."`
-	Paths    []Path   `yaml:"paths" doc:"What it uses; empty: anything. As in policies a + stands for one part of a path, and a * at the end for all that follows."`
-	ReadOnly bool     `yaml:"read_only" doc:"The job only reads and lists. A write or a deletion with its identity does not fit."`
-	Hours    Hours    `yaml:"hours" doc:"When it runs, such as 02:00-04:30; empty: always."`
-	Zone     Zone     `yaml:"zone" doc:"Time zone of hours, such as Europe/Berlin; UTC if it is empty."`
+	Name  string      `yaml:"name" doc:"Name of the network, as rules and jobs know it." required:"true"`
+	CIDRs []Addresses `yaml:"cidrs" doc:"Its addresses, such as 10.20.0.0/16 or 10.20.0.5." required:"true"`
 }
 
 // Ceremony is planned work with unseal keys or root tokens.
 type Ceremony struct {
 	From     time.Time `yaml:"from" doc:"When it begins, such as 2026-12-24T09:00:00+01:00." required:"true"`
 	Until    time.Time `yaml:"until" doc:"When it ends." required:"true"`
-	Who      []Who     `yaml:"who" doc:"Who takes part: ids or names of entities, or accessors."`
+	Who      []Who     `yaml:"who" doc:"Who takes part, written as in protected."`
 	Networks []string  `yaml:"networks" doc:"Networks from which they work. Requests with unseal keys or a new root token can be known by nothing else. Empty: these may come from any declared network. Name an older root token in who, by its accessor."`
 	Why      string    `yaml:"why" doc:"For people who look it up."`
 }
-
-// Who is the id or the name of an entity, or an accessor. All of these Vault keeps unique; login names it does not.
-type Who string
-
-// The forms in which Vault makes them. The id of a namespace may follow.
-var (
-	entityID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.\w+)?$`)
-	accessor = regexp.MustCompile(`^[0-9A-Za-z]{24}(\.\w+)?$`)
-)
-
-// IsEntityID reports whether it has the form of an entity's id, which each audit record shows.
-func (w Who) IsEntityID() bool { return entityID.MatchString(string(w)) }
-
-// IsAccessor reports whether it has the form of an accessor.
-func (w Who) IsAccessor() bool { return accessor.MatchString(string(w)) }
 
 // Known is what the declarations say of one alert's actor.
 type Known struct {
@@ -77,8 +52,9 @@ type Known struct {
 	Elsewhere bool   `json:",omitempty" expr:"elsewhere" doc:"The actor belongs to a declared job, and comes from no declared network that overlaps a network of one of its jobs."`
 	Ceremony  bool   `expr:"ceremony" doc:"The request is part of a declared ceremony."`
 	Responder bool   `expr:"responder" doc:"The actor is a declared responder."`
-	Protected bool   `expr:"protected" doc:"The actor is in declared.protected, or the maker of its token is there by id or accessor: custom-vault must not stop it."`
+	Protected bool   `expr:"protected" doc:"The actor is in declared.protected, or the maker of its token is: custom-vault must not stop it."`
 	Unnamed   bool   `json:",omitempty" expr:"unnamed" doc:"declared.protected lists names, and Vault has not said yet which name the actor's entity has."`
+	Misnamed  string `json:",omitempty" expr:"misnamed" doc:"A name in declared.protected that fits nobody and resembles a name of the actor; empty if there is none."`
 }
 
 // Place is what they say of where a request came from and went to, whoever it was.
@@ -123,8 +99,8 @@ func (d *Declared) SiteOf(record *alert.Record) string {
 func (d *Declared) networkOf(address netip.Addr, hosts bool) string {
 	name, longest := "", -1
 	for _, network := range d.Networks {
-		for _, prefix := range network.CIDRs {
-			if prefix.Contains(address) && prefix.Bits() > longest && (hosts || !prefix.IsSingleIP()) {
+		for _, addresses := range network.CIDRs {
+			if prefix := netip.Prefix(addresses); prefix.Contains(address) && prefix.Bits() > longest && (hosts || !prefix.IsSingleIP()) {
 				name, longest = network.Name, prefix.Bits()
 			}
 		}
@@ -138,15 +114,15 @@ func (d *Declared) Of(who identity.Identity, record *alert.Record) Known {
 		return Known{}
 	}
 	known := Known{
-		Responder: slices.ContainsFunc(d.Responders, func(w Who) bool { return w.Is(who) }),
+		Responder: d.among(d.Responders, who),
 		Protected: d.Protects(who),
 	}
 	for _, ceremony := range d.Ceremonies {
-		known.Ceremony = known.Ceremony || ceremony.at(record.Time) && ceremony.includes(who, d.attends(record, ceremony))
+		known.Ceremony = known.Ceremony || ceremony.at(record.Time) && d.includes(ceremony, who, d.attends(record, ceremony))
 	}
 	near := false
 	for _, job := range d.Jobs {
-		if !job.does(who) {
+		if !d.belongsTo(job, who) {
 			continue
 		}
 		if (len(job.Networks) == 0 || d.comesFrom(record, job.Networks)) && job.fits(record) {
@@ -183,11 +159,8 @@ var keyWork = []string{"root generation ", "rekey ", "security barrier rekeyed",
 // the server's log names nobody, so only its time ties it to a ceremony.
 func (d *Declared) OfAlert(a *alert.Alert, who identity.Identity, maker string) Known {
 	known := d.Of(who, a.Record)
-	if _, id, _ := strings.Cut(maker, ":"); id != "" && slices.Contains(d.Protected, Who(id)) {
-		known.Protected = true
-	}
-	if n := who.Entity; !known.Protected && n != nil && n.Name == "" && !n.Confirmed && !n.Gone && who.MayImprove() {
-		known.Unnamed = slices.ContainsFunc(d.Protected, func(w Who) bool { return !w.IsEntityID() })
+	if known.Protected = known.Protected || d.protectsMaker(maker); !known.Protected {
+		known.Unnamed, known.Misnamed = d.unnamed(who), string(d.misnamed(who))
 	}
 	if line := a.Operational; line != nil && slices.ContainsFunc(keyWork, func(words string) bool { return strings.HasPrefix(line.Message, words) }) {
 		known.Ceremony = slices.ContainsFunc(d.Ceremonies, func(c Ceremony) bool { return c.at(a.Timestamp) })
@@ -205,7 +178,7 @@ func (d *Declared) comesFrom(record *alert.Record, names []string) bool {
 // overlapping names the networks that share an address with one of the named ones.
 func (d *Declared) overlapping(names []string) (all []string) {
 	for _, network := range d.Networks {
-		if slices.ContainsFunc(network.CIDRs, func(p netip.Prefix) bool { return d.overlap(names, p) }) {
+		if slices.ContainsFunc(network.CIDRs, func(a Addresses) bool { return d.overlap(names, netip.Prefix(a)) }) {
 			all = append(all, network.Name)
 		}
 	}
@@ -214,73 +187,15 @@ func (d *Declared) overlapping(names []string) (all []string) {
 
 func (d *Declared) overlap(names []string, prefix netip.Prefix) bool {
 	return slices.ContainsFunc(d.Networks, func(n Network) bool {
-		return slices.Contains(names, n.Name) && slices.ContainsFunc(n.CIDRs, prefix.Overlaps)
+		return slices.Contains(names, n.Name) && slices.ContainsFunc(n.CIDRs, func(a Addresses) bool { return prefix.Overlaps(netip.Prefix(a)) })
 	})
-}
-
-// Protects reports whether somebody must not be stopped, whatever he does.
-func (d *Declared) Protects(who identity.Identity) bool {
-	return slices.ContainsFunc(d.Protected, func(w Who) bool { return w.Is(who) })
-}
-
-// Is reports whether it names somebody.
-func (w Who) Is(who identity.Identity) bool {
-	if w == "" {
-		return false
-	}
-	return string(w) == who.Accessor || who.Entity != nil && (string(w) == who.Entity.ID || string(w) == who.Entity.Name)
-}
-
-func (j Job) does(who identity.Identity) bool {
-	return Who(j.Entity).Is(who) || j.Role != "" && j.Role == roleOf(who)
-}
-
-// roleOf is the role by which a token was made. The metadata of a child token its maker has chosen, so only that of a
-// login counts, and only Vault says which it was.
-func roleOf(who identity.Identity) string {
-	rest, ok := strings.CutPrefix(who.Token.Path, "auth/")
-	if !ok || strings.HasPrefix(rest, "token/") || who.Confidence != identity.Confirmed {
-		return ""
-	}
-	mount, _, _ := strings.Cut(rest, "/login")
-	for _, key := range []string{"role_name", "role"} {
-		if role := who.Token.Metadata[key]; role != "" {
-			return mount + "/" + role
-		}
-	}
-	return ""
-}
-
-// housekeeping is what the client of any job asks beside its work.
-var housekeeping = []Path{"auth/token/lookup-self", "auth/token/renew-self", "auth/token/revoke-self", "sys/internal/ui/mounts*"}
-
-func (j Job) fits(record *alert.Record) bool {
-	path, unclean := record.UsedPath()
-	if unclean || !j.Hours.hold(record.Time.In(j.Zone.location())) { // no honest job goes around a policy
-		return false
-	}
-	path = alert.CleanPath(path)
-	writes := slices.Contains([]string{"create", "update", "patch", "delete"}, record.Operation)
-	has := func(p Path) bool { return p.has(path) || !writes && p.has(dataOf(record, path)) }
-	if record.Login() || slices.ContainsFunc(housekeeping, has) {
-		return true
-	}
-	return (!j.ReadOnly || !writes) && (len(j.Paths) == 0 || slices.ContainsFunc(j.Paths, has))
-}
-
-// dataOf is the path of the secrets whose metadata a request asks for. Any other path stays as it is.
-func dataOf(record *alert.Record, path string) string {
-	if rest, ok := strings.CutPrefix(path, record.MountPoint+"metadata/"); ok && record.MountType == "kv" {
-		return record.MountPoint + "data/" + rest
-	}
-	return path
 }
 
 func (c Ceremony) at(moment time.Time) bool { return !moment.Before(c.From) && moment.Before(c.Until) }
 
 // includes goes by the network only for whom nothing else tells: requests with unseal keys, and root tokens. Colleagues
 // at the same office take no part.
-func (c Ceremony) includes(who identity.Identity, fromItsNetwork bool) bool {
+func (d *Declared) includes(c Ceremony, who identity.Identity, fromItsNetwork bool) bool {
 	named := who.Entity != nil && who.Entity.ID != "" && len(c.Who) > 0
-	return len(c.Who)+len(c.Networks) == 0 || !named && fromItsNetwork || slices.ContainsFunc(c.Who, func(w Who) bool { return w.Is(who) })
+	return len(c.Who)+len(c.Networks) == 0 || !named && fromItsNetwork || d.among(c.Who, who)
 }

@@ -22,8 +22,8 @@ func backup() identity.Identity {
 func declaration() *Declared {
 	return &Declared{
 		Networks: []Network{
-			{"datacentre", []netip.Prefix{netip.MustParsePrefix("10.20.0.0/16")}}, {"backup", []netip.Prefix{netip.MustParsePrefix("10.20.0.40/32")}},
-			{"office", []netip.Prefix{netip.MustParsePrefix("10.40.0.0/16"), netip.MustParsePrefix("2001:db8::/32")}},
+			{"datacentre", []Addresses{Addresses(netip.MustParsePrefix("10.20.0.0/16"))}}, {"backup", []Addresses{Addresses(netip.MustParsePrefix("10.20.0.40/32"))}},
+			{"office", []Addresses{Addresses(netip.MustParsePrefix("10.40.0.0/16")), Addresses(netip.MustParsePrefix("2001:db8::/32"))}},
 		},
 		Jobs:       []Job{{Name: "nightly", Role: "approle/backup", Networks: []string{"backup"}, Paths: []Path{"secret/+/*"}, Hours: "02:00-03:00"}},
 		Protected:  []Who{"e-9"},
@@ -46,14 +46,16 @@ func TestAJobFitsOnlyAsItWasDeclared(t *testing.T) {
 		after        time.Duration
 		job, strayed bool
 	}{
-		"as declared":             {nil, "secret/data/x", "10.20.0.40", 0, true, false},
-		"on an unclean path":      {nil, "secret/data/../../sys/mounts", "10.20.0.40", 0, false, true},
-		"from elsewhere":          {nil, "secret/data/x", "10.20.0.41", 0, false, true},
-		"something else":          {nil, "sys/storage/raft/snapshot", "10.20.0.40", 0, false, true},
-		"at another time":         {nil, "secret/data/x", "10.20.0.40", time.Hour, false, true},
-		"somebody else":           {func(id *identity.Identity) { id.Token.Metadata = nil }, "secret/data/x", "10.20.0.40", 0, false, false},
-		"a child that claims it":  {func(id *identity.Identity) { id.Token.Path = "auth/token/create" }, "secret/data/x", "10.20.0.40", 0, false, false},
-		"what nobody has checked": {func(id *identity.Identity) { id.Confidence = identity.Recorded }, "secret/data/x", "10.20.0.40", 0, false, false},
+		"as declared":            {nil, "secret/data/x", "10.20.0.40", 0, true, false},
+		"on an unclean path":     {nil, "secret/data/../../sys/mounts", "10.20.0.40", 0, false, true},
+		"from elsewhere":         {nil, "secret/data/x", "10.20.0.41", 0, false, true},
+		"something else":         {nil, "sys/storage/raft/snapshot", "10.20.0.40", 0, false, true},
+		"at another time":        {nil, "secret/data/x", "10.20.0.40", time.Hour, false, true},
+		"somebody else":          {func(id *identity.Identity) { id.Token.Metadata = nil }, "secret/data/x", "10.20.0.40", 0, false, false},
+		"a child that claims it": {func(id *identity.Identity) { id.Token.Path = "auth/token/create" }, "secret/data/x", "10.20.0.40", 0, false, false},
+		"by the record of its login": {func(id *identity.Identity) {
+			id.Token, id.Login = identity.Token{}, &identity.Login{Mount: "approle", Role: "backup"}
+		}, "secret/data/x", "10.20.0.40", 0, true, false},
 	} {
 		who := backup()
 		if c.change != nil {
@@ -66,12 +68,11 @@ func TestAJobFitsOnlyAsItWasDeclared(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatVaultKeepsUniqueNamesSomebody(t *testing.T) {
+func TestOnlyWhatVaultVouchesForNamesSomebody(t *testing.T) {
 	t.Parallel()
 	d := declaration()
 	who := backup()
-	who.Entity.Aliases = []identity.Alias{{Name: "greta"}}
-	who.Token.DisplayName = "greta"
+	who.Token.DisplayName, who.Token.Metadata = "token-greta", map[string]string{"username": "greta"}
 	if got := d.Of(who, request("x", "10.20.0.1", now)); got.Ceremony || got.Protected || !got.Responder {
 		t.Errorf("%+v", got)
 	}
@@ -328,7 +329,7 @@ func TestAJobThatOnlyReadsMayRenewItsToken(t *testing.T) {
 func TestADeclaredHostIsInTheNetworkAroundIt(t *testing.T) {
 	t.Parallel()
 	d := declaration()
-	d.Networks = append(d.Networks, Network{"partner", []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}})
+	d.Networks = append(d.Networks, Network{"partner", []Addresses{Addresses(netip.MustParsePrefix("192.0.2.1/32"))}})
 	for address, want := range map[string]string{"10.20.0.40": "datacentre", "10.20.0.41": "datacentre", "192.0.2.1": "partner", "192.0.2.2": "", "": ""} {
 		if got := d.SiteOf(request("x", address, now)); got != want {
 			t.Errorf("%q: %q, want %q", address, got, want)

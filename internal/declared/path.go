@@ -11,7 +11,7 @@ type Path string
 
 // UnmarshalText refuses what could never match.
 func (p *Path) UnmarshalText(text []byte) error {
-	path := strings.TrimPrefix(string(text), "/")
+	path := strings.TrimPrefix(strings.Trim(string(text), " “”"), "/")
 	if path == "" || path == "*" || strings.Contains(strings.TrimSuffix(path, "*"), "*") {
 		return fmt.Errorf("%q is no path as in a policy: + stands for one part, and a * only at the end for all that follows", text)
 	}

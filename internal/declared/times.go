@@ -2,6 +2,8 @@ package declared
 
 import (
 	"fmt"
+	"regexp"
+	"strings"
 	"time"
 )
 
@@ -51,9 +53,15 @@ type Hours string
 
 const clock = "15:04"
 
+// hoursAsTyped takes 2:00-4:00, blanks around the dash, the dash of a word processor, and 24:00.
+var hoursAsTyped = regexp.MustCompile(`^\s*(\d?\d):(\d\d)\s*[-–—]\s*(\d?\d):(\d\d)\s*$`)
+
 // UnmarshalText reads 08:00-18:30.
 func (h *Hours) UnmarshalText(text []byte) error {
 	*h = Hours(text)
+	if n := hoursAsTyped.FindStringSubmatch(string(text)); n != nil {
+		*h = Hours(strings.Replace(fmt.Sprintf("%02s:%s-%02s:%s", n[1], n[2], n[3], n[4]), "-24:00", "-00:00", 1))
+	}
 	if _, _, err := h.bounds(); err != nil && len(text) > 0 {
 		return fmt.Errorf("%q are no hours such as 08:00-18:30", text)
 	}

@@ -13,6 +13,8 @@ type Evidence struct {
 	Counted int  // as many of the requests lie within the claim's time
 	Missing int  // as many of the records that the rule has counted are unknown
 	Hidden  bool // a load balancer stands before who is meant, so nothing can be counted
+	// Own says that the frequency rule has not fired, and that the daemon alone has counted.
+	Own bool `json:",omitempty"`
 }
 
 // Verdict is what the evidence says of the claim.
@@ -38,6 +40,9 @@ func (e Evidence) Verdict() Verdict {
 
 // String says what was claimed and what was counted.
 func (e Evidence) String() string {
+	if e.Own {
+		return fmt.Sprintf("custom-vault counted %d %s within %.0f seconds, and Wazuh's frequency rule has not fired", e.Counted, e.Claim.What, e.Claim.Within.Seconds())
+	}
 	claimed := fmt.Sprintf("Wazuh counted %d %s within %.0f seconds (rule %s)", e.Claim.Times, e.Claim.What, e.Claim.Within.Seconds(), e.Claim.Rule)
 	if e.Hidden {
 		return claimed + "; the address is a load balancer's, and the audit log does not name the client behind it, so this is not proved"
@@ -97,6 +102,7 @@ func Weigh(windows *observe.Windows, cluster string, a *alert.Alert) *Evidence {
 	if claim.Alike != sameToken {
 		known = max(known, len(shown)) + len(a.Earlier) + 1 - len(shown) // those of other clients of a load balancer are known, too
 	}
+	recounted := a.Rule.MovedTo != "" && a.Rule.Frequency == 0 // the alert of a frequency rule says its frequency
 	cut := windows.Cut(common, a.Timestamp, claim.Within)
-	return &Evidence{Claim: claim, Counted: counted, Missing: max(0, claim.Times-max(known, len(shown))) + cut}
+	return &Evidence{Claim: claim, Counted: counted, Missing: max(0, claim.Times-max(known, len(shown))) + cut, Own: recounted}
 }

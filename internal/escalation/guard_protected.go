@@ -6,5 +6,8 @@ func holdProtected(in Input, action Action) (string, bool) {
 	if action == Seal && in.Declared.Unnamed {
 		return "Vault has not said yet which name the actor has, so it may be in declared.protected", true
 	}
+	if name := in.Declared.Misnamed; name != "" {
+		return "declared.protected has the name " + name + ", which fits nobody and could mean the actor", true
+	}
 	return "the actor is protected (declared.protected)", in.Declared.Protected
 }

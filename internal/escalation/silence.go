@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/declared"
 	"custom-vault/internal/display"
+	"custom-vault/internal/identity"
 )
 
 // Bounds on silences.
@@ -26,7 +26,7 @@ const (
 // It never holds an act back, and never makes one quiet.
 type Silence struct {
 	ID      string    `json:"id"`
-	Subject string    `json:"subject,omitempty"` // as incidents name it, or the id or name of an entity, or an accessor; empty: everybody
+	Subject string    `json:"subject,omitempty"` // as incidents name it, or an identity.Ref; empty: everybody
 	Rule    string    `json:"rule,omitempty"`    // ours by its name, or Wazuh's by its id; empty: every rule
 	Cluster string    `json:"cluster,omitempty"` // empty: every cluster
 	Begin   time.Time `json:"begin"`
@@ -86,7 +86,7 @@ func Silencing(all []Silence, in Input) []Silence {
 	for i := range all {
 		s := &all[i]
 		if in.Now.Before(s.Until) && (s.Cluster == "" || s.Cluster == in.State.Cluster) &&
-			(s.Subject == "" || s.Subject == in.Identity.Subject() || declared.Who(s.Subject).Is(in.Identity)) {
+			(s.Subject == "" || s.Subject == in.Identity.Subject() || identity.Ref(s.Subject).Fits(in.Identity)) {
 			found = append(found, *s)
 		}
 	}

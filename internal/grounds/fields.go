@@ -50,7 +50,7 @@ func (c *codec) record(r *alert.Record) {
 	c.texts(&r.Type, &r.Error, &r.RequestID, &r.Operation, &r.Path, &r.MountType, &r.MountPoint, &r.MountClass, &r.Namespace,
 		&r.RemoteAddress, &r.Client.Address, &r.Client.Balancer, &r.Client.Claimed, &r.UserAgent, &r.ClientID, &r.ClientToken,
 		&r.ClientTokenAccessor, &r.Unwraps, &r.Serial, &r.LogRaw, &r.Policy)
-	c.flags(&r.Cut, &r.Disables, &r.Unreviewed, &r.HasAuth)
+	c.flags(&r.Cut, &r.Disables, &r.Unreviewed, &r.HasAuth, &r.OpenBao, &r.Forwarded, &r.MaybeForwarded, &r.Undated)
 	c.times(&r.Time)
 	numbers(c, (*int64)(&r.Ahead), &r.WrapTTL)
 	numbers(c, &r.Items)
@@ -96,7 +96,7 @@ func (c *codec) seen(o *observe.Observations) {
 
 func (c *codec) declared(p *declared.Place, k *declared.Known) {
 	zone := p.Zone.String()
-	if c.texts(&p.Network, &zone, &k.Job); c.reading {
+	if c.texts(&p.Network, &zone, &k.Job, &k.Misnamed); c.reading {
 		c.fail(p.Zone.UnmarshalText([]byte(zone)))
 	}
 	c.flags(&p.Outside, &p.Honey, &k.Strayed, &k.Elsewhere, &k.Ceremony, &k.Responder, &k.Protected, &k.Unnamed)

@@ -84,7 +84,7 @@ func Assess(f Standing) []Found {
 	if f.Refused != "" {
 		add(ConfigRefused, "", "the daemon refuses the new configuration, and keeps the old one: %s", f.Refused)
 	}
-	found = append(found, f.Inspected...)
+	found = slices.Concat(found, f.Inspected, f.Names, assessLosses(f.Losses, f.Undated, f.At))
 	for _, cluster := range f.Clusters {
 		if cluster.Canary != nil && !slices.Contains(f.Sealed, cluster.Name) && !f.sealedByUs(cluster.Name) {
 			found = append(found, AssessTrip(cluster.Name, *cluster.Canary, found)...)

@@ -12,7 +12,10 @@ import (
 
 	"custom-vault/internal/activeresponse"
 	"custom-vault/internal/canary"
+	"custom-vault/internal/declared"
 	"custom-vault/internal/follow"
+	"custom-vault/internal/identity"
+	"custom-vault/internal/loss"
 	"custom-vault/internal/outbox"
 	"custom-vault/internal/owntoken"
 	"custom-vault/internal/queuesocket"
@@ -39,6 +42,13 @@ func well() Standing {
 // silent are nodes that told nothing when they were last asked.
 func silent(nodes int) []vaultclient.Failure {
 	return slices.Repeat([]vaultclient.Failure{vaultclient.Timeout}, nodes)
+}
+
+// named protects bob, with what the cluster has answered.
+func named(answer Resolution) func(*Standing) {
+	return func(f *Standing) {
+		f.Names = AssessNames([]declared.Name{{Who: "bob", Protected: true}}, map[string]Resolution{"prod": answer})
+	}
 }
 
 func codes(f Standing) string {
@@ -174,8 +184,14 @@ func TestEachFaultIsSeenInItsFacts(t *testing.T) {
 		"a drill that went wrong": {func(f *Standing) {
 			f.Responding.Seal, f.Responding.Drills = "approve", []response.Outcome{{Cluster: "a", Closed: true}, {Cluster: "b", Remaining: "vault-2: unknown"}}
 		}, DrillFailed},
-		"a drill that nobody made": {func(f *Standing) { f.Responding.Seal, f.Responding.Undrilled = "armed", []string{"prod"} }, DrillMissing},
-		"kill switch hidden":       {func(f *Standing) { f.Responding.Halted, f.Responding.HaltUnknown = true, "permission denied" }, HaltUnknown},
+		"a name of nobody":                    {named(Resolution{Directory: identity.Directory{"bob": nil}}), DeclaredUnknown},
+		"a name that nobody can look up":      {named(Resolution{NoToken: true}), DeclaredUnknown},
+		"a name of two":                       {named(Resolution{Directory: identity.Directory{"bob": {{Form: "ldap/bob"}, {Form: "userpass/bob"}}}}), DeclaredAmbiguous},
+		"a policy without the right to names": {named(Resolution{NotPermitted: true}), DeclaredUnchecked},
+		"an agent that dropped lines":         {func(f *Standing) { f.Losses = []loss.Loss{{Agent: "001", Full: true}} }, RecordsLost},
+		"records without time":                {func(f *Standing) { f.Undated = []Dating{{Agent: "001", At: now}} }, RecordsUndated},
+		"a drill that nobody made":            {func(f *Standing) { f.Responding.Seal, f.Responding.Undrilled = "armed", []string{"prod"} }, DrillMissing},
+		"kill switch hidden":                  {func(f *Standing) { f.Responding.Halted, f.Responding.HaltUnknown = true, "permission denied" }, HaltUnknown},
 	} {
 		facts := well()
 		c.change(&facts)

@@ -1,6 +1,9 @@
 package health
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // The codes of lookupKinds. The running daemon finds these faults by itself.
 const (
@@ -17,7 +20,7 @@ const (
 
 // lookupKinds are the faults of lookups: the daemon's token, and its way to Vault.
 func lookupKinds() []Kind {
-	return []Kind{
+	return append([]Kind{
 		{
 			Code: Intruder, Severity: Error,
 			What: "within the last 24 hours somebody else used a Vault token that belongs to custom-vault",
@@ -85,5 +88,5 @@ func lookupKinds() []Kind {
 			Do:   "check the node and the network: vault status -address=https://NODE:8200",
 			Run:  "vault status -address={address}",
 		},
-	}
+	}, slices.Concat(declaredKinds(), lossKinds())...)
 }

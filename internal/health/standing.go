@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/activeresponse"
 	"custom-vault/internal/canary"
 	"custom-vault/internal/follow"
+	"custom-vault/internal/loss"
 	"custom-vault/internal/owntoken"
 	"custom-vault/internal/queuesocket"
 	"custom-vault/internal/response"
@@ -30,6 +31,7 @@ type Standing struct {
 	Unread     map[string]int    // lines of the last 24 hours that were not understood, by cluster
 	Clashes    []string          // rules of others that have an id of ours
 	Inspected  []Found           // what the probes of enrich check found in the manager's files
+	Names      []Found           // declarations that fit nobody, or several identities
 	LastEvents []store.LastEvent // the last events of the last 24 hours that are not about an alert
 	Suspects   int               // that wait for the id of an answer
 
@@ -39,12 +41,14 @@ type Standing struct {
 	Retention    Retention
 
 	Clusters  []Cluster
-	Unasked   []Cluster // that we have no token for: only whether their nodes answer is known
-	Sealed    []string  // clusters whose nodes say that they are sealed
-	Unheard   []string  // clusters with a node that has not answered yet, and does not count as silent yet
-	NoSources []string  // clusters without sources
-	Clocks    []Clock   // one for each cluster
-	Dated     []Dating  // audit records that came from the future
+	Unasked   []Cluster   // that we have no token for: only whether their nodes answer is known
+	Sealed    []string    // clusters whose nodes say that they are sealed
+	Unheard   []string    // clusters with a node that has not answered yet, and does not count as silent yet
+	NoSources []string    // clusters without sources
+	Clocks    []Clock     // one for each cluster
+	Undated   []Dating    // the last audit record without a time, of each agent
+	Losses    []loss.Loss // of the last 24 hours, the oldest first
+	Dated     []Dating    // audit records that came from the future
 
 	Away      queuesocket.Refusal // why analysisd takes no events; empty: it does
 	AwaySince time.Time
@@ -125,6 +129,7 @@ type Cluster struct {
 	Canary     *canary.Trip // the last test of the alarm chain; nil: there are none
 	Responder  string       // why tokens cannot be revoked there, though they are to be; empty: they can, or nobody wants it
 
+	NamesUnasked     bool // Vault has not been asked about the declared names yet
 	ResponderUntried bool // Vault has not said yet whether it takes the token for that
 }
 

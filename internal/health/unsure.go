@@ -57,6 +57,8 @@ func (f Standing) awaitsCheck(code Code, of string) bool {
 		})
 	case ResponderToken:
 		return early && slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == of && c.ResponderUntried })
+	case DeclaredUnknown, DeclaredAmbiguous, DeclaredUnchecked:
+		return slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.NamesUnasked })
 	case EntityOverdue:
 		return !f.Responding.OverdueKnown
 	case OwnUnknown:
@@ -83,6 +85,8 @@ func (f Standing) awaitsNews(code Code, of string) bool {
 		return f.At.Sub(f.Started) < aheadFor && slices.ContainsFunc(f.Clocks, func(c Clock) bool { return c.Cluster == of })
 	case SilentLog, EventsSilent, HoneySilent:
 		return slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == of && c.Canary != nil && !tested(code, *c.Canary) })
+	case RecordsUndated:
+		return f.At.Sub(f.Started) < aheadFor
 	case NotUnderstood: // the lines before a restart are not counted any more
 		return f.At.Sub(f.Started) < recently
 	case SealerExpiring, SealerNotRenewed: // it reports once a day

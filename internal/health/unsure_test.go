@@ -17,7 +17,7 @@ func justStarted() Standing {
 	return Standing{
 		At: now, Started: now, Loaded: now, Store: store.Backlog{Bytes: 1, Events: waiting(everything, store.Events{Pending: 1})},
 		Sources: []Source{{Name: everything}}, Receivers: []Receiver{{Name: everything}}, Sealers: []Sealer{{Agent: "001"}},
-		Clusters: []Cluster{{Name: everything, OwnUnknown: true, ResponderUntried: true, Canary: new(canary.Trip)}},
+		Clusters: []Cluster{{Name: everything, OwnUnknown: true, ResponderUntried: true, NamesUnasked: true, Canary: new(canary.Trip)}},
 		Clocks:   []Clock{{Cluster: everything}}, Unheard: []string{everything}, Responding: Responding{Seal: "armed"},
 	}
 }
@@ -36,7 +36,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 	atOnce := []Code{
 		// from the store
 		ResponseIncomplete, SealedByUs, ApprovalWaiting, IntentsWaiting, OtherManager, NotArmedNode, PlanRunning, Intruder, EventsUnseen,
-		NotifyLost, AlertsLost, EventsWaiting, ForeignSource, StoreReplaced, AgentMute, DrillFailed, DrillMissing,
+		NotifyLost, AlertsLost, EventsWaiting, ForeignSource, StoreReplaced, AgentMute, DrillFailed, DrillMissing, RecordsLost,
 		// from files
 		HaltUnknown, Halted, RulesUntried, RuleIDsTaken, NoSources, JournalForeign, SourceBehind, OrderKeyUnusable, OrdersUnsigned,
 		// from the start itself

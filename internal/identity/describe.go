@@ -16,6 +16,7 @@ func (id Identity) Describe() display.Sheet {
 	lines := display.Sheet{
 		{"powers", powersText(id)},
 		{"who", id.Name()},
+		{"login", loginText(id.Login)},
 		{"policies", strings.Join(id.Policies.All, ", ")},
 		{"  token's", strings.Join(id.Policies.Token, ", ")},
 		{"  identity's", strings.Join(id.Policies.Identity, ", ")},
@@ -48,6 +49,13 @@ func (id Identity) Describe() display.Sheet {
 	}
 	lines.Say("how sure", sure)
 	return slices.DeleteFunc(lines, func(line [2]string) bool { return line[1] == "" })
+}
+
+func loginText(login *Login) string {
+	if login == nil || login.Role == "" {
+		return ""
+	}
+	return "role " + Handle{login.Namespace, login.Mount, login.Role, true}.String()
 }
 
 func powersText(id Identity) string {

@@ -114,6 +114,7 @@ type Identity struct {
 
 	JWT      *JWT     `json:"jwt,omitempty"` // nil: there is a token, or nobody acted
 	Token    Token    `json:"token"`
+	Login    *Login   `json:"login,omitempty"`  // nil: the token stems from no login, or that is not known
 	Entity   *Entity  `json:"entity,omitempty"` // nil: the token has none (root and its kin), or it is not known
 	Policies Policies `json:"policies"`
 	Reach    *Reach   `json:"reach,omitempty"` // nil: not asked
@@ -176,7 +177,8 @@ type Entity struct {
 // Alias is a login name on one auth mount: the name that people know.
 type Alias struct {
 	Name      string `json:"name"`
-	Label     string `json:"label,omitempty"` // what people call it, where the name is an id: an AppRole role, a service account
+	Label     string `json:"label,omitempty"` // what people call it, where the name is an id: an AppRole role, a service account, an address
+	Role      string `json:"role,omitempty"`  // of the last login, where the method keeps it
 	Mount     string `json:"mount,omitempty"` // auth/userpass/
 	MountType string `json:"mount_type,omitempty"`
 }

@@ -2,6 +2,7 @@ package identity
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -21,15 +22,18 @@ func (id Identity) Name() string {
 }
 
 func (id Identity) name() string {
-	if entity := id.Entity; entity != nil {
-		switch {
-		case entity.Gone: // whose token it is now, its display name does not say
-			return "entity " + entity.ID
-		case len(entity.Aliases) > 0 && entity.Aliases[0].Name != "":
-			return entity.Aliases[0].calledBy(id.Token)
-		}
+	login := id.Login
+	if login == nil {
+		login = id.OwnLogin()
 	}
-	switch {
+	if alias, ok := id.aliasOf(login); ok {
+		return alias.calledBy(id.Token, login)
+	}
+	switch gone := id.Entity != nil && id.Entity.Gone; {
+	case login != nil && !login.Inherited && login.Name != "" && (gone || !strings.HasSuffix(id.Token.DisplayName, "-"+login.Name) && login.labelled()):
+		return login.Name
+	case gone: // whose token it is now, its display name does not say
+		return "entity " + id.Entity.ID
 	case id.Token.appRole() != "":
 		return id.Token.appRole()
 	case id.Token.DisplayName != "":
@@ -58,22 +62,38 @@ func (a Alias) Called() string {
 	return a.Name
 }
 
-// calledBy is Called, helped out by a token of the same entity: older versions of Vault keep no label of an AppRole
-// role, whose name is then a UUID.
-func (a Alias) calledBy(token Token) string {
-	if a.MountType != "approle" || a.Label != "" {
-		return a.Called()
+// labelled reports whether the display name of such a login may be an id.
+func (l *Login) labelled() bool { return l.Method != "kubernetes" && l.Method != "cert" }
+
+// aliasOf chooses the alias by which the token was issued, else the entity's first one.
+func (id Identity) aliasOf(login *Login) (Alias, bool) {
+	aliases := id.aliases()
+	if len(aliases) == 0 || aliases[0].Name == "" || id.Entity.Gone {
+		return Alias{}, false
 	}
-	if role := token.appRole(); role != "" {
-		return role
+	at := slices.IndexFunc(aliases, func(a Alias) bool { return login != nil && MountName(a.Mount) == login.Mount })
+	return aliases[max(at, 0)], true
+}
+
+// calledBy is Called, helped out by a token of the same entity where the alias has an id and no label.
+func (a Alias) calledBy(token Token, login *Login) string {
+	switch {
+	case a.Label != "":
+		return a.Label
+	case a.MountType == "approle" && login != nil && login.Role != "":
+		return login.Role
+	case a.MountType == "approle":
+		return cmp.Or(token.appRole(), "a role of "+a.Mount)
+	case a.MountType == "aws" && Opaque(a.Name) && token.IssuedByLogin():
+		return cmp.Or(token.DisplayName, a.Name) // aws-NAME_OF_THE_IAM_ROLE
 	}
-	return "a role of " + a.Mount
+	return a.Name
 }
 
 // appRole is the role that a token's own login names. The metadata of a child token its maker has chosen: it counts for
 // nothing.
 func (t Token) appRole() string {
-	if strings.HasPrefix(t.Path, "auth/token/") || t.DisplayName == "token" || strings.HasPrefix(t.DisplayName, "token-") {
+	if !t.IssuedByLogin() {
 		return ""
 	}
 	return t.Metadata["role_name"]

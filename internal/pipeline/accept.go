@@ -25,6 +25,9 @@ func (p *Pipeline) parseLine(line Line) Accepted {
 	}
 	switch {
 	case errors.Is(err, alert.ErrNotVault):
+		if buffer, ok := errors.AsType[alert.Buffer](err); ok {
+			p.trackBuffer(buffer)
+		}
 		p.report(Unrelated{line.Source})
 		return Accepted{}
 	case err != nil:
@@ -95,5 +98,6 @@ func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, e
 			accepted = append(accepted, a)
 		}
 	}
+	p.trackLosses(accepted)
 	return accepted, nil
 }

@@ -131,7 +131,7 @@ func declaring(b *testing.B) func(*config.Config) {
 		publishing("notable")(cfg)
 		cfg.Declared = declared.Declared{
 			Zone:       berlin,
-			Networks:   []declared.Network{{Name: "servers", CIDRs: []netip.Prefix{netip.MustParsePrefix("10.20.0.0/16")}}},
+			Networks:   []declared.Network{{Name: "servers", CIDRs: []declared.Addresses{declared.Addresses(netip.MustParsePrefix("10.20.0.0/16"))}}},
 			Jobs:       []declared.Job{{Name: "backup", Role: "approle/backup"}, {Name: "terraform", Entity: "terraform"}},
 			Protected:  []declared.Who{"break-glass"},
 			HoneyPaths: []declared.Path{"secret/data/backup/domain-admin", "secret/data/legacy/*"},

@@ -16,6 +16,12 @@ type Dated struct {
 	Ahead   time.Duration
 }
 
+// Undated tells of an audit record of a cluster's agent that has no time.
+type Undated struct {
+	Cluster string
+	Agent   wazuh.AgentID
+}
+
 // nodesOf names the nodes of each cluster on which an agent runs.
 func nodesOf(clusters []config.Cluster) map[[2]string][]string {
 	nodes := make(map[[2]string][]string)
@@ -37,13 +43,15 @@ func (p *Pipeline) setClock(a *alert.Alert, cluster string) {
 }
 
 // checkClock tells of records that come from the future although the nodes' clocks were allowed for. They count for
-// nothing.
+// nothing. It also tells of records without a time.
 func (p *Pipeline) checkClock(in Identified) {
 	record := in.Alert.Record
 	if record == nil || record.Time.IsZero() || record.Cut || in.Cluster == "" || in.before != nil {
 		return
 	}
-	if by := record.Time.Sub(in.Arrived); by > observe.Ahead {
+	if record.Undated {
+		p.report(Undated{Cluster: in.Cluster, Agent: in.Alert.Agent.ID})
+	} else if by := record.Time.Sub(in.Arrived); by > observe.Ahead {
 		p.report(Dated{Cluster: in.Cluster, Agent: in.Alert.Agent.ID, Ahead: by})
 	}
 }

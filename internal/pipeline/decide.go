@@ -25,7 +25,7 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 	out.Input = escalation.Input{
 		Alert: in.Alert, Identity: in.Identity, Seen: in.Seen, State: state, Now: snap.now, Waited: snap.now.Sub(in.Arrived),
 		Evidence: escalation.Weigh(p.windows, in.Cluster, in.Alert), Past: grounds.Note(p.findings, in.Cluster, escalation.EvidenceTime(in.Alert)),
-		Place: p.cfg.Declared.PlaceOf(in.Alert.Record), Declared: p.cfg.Declared.OfAlert(in.Alert, in.Identity, in.Seen.Maker),
+		Place: p.cfg.Declared.PlaceOf(in.Alert.Record), Declared: p.declared(in.Cluster).OfAlert(in.Alert, in.Identity, in.Seen.Maker),
 	}
 	if in.before != nil && in.awaited != awaitsProof { // a proof is of something new
 		out.Input.Again = &in.before.Decision

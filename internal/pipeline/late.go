@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -206,6 +207,7 @@ func (p *Pipeline) reportDropped(j *job, now time.Time) {
 // addLate gathers what an alert leads to that was decided about before: its row is brought up to date, one more event
 // says so, and a response follows if the first decision asked for none. Its acts were counted then.
 func (p *Pipeline) addLate(j *job, in Identified, snap *snapshot) {
+	in.Identity.Login = cmp.Or(p.windows.LoginOf(in.Cluster, in.Alert.Record, in.Identity), in.before.Identity.Login)
 	seen := in.before.Seen
 	seen.Subject = in.subject()
 	d := p.decide(Observed{Identified: in, Seen: seen, common: in.before.common}, snap)

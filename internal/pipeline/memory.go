@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"custom-vault/internal/foreign"
+	"custom-vault/internal/loss"
 	"custom-vault/internal/observe"
 	"custom-vault/internal/store"
 )
@@ -12,7 +13,11 @@ import (
 // Memory is what a pipeline remembers of the alerts before. A daemon that reads its configuration anew hands it on to
 // the next pipeline, once the one before has ended.
 type Memory struct {
+	// Losses is safe for concurrent use, unlike the rest.
+	Losses *loss.Tracker
+
 	windows  *observe.Windows
+	fired    map[string]time.Time // by what records have in common: when a frequency rule last fired for them
 	findings *observe.Findings
 	late     late
 	unproved []Decided             // alerts that wait for records that prove their claim, the latest last
@@ -50,5 +55,8 @@ func (m *Memory) Load(from io.Reader, whole bool, now time.Time) error {
 
 // NewMemory remembers nothing.
 func NewMemory() *Memory {
-	return &Memory{windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(), misuses: make(map[[2]string]*misuse), reportedSeals: make(map[string]time.Time), foreign: foreign.New(), newcomers: make(map[string]*newcomers)}
+	return &Memory{
+		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
+		misuses: make(map[[2]string]*misuse), reportedSeals: make(map[string]time.Time), foreign: foreign.New(), newcomers: make(map[string]*newcomers),
+	}
 }

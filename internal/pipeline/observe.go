@@ -3,6 +3,7 @@ package pipeline
 import (
 	"time"
 
+	"custom-vault/internal/declared"
 	"custom-vault/internal/escalation"
 	"custom-vault/internal/observe"
 )
@@ -18,13 +19,15 @@ func (p *Pipeline) observe(in Identified) Observed {
 		record = nil
 	}
 	p.checkClock(in)
+	p.windows.NoteLogin(in.Cluster, record, in.Identity)
+	in.Identity.Login = p.windows.LoginOf(in.Cluster, in.Alert.Record, in.Identity)
 	accepted := p.accepted(in.Arrived)
 	out := Observed{Identified: in, common: escalation.Note(p.windows, in.Cluster, in.Alert, accepted)}
 	if subject := in.subject(); subject != "" {
 		place := p.cfg.Declared.PlaceOf(record)
 		out.Seen = p.windows.Add(observe.Doing{
 			Cluster: in.Cluster, Subject: subject, Record: record, Accepted: accepted,
-			Network: p.cfg.Declared.SiteOf(record), Outside: place.Outside, Declared: p.cfg.Declared.Of(in.Identity, record).Job != "",
+			Network: p.cfg.Declared.SiteOf(record), Outside: place.Outside, Declared: p.declared(in.Cluster).Of(in.Identity, record).Job != "",
 		})
 		if out.Seen.Maker != "" {
 			p.findings.Inherit(in.Cluster, subject, out.Seen.Maker, record.Time)
@@ -32,8 +35,18 @@ func (p *Pipeline) observe(in Identified) Observed {
 		if cut {
 			p.windows.AddCut(in.Cluster, subject, in.Arrived)
 		}
+		p.markIncomplete(&out.Seen, in.Cluster, in.Alert.Timestamp)
+		p.recount(&out)
 	}
 	return out
+}
+
+// declared are the declarations, with what a cluster has answered about their names.
+func (p *Pipeline) declared(cluster string) *declared.Declared {
+	if directory := p.deps.Directory(cluster); directory != nil {
+		return p.cfg.Declared.With(directory)
+	}
+	return &p.cfg.Declared
 }
 
 // accepted are the times that a record may have which arrived at a moment.

@@ -83,7 +83,7 @@ func TestWhichPairsOfSignalsSeal(t *testing.T) {
 	var nothing declared.Declared
 	ending := declared.Declared{Windows: []declared.Window{{Name: "m", Cron: "0 14 * * *", Length: 40 * time.Minute}}} // within 20 s
 	protected := declared.Declared{Protected: []declared.Who{"admin"}}
-	elsewhere := declared.Declared{Networks: []declared.Network{{Name: "dc", CIDRs: []netip.Prefix{netip.MustParsePrefix("10.20.0.0/16")}}}}
+	elsewhere := declared.Declared{Networks: []declared.Network{{Name: "dc", CIDRs: []declared.Addresses{declared.Addresses(netip.MustParsePrefix("10.20.0.0/16"))}}}}
 	blinds, takesPower := doing{0, "admin", removesAudit, 0}, doing{0, "admin", addsPlugin, 0}
 	for name, c := range map[string]struct {
 		declared declared.Declared

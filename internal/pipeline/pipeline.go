@@ -82,6 +82,8 @@ type Deps struct {
 	Rules    *escalation.RuleSet
 	// Meaning is the id in docs/detections.md of a rule that was moved to another one; nil where none was.
 	Meaning func(rule string) string
+	// Tuned says whether the operator has changed a frequency rule on the manager, or made exceptions; nil: none.
+	Tuned func(rule string) bool
 	// Unhide finds out what a record says behind hashes, and writes it there; nil: nobody can.
 	Unhide func(ctx context.Context, cluster string, record *alert.Record)
 	Now    func() time.Time
@@ -103,6 +105,8 @@ type Deps struct {
 	Unable func(cluster string) string
 	// Revocations gives the tokens that custom-vault has revoked lately. The list must not change any more. nil: none.
 	Revocations func() []observe.Revocation
+	// Directory gives what a cluster has answered about the declared names. nil: no cluster is asked.
+	Directory func(cluster string) identity.Directory
 	// HostAt names the Wazuh agent on the machine of an address; empty: none is known. nil: nobody knows.
 	HostAt  func(address string) string
 	Seals   Seals   // nil: nothing is known of sealing but what plans did
@@ -143,6 +147,9 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 	if deps.Meaning == nil {
 		deps.Meaning = func(rule string) string { return rule }
 	}
+	if deps.Tuned == nil {
+		deps.Tuned = func(string) bool { return false }
+	}
 	if deps.Committed == nil {
 		deps.Committed = func(int, int) {}
 	}
@@ -157,6 +164,9 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 	}
 	if deps.Unable == nil {
 		deps.Unable = func(string) string { return "" }
+	}
+	if deps.Directory == nil {
+		deps.Directory = func(string) identity.Directory { return nil }
 	}
 	if deps.HostAt == nil {
 		deps.HostAt = func(string) string { return "" }

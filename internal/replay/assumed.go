@@ -3,6 +3,7 @@ package replay
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"custom-vault/internal/alert"
 	"custom-vault/internal/declared"
@@ -35,15 +36,8 @@ func (a assumed) unmatched(d declared.Declared) []string {
 		return nil
 	}
 	var names []string
-	named := slices.Concat(d.Protected, d.Responders)
-	for _, ceremony := range d.Ceremonies {
-		named = append(named, ceremony.Who...)
-	}
-	for _, job := range d.Jobs {
-		named = append(named, declared.Who(job.Entity), declared.Who(job.Role))
-	}
-	for _, who := range named {
-		if who != "" && !who.IsEntityID() && (a.hashed || !who.IsAccessor()) {
+	for _, name := range d.Names(time.Time{}) {
+		if who := name.Who; !who.IsEntityID() && (a.hashed || !who.IsAccessor()) {
 			names = append(names, string(who))
 		}
 	}
@@ -63,6 +57,6 @@ func (a assumed) notes(d declared.Declared) (notes []string) {
 }
 
 func unmatchedText(names []string) string {
-	return "the declarations of " + strings.Join(names, ", ") + " do not apply to alerts that the daemon's store lacks: only Vault knows names of entities, roles " +
-		"and hashed accessors. The daemon may decide otherwise. Declare the id of the entity to try them here"
+	return "the declarations of " + strings.Join(names, ", ") + " may not apply to alerts that the daemon's store lacks: only Vault knows names of entities " +
+		"and hashed accessors, and a role shows only in the record of a login. The daemon may decide otherwise. Declare the id of the entity to try them here"
 }

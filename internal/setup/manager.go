@@ -80,7 +80,7 @@ func withoutSecrets(text []byte) []byte { return secrets.ReplaceAll(text, []byte
 func jobList(cfg config.Config) string {
 	var jobs []wazuhrules.Job
 	for _, job := range cfg.Declared.Jobs {
-		jobs = append(jobs, wazuhrules.Job{Name: job.Name, Entity: job.Entity})
+		jobs = append(jobs, wazuhrules.Job{Name: job.Name, Entity: string(job.Entity)})
 	}
 	list, _ := wazuhrules.ListOf(jobs) // enrich ruleset list names the others
 	return list

@@ -2,6 +2,7 @@ package vaultcluster
 
 import (
 	"context"
+	"regexp"
 	"strings"
 
 	"custom-vault/internal/alert"
@@ -25,11 +26,14 @@ const (
 	LookupAccessor = "auth/token/lookup-accessor"
 	Capabilities   = "sys/capabilities-accessor"
 	Accessors      = "auth/token/accessors"
-	AuditDevices   = "sys/audit"          // for enrich check
-	HAStatus       = "sys/ha-status"      // for seals and drills
-	EntityByID     = "identity/entity/id" // with an id behind it
-	GroupByID      = "identity/group/id"  // with an id behind it
-	AuditHash      = "sys/audit-hash"     // with a device behind it
+	AuditDevices   = "sys/audit"            // for enrich check
+	HAStatus       = "sys/ha-status"        // for seals and drills
+	EntityByID     = "identity/entity/id"   // with an id behind it
+	EntityByName   = "identity/entity/name" // with a name behind it
+	Aliases        = "identity/entity-alias/id"
+	AuthMounts     = "sys/auth"
+	GroupByID      = "identity/group/id" // with an id behind it
+	AuditHash      = "sys/audit-hash"    // with a device behind it
 
 	RevokeAccessor = "auth/token/revoke-accessor" // these two with the responder's token alone
 	LookupLease    = "sys/leases/lookup"
@@ -42,13 +46,19 @@ func Paths() []string {
 
 // kindOf cuts what names one object off a path, so that a metric has few labels.
 func kindOf(path string) string {
-	for _, prefix := range []string{EntityByID, GroupByID, AuditHash} {
+	for _, prefix := range []string{EntityByID, EntityByName, GroupByID, AuditHash} {
 		if strings.HasPrefix(path, prefix+"/") {
 			return prefix
 		}
 	}
+	if account.MatchString(path) {
+		return "auth/+/role"
+	}
 	return path
 }
+
+// account is a role or a user of an auth method.
+var account = regexp.MustCompile(`^auth/.+/(role|certs|users)/[^/]+$`)
 
 // Members gives the address that each unsealed node advertises, at most MaxList. It gives none if Vault does not
 // answer.

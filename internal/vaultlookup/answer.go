@@ -46,25 +46,15 @@ func entityOf(data vaultcluster.Fields) *identity.Entity {
 	for _, item := range aliases {
 		object, _ := item.(map[string]any)
 		alias := vaultcluster.Fields(object)
-		if name := alias.Text("name"); name != "" && len(entity.Aliases) < vaultcluster.MaxList {
-			entity.Aliases = append(entity.Aliases, identity.Alias{
-				Name: name, Label: labelOf(alias.Pairs("metadata")), Mount: alias.Text("mount_path"), MountType: alias.Text("mount_type"),
-			})
+		if alias.Text("name") != "" && len(entity.Aliases) < vaultcluster.MaxList {
+			entity.Aliases = append(entity.Aliases, aliasOf(alias))
 		}
 	}
 	return entity
 }
 
-// labelOf finds the name that people know in what a login has written to its alias. Some methods name the alias by an
-// id: AppRole by the role's, Kubernetes by the service account's.
-func labelOf(metadata map[string]string) string {
-	if role := metadata["role_name"]; role != "" {
-		return role
-	}
-	if account := metadata["service_account_name"]; account != "" {
-		return metadata["service_account_namespace"] + "/" + account
-	}
-	return ""
+func aliasOf(data vaultcluster.Fields) identity.Alias {
+	return identity.NewAlias(data.Text("name"), data.Text("mount_path"), data.Text("mount_type"), data.Pairs("metadata"))
 }
 
 func groupsOf(ids []string) []identity.Group {

@@ -1,6 +1,7 @@
 package vaultlookup
 
 import (
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -93,13 +94,22 @@ func changes(record *alert.Record) bool {
 	return false
 }
 
+// naming are the paths that change entities, auth methods, roles and users, or the right to read them.
+var naming = regexp.MustCompile(`^(identity/(entity|alias)|sys/(auth/|polic.*/wazuh-lookup)|auth/.+/(role|certs|users)/[^/]+$)`)
+
 // InvalidateBy forgets what an audit record makes untrue: revoked tokens, changed policies, entities and groups. It
 // tells of audit devices that changed.
 func (r *Resolver) InvalidateBy(record *alert.Record) {
+	if record != nil && record.Auth.EntityCreated && record.Type == "response" && record.Login() {
+		r.opts.NamesChanged()
+	}
 	if !changes(record) {
 		return
 	}
 	path := strings.Trim(record.Path, "/")
+	if naming.MatchString(path) {
+		r.opts.NamesChanged()
+	}
 	switch {
 	case path == "auth/token/revoke-self":
 		r.ForgetAccessor(record.Actor().Accessor)

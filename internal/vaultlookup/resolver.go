@@ -57,6 +57,8 @@ type Options struct {
 	// DevicesChanged is called when a record shows that an audit device was enabled or disabled: the hashes that were
 	// known may be void.
 	DevicesChanged func()
+	// NamesChanged is called when a record shows that names may fit other identities than before.
+	NamesChanged func()
 }
 
 // Resolver answers who is behind alerts of one Vault cluster. It is safe for concurrent use.
@@ -90,6 +92,9 @@ func New(opts Options) (*Resolver, error) {
 	}
 	if opts.DevicesChanged == nil {
 		opts.DevicesChanged = func() {}
+	}
+	if opts.NamesChanged == nil {
+		opts.NamesChanged = func() {}
 	}
 	r := &Resolver{opts: opts, budget: newBudget(opts.PerSecond)}
 	r.ctx, r.cancel = context.WithCancel(context.Background())

@@ -107,6 +107,9 @@ type Installed struct {
 	There   bool // they are installed
 	Clashes []Clash
 	taken   []int // ids of all others
+
+	named      []int // ids that rules of others overwrite or build on
+	thresholds bool  // a frequency or a timeframe in our first file was edited
 }
 
 // Inspect reads a manager's folder etc/rules. What it has found stands beside the error about a file that it could not
@@ -136,8 +139,10 @@ func Inspect(rules fs.FS) (Installed, error) {
 		switch in := rulesIn(text); {
 		case name == firstFile && len(in) > 0:
 			found.Base, found.Levels, found.There = Base(in[0].id), levelsIn(text), true
+			found.thresholds = thresholdsEdited(text)
 		case !files[name]:
 			others[name] = in
+			found.named = append(found.named, namedIn(text)...)
 		}
 	}
 	found.compare(own, others)

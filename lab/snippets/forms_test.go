@@ -88,6 +88,9 @@ var ways = []struct {
 	{"a left priority", func(r string) string { return "<38>Nov 30 23:20:00 vault-1 vault[812]: " + r }},
 	{"dates with blanks", func(r string) string { return "2026-11-30 23:20:00 vault-1 vault[812]: " + r }},
 	{jsonFile, inDocker},
+	{"a label behind it", func(r string) string { return r + " env=prod" }},
+	{"an object of a shipper", func(r string) string { return `{"kubernetes":{"pod_name":"vault-0"},"vault":` + r + `,"stream":"stdout"}` }},
+	{jsonFile + " with labels first", func(r string) string { return `{"date":1798.5,"kubernetes":{"labels":{"app":"vault"}},` + inDocker(r)[1:] }},
 }
 
 // jsonFile is the way whose records are texts in a record: rules that look into their text, or into what somebody sent,
@@ -193,13 +196,13 @@ func TestTheFormOfARecordChangesNothing(t *testing.T) {
 	for i, record := range recorded(t) {
 		for j, way := range ways {
 			want := corpus[i]
-			if way.name == jsonFile && looksIntoText(pack(t), want.rule) {
+			if strings.HasPrefix(way.name, jsonFile) && looksIntoText(pack(t), want.rule) {
 				continue
 			}
 			order := orders[(i+j)%len(orders)]
 			name := fmt.Sprintf("%s:%d, %s, %s", want.file, want.line, order.name, way.name)
 			alert := ended(t, manager, name, way.text(reordered(record, order.first, order.back)), want.rule)
-			if (i+j)%3 == 0 || way.name == jsonFile {
+			if (i+j)%3 == 0 || strings.HasPrefix(way.name, jsonFile) {
 				kept = append(kept, judged{name, want.who, alert})
 			}
 		}

@@ -13,6 +13,17 @@ path "sys/capabilities-accessor"  { capabilities = ["update"] }
 path "auth/token/lookup-self"     { capabilities = ["read"] }
 path "auth/token/renew-self"      { capabilities = ["update"] }
 
+# Finds out whom a name fits: in the section declared, and in commands. The token reads the settings of roles and users, and no password or secret id.
+path "identity/entity/name/*"    { capabilities = ["read"] }
+path "identity/entity-alias/id/" { capabilities = ["list"] }
+path "sys/auth"                  { capabilities = ["read"] }
+path "auth/+/role/+"             { capabilities = ["read"] }
+path "auth/+/certs/+"            { capabilities = ["read"] }
+path "auth/+/users/+"            { capabilities = ["read"] }
+path "auth/+/+/role/+"           { capabilities = ["read"] }
+path "auth/+/+/certs/+"          { capabilities = ["read"] }
+path "auth/+/+/users/+"          { capabilities = ["read"] }
+
 # Lists the audit devices and their options, for `enrich check`. Vault demands sudo for this list. The token cannot enable or disable a device: that is
 # sys/audit/NAME. The daemon works without this line.
 path "sys/audit" { capabilities = ["read", "sudo"] }
@@ -30,3 +41,4 @@ path "auth/token/accessors/" { capabilities = ["list", "sudo"] }
 # path "+/auth/token/accessors/" { capabilities = ["list", "sudo"] }
 # path "+/identity/entity/id/*"  { capabilities = ["read"] }
 # path "+/identity/group/id/*"   { capabilities = ["read"] }
+# Do the same with the lines for names, such as: path "+/identity/entity/name/*"

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"net/netip"
 	"os"
 	"regexp"
 	"slices"
@@ -198,14 +197,11 @@ func (t told) configured() (declared.Declared, error) {
 		}
 		next := declared.Network{Name: name}
 		for _, text := range cidrs {
-			prefix, wrong := netip.ParsePrefix(text)
-			if address, single := netip.ParseAddr(text); single == nil {
-				prefix, wrong = netip.PrefixFrom(address, address.BitLen()), nil
-			}
-			if wrong != nil {
+			var addresses declared.Addresses
+			if wrong := addresses.UnmarshalText([]byte(text)); wrong != nil {
 				err = fmt.Errorf("network %s: %w", name, wrong)
 			}
-			next.CIDRs = append(next.CIDRs, prefix)
+			next.CIDRs = append(next.CIDRs, addresses)
 		}
 		d.Networks = append(d.Networks, next)
 		return name
@@ -214,7 +210,7 @@ func (t told) configured() (declared.Declared, error) {
 		network(name, t.Networks[name])
 	}
 	for _, job := range t.Jobs {
-		next := declared.Job{Name: job.Name, Entity: job.Identity, ReadOnly: readsOnly.MatchString(job.Does)}
+		next := declared.Job{Name: job.Name, Entity: declared.Who(job.Identity), ReadOnly: readsOnly.MatchString(job.Does)}
 		for _, place := range append(job.Address, job.Network...) {
 			next.Networks = append(next.Networks, network(place, []string{place}))
 		}

@@ -79,7 +79,7 @@ func configuration(alerts []byte) config.Config {
 		}
 	}
 	cfg.Clusters = []config.Cluster{cluster}
-	cfg.Declared.Networks = []declared.Network{{Name: "datacentre", CIDRs: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}}
+	cfg.Declared.Networks = []declared.Network{{Name: "datacentre", CIDRs: []declared.Addresses{declared.Addresses(netip.MustParsePrefix("10.0.0.0/8"))}}}
 	return cfg
 }
 

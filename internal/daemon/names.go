@@ -1,0 +1,179 @@
+package daemon
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"custom-vault/internal/alert"
+	"custom-vault/internal/config"
+	"custom-vault/internal/declared"
+	"custom-vault/internal/display"
+	"custom-vault/internal/exit"
+	"custom-vault/internal/health"
+	"custom-vault/internal/identity"
+	"custom-vault/internal/store"
+	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wait"
+)
+
+// How often a cluster is asked about the declared names. A change of identities in the audit log makes it sooner, but the
+// pause grows with the list of aliases, which Vault has to send and to audit.
+const (
+	resolveEvery    = time.Hour
+	resolvePause    = 2 * time.Second
+	pauseForAlias   = 100 * time.Millisecond
+	pauseIfRefused  = time.Minute
+	resolveDeadline = time.Minute
+)
+
+// nameCache holds what one cluster last answered about the declared names. It is safe for concurrent use.
+type nameCache struct {
+	finder  vaultlookup.Finder
+	changed wait.Signal
+	last    atomic.Pointer[health.Resolution]
+}
+
+func (c *nameCache) resolution() health.Resolution {
+	if last := c.last.Load(); last != nil {
+		return *last
+	}
+	return health.Resolution{}
+}
+
+// run keeps the cache fresh until ctx ends. While Vault does not answer, the last answers stay, and it backs off.
+func (c *nameCache) run(ctx context.Context, d declared.Declared) {
+	backoff := resolvePause
+	for refs := declared.Refs(d.Names(time.Now())); len(refs) > 0 && ctx.Err() == nil; refs = declared.Refs(d.Names(time.Now())) {
+		asking, cancel := context.WithTimeout(ctx, resolveDeadline)
+		found := c.finder.Find(asking, refs...)
+		cancel()
+		next := health.Resolution{Directory: make(identity.Directory), NotPermitted: found.Failure == vaultclient.NotPermitted}
+		maps.Copy(next.Directory, c.resolution().Directory)
+		maps.Copy(next.Directory, found.Directory)
+		c.last.Store(&next)
+		pause, again := resolvePause+time.Duration(found.Aliases)*pauseForAlias, resolveEvery
+		switch {
+		case next.NotPermitted: // each try is a refusal in the audit log
+			pause = max(pause, pauseIfRefused)
+		case found.Failure != vaultclient.None:
+			again, backoff = backoff, min(2*backoff, resolveEvery)
+		default:
+			backoff = resolvePause
+		}
+		wait.For(ctx, min(pause, resolveEvery))
+		c.changed.Within(ctx, again)
+	}
+}
+
+// directory is what a cluster has answered about the declared names; nil where it is not asked.
+func (r *resolvers) directory(cluster string) identity.Directory {
+	if v, ok := r.clusters[cluster]; ok {
+		return v.names.resolution().Directory
+	}
+	return nil
+}
+
+// nameFaults are the declarations that fit nobody, or several identities.
+func (inst *instance) nameFaults(now time.Time) []health.Found {
+	clusters := make(map[string]health.Resolution)
+	for _, cluster := range inst.cfg.Clusters {
+		clusters[cluster.Name] = health.Resolution{NoToken: true}
+		if v, ok := inst.resolvers.clusters[cluster.Name]; ok {
+			clusters[cluster.Name] = v.names.resolution()
+		}
+	}
+	return health.AssessNames(inst.cfg.Declared.Names(now), clusters)
+}
+
+func ambiguous(ref identity.Ref, matches []identity.Match) error {
+	return exit.With(exit.Usage, fmt.Errorf("%s fits %d identities: %s. Give one of these forms, or the id of the entity",
+		display.Word(string(ref), maxWhy), len(matches), health.Forms(matches)))
+}
+
+// keyOf turns a name that a person has typed into the id of one entity. An accessor, its hash and the id of an entity
+// stay as they are. Who has used a role only the daemon's store knows; that also answers where Vault does not.
+func (v *vault) keyOf(ctx context.Context, cfg config.Config, cluster, typed string) (string, error) {
+	ref := identity.ParseRef(typed)
+	if ref.IsAccessor() || alert.Hashed(string(ref)) {
+		return string(ref), nil
+	}
+	found := v.names.finder.Find(ctx, ref)
+	matches, unanswered := found.Directory[ref], vaultcluster.ErrorOf(found.Failure)
+	if ref.IsEntityID() && len(matches) == 0 {
+		return string(ref), nil
+	}
+	if unanswered != nil || len(matches) == 1 && matches[0].Entity == "" {
+		seen, err := entitiesSeen(ctx, cfg.Store.Dir, cluster, ref, found.Directory)
+		if err != nil {
+			return "", errors.Join(unanswered, err)
+		}
+		if len(seen) > 0 {
+			matches = seen
+		}
+	}
+	switch name := display.Word(typed, maxWhy); {
+	case len(matches) > 1:
+		return "", ambiguous(ref, matches)
+	case len(matches) == 1 && matches[0].Entity != "":
+		return matches[0].Entity, nil
+	case len(matches) == 1:
+		return "", fmt.Errorf("%w: %s is %s, and no entity is known to have logged in by it. Name a token by its accessor", vaultcluster.ErrUnknown, name, health.Forms(matches))
+	case unanswered != nil:
+		return "", fmt.Errorf("find out who %s is: %w", name, unanswered)
+	default:
+		return "", fmt.Errorf("%w: %s is no login name, role or entity in Vault, and no accessor", vaultcluster.ErrUnknown, name)
+	}
+}
+
+// searchedAlerts is how many of the newest alerts with a name in them are searched for its owners.
+const searchedAlerts = 5000
+
+// entitiesSeen lists the entities of stored alerts that a reference fits.
+func entitiesSeen(ctx context.Context, dir, cluster string, ref identity.Ref, directory identity.Directory) (matches []identity.Match, err error) {
+	text := path.Base(string(ref))
+	if known := directory[ref]; len(known) == 1 && len(known[0].Keys) > 0 {
+		text = path.Base(string(known[0].Keys[0]))
+	}
+	err = store.EachIdentity(ctx, dir, cluster, text, searchedAlerts, func(stored string, _ time.Time) (enough bool) {
+		var who identity.Identity
+		if json.Unmarshal([]byte(stored), &who) != nil || who.Entity == nil || who.Entity.Gone || !directory.Fits(ref, who) {
+			return false
+		}
+		if !slices.ContainsFunc(matches, func(m identity.Match) bool { return m.Entity == who.Entity.ID }) {
+			matches = append(matches, identity.Match{Form: who.Name(), Entity: who.Entity.ID})
+		}
+		return false
+	})
+	return matches, err
+}
+
+// silenceSubject refuses a name that fits several identities in a cluster. It returns the form that alerts will fit.
+func (inst *instance) silenceSubject(ctx context.Context, cluster, typed string) (string, error) {
+	ref := identity.ParseRef(typed)
+	if ref != identity.Ref(typed) && ref.IsID() || typed == "" {
+		return typed, nil // the subject of an incident
+	}
+	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+	defer cancel()
+	for name, v := range inst.resolvers.clusters {
+		if cluster != "" && cluster != name {
+			continue
+		}
+		switch matches := v.names.finder.Find(ctx, ref).Directory[ref]; {
+		case len(matches) > 1:
+			return "", ambiguous(ref, matches)
+		case len(matches) == 1 && len(matches[0].Keys) > 0 && (ref.IsEntityID() || matches[0].Role && matches[0].Entity == ""):
+			return string(matches[0].Keys[0]), nil // an alias in the form of an id, or an AWS role
+		}
+	}
+	return string(ref), nil
+}

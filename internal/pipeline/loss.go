@@ -1,0 +1,41 @@
+package pipeline
+
+import (
+	"slices"
+	"time"
+
+	"custom-vault/internal/alert"
+	"custom-vault/internal/config"
+	"custom-vault/internal/observe"
+)
+
+// trackLosses hands the audit records of the sources to the tracker, our own requests too.
+func (p *Pipeline) trackLosses(batch []Accepted) {
+	now := p.deps.Now()
+	for i := range batch {
+		if a := &batch[i]; a.Alert.Record != nil && a.Cluster != "" && a.Trust != config.Elsewhere {
+			p.Losses.Record(a.Cluster, a.Alert, now)
+		}
+	}
+}
+
+// trackBuffer hands on what an agent reports of its buffer, if it sends audit records of a cluster.
+func (p *Pipeline) trackBuffer(b alert.Buffer) {
+	for _, cluster := range p.cfg.Clusters {
+		if slices.ContainsFunc(cluster.Sources, func(s config.Source) bool { return s.Agent == b.Agent && s.Kind == config.SourceAudit }) {
+			p.Losses.Buffer(cluster.Name, b)
+		}
+	}
+}
+
+// markIncomplete says of each count that a loss overlaps that the true number may be higher.
+func (p *Pipeline) markIncomplete(seen *observe.Observations, cluster string, at time.Time) {
+	for _, l := range p.Losses.Between(cluster, at.Add(-time.Hour), at) {
+		for length, span := range map[time.Duration]*observe.Span{
+			time.Minute: &seen.Last1m, 5 * time.Minute: &seen.Last5m, 10 * time.Minute: &seen.Last10m, time.Hour: &seen.Last1h,
+		} {
+			span.AtLeast = span.AtLeast || l.Overlaps(at.Add(-length), at)
+		}
+		seen.AtLeast = seen.Last1m.AtLeast
+	}
+}

@@ -1,0 +1,40 @@
+package pipeline
+
+import (
+	"time"
+
+	"custom-vault/internal/escalation"
+)
+
+// maxFired bounds the tokens for which it is remembered when a frequency rule last fired.
+const maxFired = 20_000
+
+// recount lets a frequency rule fire by the daemon's own count. analysisd looks through its last memory_size events only,
+// so on a busy manager such a rule never fires. The alert then gets the rule's meaning, and keeps the id that Wazuh shows.
+//
+// It does so only where the rule set can act on nothing else in the alert, and not for a rule that the operator has tuned
+// on the manager, or for a declared job: Wazuh may be silent on purpose then.
+func (p *Pipeline) recount(in *Observed) {
+	a := in.Alert
+	claim, fired := escalation.ClaimEndingIn(a)
+	if claim.Rule == "" || in.common == "" || in.Rule != "" && !fired {
+		return
+	}
+	if last, ok := p.fired[in.common]; !fired {
+		if ok && a.Record.Time.Sub(last).Abs() <= claim.Within || in.Seen.Last5m.Requests < claim.Times || p.deps.Tuned(claim.Rule) {
+			return
+		}
+		raised := *a
+		raised.Rule.ID, raised.Rule.MovedTo = claim.Rule, a.Rule.Shown()
+		rule := p.deps.Rules.MayAct(&raised, p.cfg.Declared.PlaceOf(a.Record))
+		if rule == "" || p.declared(in.Cluster).Of(in.Identity, a.Record).Job != "" ||
+			escalation.Weigh(p.windows, in.Cluster, &raised).Verdict() != escalation.Proved {
+			return
+		}
+		in.Alert, in.Rule = &raised, rule
+	}
+	if p.fired == nil || len(p.fired) >= maxFired {
+		p.fired = make(map[string]time.Time)
+	}
+	p.fired[in.common] = a.Record.Time
+}
