@@ -168,7 +168,7 @@ func (s *Setup) agree(ctx context.Context, plan changeset.Plan) error {
 	if s.Yes {
 		return nil
 	}
-	answer, err := terminal.Ask(ctx, s.In, "Do it? d shows the details. [y/N]")
+	answer, err := terminal.Ask(ctx, s.In, "The answer d shows the details. Do it? [y/N]")
 	yes, err := isYes(answer), ended(ctx, err)
 	switch {
 	case err == nil && strings.EqualFold(answer, "d"):
