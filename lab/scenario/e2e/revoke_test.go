@@ -131,11 +131,11 @@ func disableEntity(t *testing.T) {
 	s.raise(t, w.record(t, "raw", "response", w.read(t, batch, "bait")).Line)
 	awaitFor(t, time.Minute, "dave's entity is disabled", func() bool { return !w.works(t, batch) })
 	await(t, "an event says that Vault confirms it", func() bool { return s.saidOf(`"state":"proved"`, "disable the entity of") })
-	if out, code := w.run(t, "undo", dave.EntityID); code != 0 || !w.works(t, batch) {
+	if out, code := w.run(t, "undo", "dave"); code != 0 || !w.works(t, batch) {
 		t.Errorf("undo: exit code %d: %s", code, out)
 	}
 
-	if out, code := w.run(t, "revoke", dave.EntityID, "--for", "3s", "--reason", "a test"); code != 0 || w.works(t, batch) {
+	if out, code := w.run(t, "revoke", "userpass/dave", "--for", "3s", "--reason", "a test"); code != 0 || w.works(t, batch) {
 		t.Errorf("disable: exit code %d: %s", code, out)
 	}
 	s.stop(t)
