@@ -47,7 +47,11 @@ type view struct {
 func (c *cluster) poll(ctx context.Context) view {
 	now := pollMembers(ctx, c.others)
 	if len(now.serving) > 0 && time.Since(c.begun) >= headStart && !time.Now().Before(c.next) {
-		c.onStep("another node leads the cluster or serves reads, and is not sealed yet: it is told to seal from here, too")
+		does := "leads the cluster"
+		if now.reads {
+			does = "may serve reads"
+		}
+		c.onStep("another node " + does + ", and is not sealed yet: it is told to seal from here, too")
 		var told sync.WaitGroup
 		for _, other := range now.serving {
 			told.Go(func() { _ = other.Seal(ctx) }) // what it answers proves nothing; it is looked at again

@@ -620,6 +620,17 @@ rules:
     matches: [{rule: {rows: [B9]}}]
     ignores: [{rule: {rows: [B8]}}, {rule: {rows: [B9]}, declared: {job: nightly-snapshot}}]
 
+  - name: hidden-deletion-time
+    description: Somebody sets the time after which a mount deletes its secrets, and Vault has hashed it. Innocent if it is 0, as Terraform sends it.
+    when: rule.id == "100841" and declared.job == ""
+    severity: 11
+    action: notify
+    cooldown: 1h
+    reasons: ["{actor.name} set the time after which secrets are deleted; it is not known, and may be 0 for never: read {path} to see it"]
+    references: [T1490]
+    matches: [{rule: {id: 100841}}]
+    ignores: [{rule: {id: 100841}, declared: {job: terraform}}, {rule: {id: 100835}}]
+
   - name: root-token-generated
     description: >
       Somebody uses a root token that Vault made at the moment at which it accepted an unseal key. From Vault 2.0 on, the audit log does not
