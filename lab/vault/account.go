@@ -26,7 +26,7 @@ func (c *Client) NewAccount(name string, login LoginFunc) Account {
 	return Account{Name: name, client: c.WithToken(""), login: login}
 }
 
-// AddPerson makes a userpass user with an entity of that name.
+// AddPerson makes a userpass user with an entity, which Vault names.
 func (c *Client) AddPerson(ctx context.Context, name string, policies ...string) (Account, error) {
 	password := rand.Text()
 	err := c.CreateUser(ctx, name, password, policies...)
@@ -34,7 +34,7 @@ func (c *Client) AddPerson(ctx context.Context, name string, policies ...string)
 		return Account{}, err
 	}
 	account := c.NewAccount(name, func(ctx context.Context, c *Client) (Auth, error) { return c.Login(ctx, name, password) })
-	account.EntityID, err = c.CreateEntity(ctx, name, name)
+	account.EntityID, err = c.CreateEntity(ctx, "", name)
 	return account, err
 }
 

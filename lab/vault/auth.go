@@ -120,15 +120,19 @@ func (c *Client) Entity(ctx context.Context, id string) (Entity, error) {
 	return entity, err
 }
 
-// CreateEntity makes an entity of that name with a userpass alias, so that the user's logins are its. Without it the
-// first login makes one with a name such as entity_1a2b3c4d.
+// CreateEntity makes an entity of that name with a userpass alias, so that the user's logins are its. With an empty
+// name Vault gives it one such as entity_1a2b3c4d, as it does at a first login.
 func (c *Client) CreateEntity(ctx context.Context, name, userpassName string) (id string, err error) {
 	accessor, err := c.authMountAccessor(ctx, "userpass/")
 	if err != nil {
 		return "", err
 	}
 	var entity Entity
-	if _, err := c.ask(ctx, http.MethodPost, "identity/entity", map[string]string{"name": name}, &entity); err != nil {
+	body := map[string]string{}
+	if name != "" {
+		body["name"] = name
+	}
+	if _, err := c.ask(ctx, http.MethodPost, "identity/entity", body, &entity); err != nil {
 		return "", err
 	}
 	alias := map[string]string{"name": userpassName, "canonical_id": entity.ID, "mount_accessor": accessor}

@@ -122,9 +122,6 @@ func (who *known) enroll(ctx context.Context, root *vault.Client, providers *pro
 	if who.auth, err = who.account.Login(ctx); err != nil {
 		return err
 	}
-	if who.Method == "" && who.EntityName == "" {
-		who.EntityName = name
-	}
 	if who.EntityName != "" {
 		if _, err := root.Write(ctx, "identity/entity/id/"+who.auth.EntityID, map[string]string{"name": who.EntityName}); err != nil {
 			return err

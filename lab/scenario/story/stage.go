@@ -63,7 +63,7 @@ type Stage struct {
 	Server *vault.Server
 	// AuditFile is the audit device's file, absolute.
 	AuditFile string
-	// EntityID is bob's entity. Its name and its userpass alias are "bob".
+	// EntityID is bob's entity. Its userpass alias is "bob"; its name is Vault's, such as entity_1a2b3c4d.
 	EntityID string
 	// Lookup and Seal are the product's tokens: orphan, periodic, without the policy "default".
 	Lookup, Seal vault.Auth
@@ -122,7 +122,7 @@ func (st *Stage) prepareUser(ctx context.Context, _ Setup) error {
 		return err
 	}
 	var err error
-	st.EntityID, err = root.CreateEntity(ctx, User, User)
+	st.EntityID, err = root.CreateEntity(ctx, "", User)
 	return err
 }
 

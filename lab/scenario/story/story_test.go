@@ -114,8 +114,8 @@ func TestTheProductsTokensMayDoTheirWorkOnly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if entity.Name != "bob" || len(entity.Aliases) != 1 || entity.Aliases[0].Name != "bob" {
-		t.Errorf("behind bob's accessor is %+v, want entity bob with alias bob", entity)
+	if !strings.HasPrefix(entity.Name, "entity_") || len(entity.Aliases) != 1 || entity.Aliases[0].Name != "bob" {
+		t.Errorf("behind bob's accessor is %+v, want an entity that Vault has named, with alias bob", entity)
 	}
 	if _, _, err := lookup.ReadSecret(t.Context(), story.Mount, story.Secret); vault.StatusOf(err) != http.StatusForbidden {
 		t.Errorf("the lookup token reads the secret: %v, want 403", err)
