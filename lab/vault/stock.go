@@ -2,8 +2,6 @@ package vault
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"net"
@@ -20,7 +18,7 @@ func isStock(binary string) bool { return filepath.Base(binary) != binaryName }
 
 // launchStock starts `vault server`. That has neither a line that says that it listens nor an exit code for a port that
 // is taken, so the ports are tried first, and the server is polled.
-func (s *Server) launchStock(ctx context.Context) (*process, error) {
+func (s *Server) launchStock(ctx context.Context) (p *process, err error) {
 	cluster, err := s.clusterAddress()
 	if err != nil {
 		return nil, err
@@ -28,13 +26,26 @@ func (s *Server) launchStock(ctx context.Context) (*process, error) {
 	if err := errors.Join(wantFree(s.listen), wantFree(cluster)); err != nil {
 		return nil, err
 	}
+	keyService := ""
+	if s.config.AutoUnseal {
+		keys := startKeyService()
+		keyService = keys.URL
+		defer func() { // it lives as long as the process
+			go func(p *process) {
+				if p != nil {
+					<-p.ended
+				}
+				keys.Close()
+			}(p)
+		}()
+	}
 	file := filepath.Join(s.config.Dir, "server.hcl")
 	if err := errors.Join(
-		os.MkdirAll(filepath.Join(s.config.Dir, "data"), 0o700), os.WriteFile(file, []byte(s.stockConfig(cluster)), 0o600),
+		os.MkdirAll(filepath.Join(s.config.Dir, "data"), 0o700), os.WriteFile(file, []byte(s.stockConfig(cluster, keyService)), 0o600),
 	); err != nil {
 		return nil, fmt.Errorf("write the server's configuration: %w", err)
 	}
-	p, err := spawn(s.config, s.LogFile(), nil, "server", "-config="+file)
+	p, err = spawn(s.config, s.LogFile(), nil, "server", "-config="+file)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +81,7 @@ func wantFree(address string) error {
 
 // stockConfig is the HCL that means what the flags of vaultserver mean. Versions before 1.20.1 warn of
 // allow_audit_log_prefixing, and allow a prefix anyway.
-func (s *Server) stockConfig(cluster string) string {
+func (s *Server) stockConfig(cluster, keyService string) string {
 	c := s.config
 	var hcl strings.Builder
 	fmt.Fprintf(&hcl, "api_addr = %q\ncluster_name = \"lab\"\ndisable_mlock = true\nlog_level = %q\nallow_audit_log_prefixing = %t\n",
@@ -93,9 +104,9 @@ func (s *Server) stockConfig(cluster string) string {
 		hcl.WriteString("  x_forwarded_for_reject_not_present = false\n  x_forwarded_for_reject_not_authorized = false\n")
 	}
 	hcl.WriteString("}\n")
-	if c.AutoUnseal { // a fixed key stands in for a key service
-		key := sha256.Sum256([]byte("lab"))
-		fmt.Fprintf(&hcl, "seal \"aead\" {\n  aead_type = \"aes-gcm\"\n  key = %q\n}\n", base64.StdEncoding.EncodeToString(key[:]))
+	if keyService != "" {
+		fmt.Fprintf(&hcl, "seal \"transit\" {\n  address = %q\n  token = \"lab\"\n  disable_renewal = \"true\"\n", keyService)
+		hcl.WriteString("  mount_path = \"transit/\"\n  key_name = \"lab\"\n}\n")
 	}
 	return hcl.String()
 }
