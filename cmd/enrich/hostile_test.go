@@ -408,7 +408,8 @@ func checkHostileCommands(t *testing.T, m *machine, all []hostileAlert) {
 		must(t, os.WriteFile(file, []byte(a.line+"\n"), 0o600))
 		code, stdout := m.quiet("alert", "--dry-run", file)
 		wantCode := exit.Done
-		if a.want == notJSON || a.want == noRule || a.want == overlong {
+		saved := strings.HasPrefix(a.line, "\ufeff") // Wazuh writes no byte order mark, but an editor may
+		if a.want == notJSON && !saved || a.want == noRule || a.want == overlong {
 			wantCode = exit.Usage
 		}
 		if code != wantCode || (stdout != "") != (wantCode == exit.Done && a.want != ownEcho) {
