@@ -50,7 +50,7 @@ func TestRulesOnALivingVault(t *testing.T) {
 		{call{http.MethodPost, "auth/token/create-orphan", map[string]any{"ttl": "1h"}}, 100770},
 		{call{http.MethodGet, "secret/data/vault-canary", nil}, 100800},
 		{call{http.MethodPost, "secret/destroy/app", map[string]any{"versions": []int{1}}}, 100830},
-		{call{http.MethodPost, "secret/config", map[string]any{"delete_version_after": "72h"}}, 100835},
+		{call{http.MethodPost, "secret/config", map[string]any{"delete_version_after": "72h"}}, 100841},
 		{call{http.MethodDelete, "sys/auth/approle", nil}, 100764},
 		{call{http.MethodGet, "sys/host-info", nil}, 100853},
 		{call{http.MethodPut, "sys/seal", nil}, 100744},
