@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -120,6 +122,11 @@ func (v *vault) keyOf(ctx context.Context, cfg config.Config, cluster, typed str
 			matches = seen
 		}
 	}
+	if len(matches) == 0 && !strings.Contains(typed, "/") { // Vault has the last word on what an accessor is
+		if _, err := v.Lookup(ctx, typed); !errors.Is(err, vaultcluster.ErrGone) || mistypedAccessor.MatchString(typed) {
+			return typed, nil
+		}
+	}
 	switch name := display.Word(typed, maxWhy); {
 	case len(matches) > 1:
 		return "", ambiguous(ref, matches)
@@ -133,6 +140,9 @@ func (v *vault) keyOf(ctx context.Context, cfg config.Config, cluster, typed str
 		return "", fmt.Errorf("%w: %s is no login name, role or entity in Vault, and no accessor", vaultcluster.ErrUnknown, name)
 	}
 }
+
+// mistypedAccessor has lost or gained a few of its 24 characters.
+var mistypedAccessor = regexp.MustCompile(`^[0-9A-Za-z]{20,28}$`)
 
 // searchedAlerts is how many of the newest alerts with a name in them are searched for its owners.
 const searchedAlerts = 5000

@@ -124,6 +124,7 @@ func TestAClaimIsCountedAgain(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
+			w.deps.Tuned = func(string) bool { return strings.Contains(strings.Join(c.lines, ""), `"frequency":20`) } // as the manager's files say
 			var first *Decided
 			for _, line := range c.lines {
 				for _, d := range w.handle(t, line).Decided {

@@ -186,7 +186,7 @@ func (s stepwise) Commit(ctx context.Context, c store.Commit) error {
 func TestItIsKnownWhetherLinesFromBeforeTheStartAreLeft(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.deps.Seals = new(told)
+	w.deps.Seals, w.deps.Tuned = new(told), func(string) bool { return true } // alice's reads only fill the batches
 	lines := []string{lineOf("1", "100617", 14, "bob")}
 	for i := range 2 * limits.Lines {
 		lines = append(lines, lineOf(fmt.Sprint("a", i), "100611", 3, "alice"))

@@ -77,6 +77,7 @@ func TestAClaimIsProvedAfterARestart(t *testing.T) {
 		t.Fatalf("%+v, %d wait", first.Decision, w.waits(t))
 	}
 	w.restart(t)
+	w.deps.Tuned = func(string) bool { return true }
 	w.handle(t, lines[:19]...)
 	if n := len(w.intents(t)); n != 1 || w.waits(t) != 0 {
 		t.Errorf("%d seals, %d still wait", n, w.waits(t))
