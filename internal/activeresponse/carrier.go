@@ -20,7 +20,8 @@ type API interface {
 // Commands are the active responses that orders run on the agents.
 type Commands struct {
 	Seal string
-	// Drill runs drills and roll calls. Only another program keeps them from sealing: an old vault-seal ignores arguments.
+	// Drill runs drills and roll calls. Only another program keeps them from sealing: an old vault-seal ignores
+	// arguments.
 	Drill string
 }
 

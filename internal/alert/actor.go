@@ -105,8 +105,8 @@ func (a Auth) fromJWT() bool {
 }
 
 // heldBack reports whether a token without an accessor, a batch token, was refused though it is good: Vault says
-// "invalid token" of bad ones. Versions that do not write mount_class did not say so of any, and OpenBao never
-// does. Its records have an auth without a token, where those of Vault have none.
+// "invalid token" of bad ones. Versions that do not write mount_class did not say so of any, and OpenBao never does.
+// Its records have an auth without a token, where those of Vault have none.
 func (r *Record) heldBack() bool {
 	return !r.OpenBao && r.Auth.TokenType != "default" && r.MountClass != "" && strings.Contains(r.Error, "permission denied")
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // bodyOf finds the audit record in a log line: behind the device's prefix, the header of a relay or of a container's
-// log, and inside the JSON of a log shipper. It is empty where the line holds none, and inner where the line is a further
-// part of a record that was cut: its first object stands inside of another one then.
+// log, and inside the JSON of a log shipper. It is empty where the line holds none, and inner where the line is a
+// further part of a record that was cut: its first object stands inside of another one then.
 func bodyOf(line []byte) (body []byte, inner bool) {
 	body, inner = fromObject(line)
 	if text, wrapped := bytes.CutPrefix(body, []byte(dockerLog)); wrapped && bytes.HasPrefix(text, []byte(`"`)) { // it may be cut
@@ -24,8 +24,8 @@ func bodyOf(line []byte) (body []byte, inner bool) {
 // dockerLog is how a line of Docker's json-file begins.
 const dockerLog = `{"log":`
 
-// unwrapped takes a record out of a whole object that is none itself. The record is one of its members, or the text of its
-// member log or message. Nothing is sought inside a record, where clients choose keys and values.
+// unwrapped takes a record out of a whole object that is none itself. The record is one of its members, or the text of
+// its member log or message. Nothing is sought inside a record, where clients choose keys and values.
 func unwrapped(body []byte) (record []byte, inner bool) {
 	wrapper, whole := mended(body)
 	if !whole || isInner(body[len(wrapper):]) || wrapper.get("request").exists() || wrapper.get("auth").exists() {

@@ -19,8 +19,8 @@ func (a *Alert) SetClock(ahead time.Duration) {
 	}
 }
 
-// dateByAlert gives records the time of the alert if a log shipper has taken the key time out of them. Of a record that is
-// cut, the time may be in the missing part, and stays unknown.
+// dateByAlert gives records the time of the alert if a log shipper has taken the key time out of them. Of a record that
+// is cut, the time may be in the missing part, and stays unknown.
 func (a *Alert) dateByAlert() {
 	if !a.Record.Undated {
 		a.Earlier = slices.DeleteFunc(a.Earlier, func(c Counted) bool { return c.Time.IsZero() })

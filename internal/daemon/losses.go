@@ -13,8 +13,8 @@ import (
 
 const (
 	settleLossesEvery = time.Second
-	// certifiedLookBack is how long before a seal a loss makes its certificate incomplete, as long as an incident's list of
-	// what to rotate looks back.
+	// certifiedLookBack is how long before a seal a loss makes its certificate incomplete, as long as an incident's
+	// list of what to rotate looks back.
 	certifiedLookBack = time.Hour
 )
 
@@ -25,8 +25,8 @@ func (s *sharedState) restoreLosses(ctx context.Context, now time.Time) error {
 	return err
 }
 
-// keepLosses stores lost audit records until ctx ends, for enrich incident and for the next process. It tries again while
-// the store fails.
+// keepLosses stores lost audit records until ctx ends, for enrich incident and for the next process. It tries again
+// while the store fails.
 func (inst *instance) keepLosses(ctx context.Context) {
 	unstored := make(map[string]loss.Loss)
 	for failing := false; wait.For(ctx, settleLossesEvery); {

@@ -27,8 +27,8 @@ import (
 	"custom-vault/internal/wait"
 )
 
-// How often a cluster is asked about the declared names. A change of identities in the audit log makes it sooner, but the
-// pause grows with the list of aliases, which Vault has to send and to audit.
+// How often a cluster is asked about the declared names. A change of identities in the audit log makes it sooner, but
+// the pause grows with the list of aliases, which Vault has to send and to audit.
 const (
 	resolveEvery    = time.Hour
 	resolvePause    = 2 * time.Second

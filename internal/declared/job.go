@@ -46,8 +46,8 @@ func (j Job) fits(record *alert.Record) bool {
 	return (!j.ReadOnly || !writes) && (len(j.Paths) == 0 || slices.ContainsFunc(j.Paths, has))
 }
 
-// hasSecret compares a request to a KV engine of version 2. A path without an endpoint, as the CLI and enrich incident show
-// write it, has the secret at every endpoint. A path with data/ also has reads of the secret's metadata.
+// hasSecret compares a request to a KV engine of version 2. A path without an endpoint, as the CLI and enrich incident
+// show write it, has the secret at every endpoint. A path with data/ also has reads of the secret's metadata.
 func (p Path) hasSecret(record *alert.Record, path string, writes bool) bool {
 	inMount, ok := strings.CutPrefix(path, record.MountPoint)
 	endpoint, secret, _ := strings.Cut(inMount, "/")

@@ -24,8 +24,8 @@ func (d *Declared) among(list []Who, who identity.Identity) bool {
 	return slices.ContainsFunc(list, func(w Who) bool { return d.Directory.Fits(w, who) })
 }
 
-// Protects reports whether no response may touch an identity. That holds for a token that a protected login has created,
-// too.
+// Protects reports whether no response may touch an identity. That holds for a token that a protected login has
+// created, too.
 func (d *Declared) Protects(who identity.Identity) bool {
 	if len(d.Protected) > 0 && who.Login != nil && who.Login.Inherited && who.Entity == nil {
 		maker := *who.Login
@@ -53,8 +53,8 @@ func (d *Declared) unnamed(who identity.Identity) bool {
 }
 
 // misnamed returns a name in protected that fits nobody and resembles one of the actor's; empty if there is none. The
-// display name of a created token counts only if neither an entity nor a login is behind it: then an administrator chose
-// it, and events have no other name for the token.
+// display name of a created token counts only if neither an entity nor a login is behind it: then an administrator
+// chose it, and events have no other name for the token.
 func (d *Declared) misnamed(who identity.Identity) Who {
 	for _, w := range d.Protected {
 		if !d.Directory.FitsNobody(w) {
@@ -77,8 +77,8 @@ func (d *Declared) misnamed(who identity.Identity) Who {
 	return ""
 }
 
-// resembles reports whether two names differ only in case, punctuation, the domain of an address, and one typo: up to two
-// neighbouring characters. Names of fewer than five characters must have no typo.
+// resembles reports whether two names differ only in case, punctuation, the domain of an address, and one typo: up to
+// two neighbouring characters. Names of fewer than five characters must have no typo.
 func resembles(a, b string) bool {
 	x, y := letters(a), letters(b)
 	if len(x) == 0 || len(y) == 0 {

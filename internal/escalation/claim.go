@@ -52,8 +52,8 @@ func countedBy(a *alert.Alert) (claim Claim, own, ok bool) {
 	return claim, own, true
 }
 
-// ClaimEndingIn finds the claim about one token of which the alert's record can be the last; its Rule is empty if there is
-// none. fired says that the alert is of that rule, and not of the one that it counts.
+// ClaimEndingIn finds the claim about one token of which the alert's record can be the last; its Rule is empty if there
+// is none. fired says that the alert is of that rule, and not of the one that it counts.
 func ClaimEndingIn(a *alert.Alert) (claim Claim, fired bool) {
 	for _, c := range claims {
 		if c.Alike == sameToken && a.Record != nil && c.Operation == a.Record.Operation && (c.Rule == a.Rule.ID || c.Counts == a.Rule.ID) {

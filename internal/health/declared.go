@@ -54,8 +54,8 @@ type Resolution struct {
 // mostMatches bounds the identities that one message lists.
 const mostMatches = 8
 
-// AssessNames finds declarations that fit nobody in any cluster, or several identities in one. It needs an entry for each
-// cluster.
+// AssessNames finds declarations that fit nobody in any cluster, or several identities in one. It needs an entry for
+// each cluster.
 func AssessNames(names []declared.Name, clusters map[string]Resolution) (found []Found) {
 	add := func(code Code, of, format string, args ...any) {
 		found = append(found, Found{Code: code, Of: of, Text: fmt.Sprintf(format, args...)})

@@ -18,8 +18,8 @@ type Login struct {
 	Inherited bool `json:"inherited,omitempty"`
 }
 
-// NewLogin reads the display name and the metadata that an auth method gave to a token. mount may have auth/ before it and
-// a slash behind.
+// NewLogin reads the display name and the metadata that an auth method gave to a token. mount may have auth/ before it
+// and a slash behind.
 func NewLogin(namespace, mount, method, displayName string, metadata map[string]string) Login {
 	login := Login{Namespace: namespace, Mount: MountName(mount), Method: method, Role: RoleOf(method, metadata)}
 	switch method {
@@ -41,8 +41,8 @@ func NewLogin(namespace, mount, method, displayName string, metadata map[string]
 // MountName is an auth mount as people name it: userpass for auth/userpass/.
 func MountName(path string) string { return strings.TrimPrefix(strings.Trim(path, "/"), "auth/") }
 
-// RoleOf reads the role from the metadata of a login. AppRole comes first, because whoever makes a secret id can add any
-// key to its metadata but role_name.
+// RoleOf reads the role from the metadata of a login. AppRole comes first, because whoever makes a secret id can add
+// any key to its metadata but role_name.
 func RoleOf(method string, metadata map[string]string) string {
 	switch method {
 	case "approle":

@@ -17,8 +17,8 @@ import (
 // Actions.
 const (
 	Seal = "seal" // the Vault nodes of a host
-	// Drill does everything but the seal, and reports whether it would have succeeded. An old vault-seal obeys it
-	// as an order to seal, so it travels to another program: see activeresponse.Commands.
+	// Drill does everything but the seal, and reports whether it would have succeeded. An old vault-seal obeys it as an
+	// order to seal, so it travels to another program: see activeresponse.Commands.
 	Drill = "drill"
 )
 

@@ -9,11 +9,12 @@ import (
 // maxFired bounds the tokens for which it is remembered when a frequency rule last fired.
 const maxFired = 20_000
 
-// recount lets a frequency rule fire by the daemon's own count. analysisd looks through its last memory_size events only,
-// so on a busy manager such a rule never fires. The alert then gets the rule's meaning, and keeps the id that Wazuh shows.
+// recount lets a frequency rule fire by the daemon's own count. analysisd looks through its last memory_size events
+// only, so on a busy manager such a rule never fires. The alert then gets the rule's meaning, and keeps the id that
+// Wazuh shows.
 //
-// It does so only where the rule set can act on nothing else in the alert, and not for a rule that the operator has tuned
-// on the manager, or for a declared job: Wazuh may be silent on purpose then.
+// It does so only where the rule set can act on nothing else in the alert, and not for a rule that the operator has
+// tuned on the manager, or for a declared job: Wazuh may be silent on purpose then.
 func (p *Pipeline) recount(in *Observed) {
 	a := in.Alert
 	claim, fired := escalation.ClaimEndingIn(a)

@@ -1,5 +1,6 @@
 // Package readiness finds out whether vault-seal would be able to seal the Vault nodes of this host. It may import
-// display, halt, ossecconf, sealing, smallfile, secret and vaultclient. It must never seal: its clients of Vault cannot.
+// display, halt, ossecconf, sealing, smallfile, secret and vaultclient. It must never seal: its clients of Vault
+// cannot.
 package readiness
 
 import "slices"

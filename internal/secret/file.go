@@ -13,8 +13,8 @@ const MaxFile = 64 << 10
 
 // ReadFile reads a token or password from a file of one line. The file must be a regular one (no symbolic link), of
 // mode 0400 or 0600, and belong to root or to the user that this process runs as: whoever else could have written or
-// read it makes it worthless. Empty lines around it are dropped; a newline inside, a control character or an empty file is an
-// error, because it would be a header injection or an oversight. Errors name the file and never its content.
+// read it makes it worthless. Empty lines around it are dropped; a newline inside, a control character or an empty file
+// is an error, because it would be a header injection or an oversight. Errors name the file and never its content.
 func ReadFile(path string) (Text, error) {
 	content, err := smallfile.Read(path, smallfile.Want{What: "secret file", Most: MaxFile, Guard: smallfile.Private})
 	if err != nil {

@@ -39,8 +39,8 @@ const (
 	State
 )
 
-// Read reads a whole file. A byte order mark at its beginning, which editors of Windows write, is left out, and
-// UTF-16 becomes UTF-8.
+// Read reads a whole file. A byte order mark at its beginning, which editors of Windows write, is left out, and UTF-16
+// becomes UTF-8.
 func Read(path string, want Want) ([]byte, error) {
 	content, _, err := read(path, want)
 	return content, err

@@ -62,8 +62,8 @@ var goCall = regexp.MustCompile(`\b(?:[a-z]+\.)?(?:Parse[A-Za-z]*|Atoi)(?:\("(?:
 // a key such as yes into true.
 var yaml11 = map[string]bool{"yes": true, "on": true, "no": false, "off": false}
 
-// timestampOf reads RFC 3339, also with a blank for the T, as YAML writes it, and without seconds. A time without a zone
-// is refused: nobody knows whose it is.
+// timestampOf reads RFC 3339, also with a blank for the T, as YAML writes it, and without seconds. A time without a
+// zone is refused: nobody knows whose it is.
 func timestampOf(text string) (time.Time, bool) {
 	text = strings.ReplaceAll(strings.Replace(strings.ToUpper(text), " ", "T", 1), " ", "")
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z0700"} {

@@ -47,8 +47,8 @@ func (q question) namespaceID() string {
 	return id
 }
 
-// callInTokenNamespace asks about a token where the server answers: Vault Enterprise in the root namespace, OpenBao only
-// in the token's own. The failure is OtherNamespace where that is none of the configured ones.
+// callInTokenNamespace asks about a token where the server answers: Vault Enterprise in the root namespace, OpenBao
+// only in the token's own. The failure is OtherNamespace where that is none of the configured ones.
 func (c *Cluster) callInTokenNamespace(ctx context.Context, q question, id string) (Answer, vaultclient.Failure) {
 	result := vaultclient.OtherNamespace
 	left := c.namespaces.candidates(id)

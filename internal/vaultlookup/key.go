@@ -14,8 +14,8 @@ import (
 // maxKey bounds what is looked up, in bytes: a hashed accessor has 76.
 const maxKey = 256
 
-// ReadKey reads whom to look up, as a person has typed or pasted it: an accessor, a hashed one, or a name (identity.Ref);
-// with - it stands on stdin. A token is refused, and not repeated.
+// ReadKey reads whom to look up, as a person has typed or pasted it: an accessor, a hashed one, or a name
+// (identity.Ref); with - it stands on stdin. A token is refused, and not repeated.
 func ReadKey(pasted string, stdin io.Reader) (string, error) {
 	if pasted == "-" {
 		text, err := io.ReadAll(io.LimitReader(stdin, maxKey+1))

@@ -53,8 +53,8 @@ func (r *Resolver) Lookup(ctx context.Context, key string) (identity.Identity, e
 	return withToken(base, token, ask, 0), nil
 }
 
-// isEntityID tells an entity's id, a UUID, from an accessor, which has no dashes. On OpenBao both end in
-// a dot and the id of their namespace.
+// isEntityID tells an entity's id, a UUID, from an accessor, which has no dashes. On OpenBao both end in a dot and the
+// id of their namespace.
 func isEntityID(key string) bool {
 	key, _, _ = strings.Cut(key, ".")
 	if len(key) != 36 {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// OfProgram is the version that the Makefile has linked in. Without one it is what the go command has recorded from git,
-// as after go install.
+// OfProgram is the version that the Makefile has linked in. Without one it is what the go command has recorded from
+// git, as after go install.
 func OfProgram(linked string) string {
 	info, ok := debug.ReadBuildInfo()
 	if linked != "unknown" || !ok || !strings.HasPrefix(info.Main.Version, "v") {

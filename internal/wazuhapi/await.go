@@ -9,8 +9,8 @@ import (
 	"custom-vault/internal/wait"
 )
 
-// AwaitListening reports whether the API accepts a connection before a deadline. wazuh-control restart returns up to
-// 10 s before it does.
+// AwaitListening reports whether the API accepts a connection before a deadline. wazuh-control restart returns up to 10
+// s before it does.
 func AwaitListening(ctx context.Context, address string, deadline time.Time) bool {
 	parsed, err := url.Parse(address)
 	if err != nil {

@@ -16,8 +16,9 @@ var (
 	numbers    = regexp.MustCompile(`\d{1,6}`)
 )
 
-// Tuned reports whether the operator has changed when a frequency rule of the first file fires: by editing it, by a rule
-// that overwrites it, or by a child rule, which is how Wazuh makes exceptions. rule is its id in docs/detections.md.
+// Tuned reports whether the operator has changed when a frequency rule of the first file fires: by editing it, by a
+// rule that overwrites it, or by a child rule, which is how Wazuh makes exceptions. rule is its id in
+// docs/detections.md.
 func (i Installed) Tuned(rule string) bool {
 	return i.thresholds || slices.ContainsFunc(i.named, func(id int) bool { return i.Base.Meaning(strconv.Itoa(id)) == rule })
 }

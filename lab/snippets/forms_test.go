@@ -89,8 +89,12 @@ var ways = []struct {
 	{"dates with blanks", func(r string) string { return "2026-11-30 23:20:00 vault-1 vault[812]: " + r }},
 	{jsonFile, inDocker},
 	{"a label behind it", func(r string) string { return r + " env=prod" }},
-	{"an object of a shipper", func(r string) string { return `{"kubernetes":{"pod_name":"vault-0"},"vault":` + r + `,"stream":"stdout"}` }},
-	{jsonFile + " with labels first", func(r string) string { return `{"date":1798.5,"kubernetes":{"labels":{"app":"vault"}},` + inDocker(r)[1:] }},
+	{"an object of a shipper", func(r string) string {
+		return `{"kubernetes":{"pod_name":"vault-0"},"vault":` + r + `,"stream":"stdout"}`
+	}},
+	{jsonFile + " with labels first", func(r string) string {
+		return `{"date":1798.5,"kubernetes":{"labels":{"app":"vault"}},` + inDocker(r)[1:]
+	}},
 }
 
 // jsonFile is the way whose records are texts in a record: rules that look into their text, or into what somebody sent,

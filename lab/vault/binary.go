@@ -31,8 +31,8 @@ func Binary() (string, error) {
 	return filepath.Abs(path)
 }
 
-// BuiltBinary finds vaultserver: beside the running program, else in build/bin of the repository that the
-// working folder lies in. The error says how to build it.
+// BuiltBinary finds vaultserver: beside the running program, else in build/bin of the repository that the working
+// folder lies in. The error says how to build it.
 func BuiltBinary() (string, error) {
 	var candidates []string
 	if self, err := os.Executable(); err == nil {

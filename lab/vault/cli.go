@@ -21,7 +21,8 @@ type CLI struct {
 
 // CLIAnswer is how a command ended.
 type CLIAnswer struct {
-	// Status is 200 if the command succeeded, Vault's HTTP status if the command names it, and 0 if Vault gave no answer.
+	// Status is 200 if the command succeeded, Vault's HTTP status if the command names it, and 0 if Vault gave no
+	// answer.
 	Status int
 	// Stdout is JSON. Stderr holds Vault's errors, or why there was no answer.
 	Stdout []byte

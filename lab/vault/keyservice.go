@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// startKeyService answers on loopback as the transit engine behind a seal "transit" does. It hides nothing: a ciphertext
-// is the plaintext behind a prefix, so that a service that is started later can read it.
+// startKeyService answers on loopback as the transit engine behind a seal "transit" does. It hides nothing: a
+// ciphertext is the plaintext behind a prefix, so that a service that is started later can read it.
 func startKeyService() *httptest.Server {
 	const prefix = "vault:v1:"
 	return httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -30,8 +30,8 @@ type process struct {
 	err   error // how it ended; read after ended is closed
 }
 
-// spawn starts the server in its folder, with stderr appended to logFile, and stdout too if that is nil. The process dies
-// with this one.
+// spawn starts the server in its folder, with stderr appended to logFile, and stdout too if that is nil. The process
+// dies with this one.
 func spawn(c Config, logFile string, stdout *os.File, args ...string) (_ *process, err error) {
 	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {

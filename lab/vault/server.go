@@ -1,5 +1,5 @@
-// Package vault runs a real Vault (the lab's vaultserver, or any `vault` binary) as a process and drives it through its HTTP
-// API, for tests and the demo: initialise, unseal, audit devices, users, tokens, seal, stop, crash. It imports the
+// Package vault runs a real Vault (the lab's vaultserver, or any `vault` binary) as a process and drives it through its
+// HTTP API, for tests and the demo: initialise, unseal, audit devices, users, tokens, seal, stop, crash. It imports the
 // lab's pki and the standard library, never the product: the product's view of Vault is what it helps to test. Its
 // clients report every answer as it came: no retries, no redirects followed, no environment read.
 package vault

@@ -369,8 +369,8 @@ func TestTokenFilesAreForTheirOwnerOnly(t *testing.T) {
 	}
 }
 
-// loginBob makes a userpass user bob who may read secret/myapp/config, and logs him in.
-// built is vaultserver, for what differs between versions of Vault.
+// loginBob makes a userpass user bob who may read secret/myapp/config, and logs him in. built is vaultserver, for what
+// differs between versions of Vault.
 func built(t *testing.T) string {
 	t.Helper()
 	binary, err := vault.BuiltBinary()

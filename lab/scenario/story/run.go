@@ -83,10 +83,9 @@ type Pace struct {
 	BetweenReads time.Duration
 }
 
-// Run plays bob, with the real CLI if the server has one.
-// each, if not nil, is called after every step, by Run's own goroutine. An answer that the story does
-// not have ends it with a *StepError; the timeline holds what was done until then. Such an end is not always a fault of
-// the stage: a product that is quick seals Vault before the tenth read.
+// Run plays bob, with the real CLI if the server has one. each, if not nil, is called after every step, by Run's own
+// goroutine. An answer that the story does not have ends it with a *StepError; the timeline holds what was done until
+// then. Such an end is not always a fault of the stage: a product that is quick seals Vault before the tenth read.
 func (st *Stage) Run(ctx context.Context, pace Pace, each func(Step)) (Timeline, error) {
 	if each == nil {
 		each = func(Step) {}
