@@ -34,6 +34,10 @@ var deeds = []deed{
 	{did: "destroyed", do: "destroy", thing: "secret", tail: " for good", fits: onSecrets("destroyed"), stays: counted("Restore %s from a backup of Vault, or make them anew: they are destroyed for good")},
 	{did: "removed", do: "remove", one: "a secrets engine with all its secrets", thing: "secrets engine", fits: does("delete", "sys/mounts/"), stays: advice("Restore the secrets engine from a backup of Vault")},
 	{did: "set all secrets in", do: "set all secrets in", thing: "secrets engine", tail: " to be deleted after a time", fits: byRule("100835"), stays: takenBack("Switch off the deletion of all secrets")},
+	{
+		did: "changed the settings of", do: "change the settings of", thing: "secrets engine", tail: ", perhaps to delete its secrets after a time",
+		fits: byRule("100841"), stays: takenBack("Switch off the deletion of all secrets"),
+	},
 	{did: "set", do: "set", thing: "secret", tail: " to be deleted after a time", fits: byRule("100837"), stays: takenBack("Switch off the deletion of these secrets")},
 	{did: "deleted", do: "delete", thing: "secret", fits: onSecrets("deleted"), stays: counted("Restore %s that were deleted. This shows how", "vault kv undelete -help")},
 	{did: "added", do: "add", one: "an audit device", thing: "audit device", fits: writes("sys/audit/"), stays: removed("Remove the audit device if it is not yours, as it stays when the token is revoked", "")},
