@@ -158,7 +158,7 @@ func openSteps(entries []ledger.Entry, now time.Time) (steps []Step, sealed bool
 				steps = append(steps, Step{Text: "See what is left of this: " + display.Clip(e.Text, 3*maxText)})
 				continue
 			}
-			text := "Not every node is known to be sealed. Ask each one, and seal it by hand if it is not"
+			text := "Not every node is known to be sealed. Ask each one. Seal the active one by hand, and restart or stop Vault on a standby"
 			if !e.Ends && now.Before(e.Due) {
 				text = "custom-vault seals Vault now. See whether each node is sealed"
 			}
