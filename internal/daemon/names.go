@@ -137,7 +137,7 @@ func (v *vault) keyOf(ctx context.Context, cfg config.Config, cluster, typed str
 	case unanswered != nil:
 		return "", fmt.Errorf("find out who %s is: %w", name, unanswered)
 	default:
-		return "", fmt.Errorf("%w: %s is no login name, role or entity in Vault, and no accessor", vaultcluster.ErrUnknown, name)
+		return "", fmt.Errorf("%w: %s is no login name, role or entity in Vault. If it is an accessor, the token is gone", vaultcluster.ErrUnknown, name)
 	}
 }
 

@@ -39,7 +39,7 @@ type Tracker struct {
 	orphans  map[uint64]orphan
 	unnamed  int       // cut records without an id; each may be the request of one orphan
 	resumed  bool      // the first record is still to come, and follows records that an earlier process read
-	warmUp   time.Time // alerts before it may answer requests that an earlier process read
+	warmUp   time.Time // until then, or until the first pair, responses may answer requests from before the start
 	losses   []Loss    // the oldest first, with those that have too few responses to count
 	changed  map[string]Loss
 }
@@ -78,6 +78,7 @@ func (t *Tracker) Record(cluster string, a *alert.Alert, now time.Time) {
 			t.unnamed = min(t.unnamed+1, maxOrphans)
 		}
 	case paired:
+		t.warmUp = time.Time{}
 	case r.Type != "response":
 		delete(t.orphans, key)
 		t.remember(key)

@@ -28,13 +28,14 @@ func TestResponsesWithoutTheirRequestsAreALoss(t *testing.T) {
 		play func(*Tracker)
 		lost int
 	}{
-		"pairs":                     {func(t *Tracker) { feed(t, 9, request); feed(t, 9, response) }, 0},
-		"swapped by analysisd":      {func(t *Tracker) { feed(t, 9, response); feed(t, 9, request) }, 0},
-		"two devices":               {func(t *Tracker) { feed(t, 9, request); feed(t, 9, response); feed(t, 9, response) }, 0},
-		"requests that were cut":    {func(t *Tracker) { feed(t, 9, alert.Record{Cut: true}); feed(t, 9, response) }, 0},
-		"refused by a standby":      {func(t *Tracker) { feed(t, 9, alert.Record{Type: "response", Error: "please forward"}) }, 0},
-		"requests before a restart": {func(t *Tracker) { t.Resume(nil); feed(t, 9, response) }, 0},
-		"dropped requests":          {func(t *Tracker) { feed(t, 4, request); feed(t, 9, response) }, 5},
+		"pairs":                       {func(t *Tracker) { feed(t, 9, request); feed(t, 9, response) }, 0},
+		"swapped by analysisd":        {func(t *Tracker) { feed(t, 9, response); feed(t, 9, request) }, 0},
+		"two devices":                 {func(t *Tracker) { feed(t, 9, request); feed(t, 9, response); feed(t, 9, response) }, 0},
+		"requests that were cut":      {func(t *Tracker) { feed(t, 9, alert.Record{Cut: true}); feed(t, 9, response) }, 0},
+		"refused by a standby":        {func(t *Tracker) { feed(t, 9, alert.Record{Type: "response", Error: "please forward"}) }, 0},
+		"requests before a restart":   {func(t *Tracker) { t.Resume(nil); feed(t, 9, response) }, 0},
+		"dropped right after a start": {func(t *Tracker) { t.Resume(nil); feed(t, 1, request); feed(t, 9, response) }, 8},
+		"dropped requests":            {func(t *Tracker) { feed(t, 4, request); feed(t, 9, response) }, 5},
 	} {
 		tracker := NewTracker()
 		c.play(tracker)
