@@ -57,7 +57,7 @@ func (s *Server) launchStock(ctx context.Context) (p *process, err error) {
 		defer cancel()
 		status, err := s.SealStatus(ctx)
 		// vault server unseals itself only after it listens; vaultserver does it before.
-		return err == nil && !(s.config.AutoUnseal && status.Initialized && status.Sealed), nil
+		return err == nil && (!s.config.AutoUnseal || !status.Initialized || !status.Sealed), nil
 	})
 	if err == nil {
 		return p, nil
