@@ -114,6 +114,10 @@ func lastRule(t *testing.T, m *Manager, c counting) int {
 func countings() []counting {
 	return []counting{
 		{"ten reads within a minute", reading(10, "read"), 6 * time.Second, reads, reads},
+		{"the first use of a root token that Vault 2.0.1 has generated", func(t *testing.T) []string {
+			t.Helper()
+			return linesOf(t, "vault-2.0.1-generate-root.audit.gz")[:21]
+		}, time.Second, 100963, 100963},
 		{"nine reads", reading(9, "read"), 6 * time.Second, reads, request},
 		{"ten reads in more than a minute", reading(10, "read"), 7 * time.Second, reads, request},
 		{"the tenth request is no read", reading(10, "list"), 6 * time.Second, reads, request},
