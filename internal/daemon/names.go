@@ -102,7 +102,7 @@ func ambiguous(ref identity.Ref, matches []identity.Match) error {
 }
 
 // keyOf turns a name that a person has typed into the id of one entity. An accessor, its hash and the id of an entity
-// stay as they are. Who has used a role only the daemon's store knows; that also answers where Vault does not.
+// stay as they are. Who has used a role only the daemon's store knows; that also answers where Vault refuses to.
 func (v *vault) keyOf(ctx context.Context, cfg config.Config, cluster, typed string) (string, error) {
 	ref := identity.ParseRef(typed)
 	if ref.IsAccessor() || alert.Hashed(string(ref)) {
@@ -110,6 +110,9 @@ func (v *vault) keyOf(ctx context.Context, cfg config.Config, cluster, typed str
 	}
 	found := v.names.finder.Find(ctx, ref)
 	matches, unanswered := found.Directory[ref], vaultcluster.ErrorOf(found.Failure)
+	if errors.Is(unanswered, vaultcluster.ErrUnreachable) {
+		return "", unanswered
+	}
 	if ref.IsEntityID() && len(matches) == 0 {
 		return string(ref), nil
 	}

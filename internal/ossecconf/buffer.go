@@ -28,7 +28,7 @@ func (b Buffer) Small() bool {
 }
 
 func (b Buffer) String() string {
-	return fmt.Sprintf("%d events, sent at %d a second", b.Size, b.PerSecond)
+	return fmt.Sprintf("queue_size %d, events_per_second %d", b.Size, b.PerSecond)
 }
 
 func bufferBlock() string {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"custom-vault/internal/display"
 	"custom-vault/internal/ossecconf"
 	"custom-vault/internal/smallfile"
 )
@@ -46,7 +47,7 @@ func queues(home string) []Finding {
 		buffer = file.Buffer(agent, buffer)
 	}
 	const drops = ", so a burst of requests loses audit lines"
-	first := Finding{About: "logcollector's queue", Verdict: Good, Found: fmt.Sprintf("%d lines", lines)}
+	first := Finding{About: "logcollector's queue", Verdict: Good, Found: display.Count(lines, "line")}
 	if lines < wantedQueue {
 		first.Verdict, first.Found = Doubtful, first.Found+drops
 		first.Remedy = fmt.Sprintf("set logcollector.queue_size=%d in local_internal_options.conf, and restart the agent", wantedQueue)

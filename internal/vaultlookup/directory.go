@@ -98,6 +98,9 @@ func (s *search) matches(ctx context.Context, ref identity.Ref) (matches []ident
 		}
 	}
 	for _, namespace := range namespaces {
+		if s.failure.AnswersNothing() { // the next question would fare the same
+			break
+		}
 		l := s.list(ctx, namespace)
 		s.got(l.failure)
 		logins := aliasMatches(l.aliases, namespace, ref)
