@@ -128,7 +128,7 @@ func (i *Installation) collected(of, agent, log string) (found []health.Found) {
 			found = append(found, fault(health.AgentConfBroken, path, health.With{"file": path, "line": strconv.Itoa(broken.Line)}, "%s, %s", path, broken)...)
 		} else if err == nil && file.Collects(agent, log) {
 			if buffer := file.Buffer(agent, ossecconf.DefaultBuffer()); buffer.Small() {
-				return fault(health.AgentBufferSmall, of, nil, "by %s, the buffer of agent %s holds %s", path, agent, buffer)
+				return fault(health.AgentBufferSmall, of, nil, "by %s, the buffer of agent %s has %s", path, agent, buffer)
 			}
 			return nil
 		}
