@@ -100,11 +100,16 @@ func (s installation) seal(t *testing.T, code int) gjson.Result {
 	return gjson.Parse(s.enrich(t, code, "seal", "--yes", "--json", "--reason", "a test"))
 }
 
-func isSealed(t *testing.T, node *vault.Server) bool {
+// isSealed waits for the node's answer. A node that its agent restarts says "sealed" while it shuts down, so a plan can
+// end before the new process listens.
+func isSealed(t *testing.T, node *vault.Server) (sealed bool) {
 	t.Helper()
-	status, err := node.SealStatus(t.Context())
-	must(t, err)
-	return status.Sealed
+	awaitFor(t, patience, "the node answers sys/seal-status", func() bool {
+		status, err := node.SealStatus(t.Context())
+		sealed = err == nil && status.Sealed
+		return err == nil
+	})
+	return sealed
 }
 
 // wantSealed asks every node.
