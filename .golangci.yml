@@ -63,18 +63,18 @@ linters:
       rules:
         pure:
           files:
-            - "**/internal/alert/*.go"
-            - "**/internal/identity/*.go"
-            - "**/internal/observe/*.go"
-            - "**/internal/declared/*.go"
-            - "**/internal/incident/*.go"
-            - "**/internal/escalation/*.go"
-            - "**/internal/event/*.go"
+            - "**/internal/domain/alert/*.go"
+            - "**/internal/domain/identity/*.go"
+            - "**/internal/domain/observe/*.go"
+            - "**/internal/domain/declared/*.go"
+            - "**/internal/domain/incident/*.go"
+            - "**/internal/domain/escalation/*.go"
+            - "**/internal/domain/event/*.go"
             - "**/internal/outbox/*.go"
             - "**/internal/foreign/*.go"
-            - "**/internal/display/*.go"
-            - "**/internal/report/*.go"
-            - "**/internal/wazuh/*.go"
+            - "**/internal/platform/display/*.go"
+            - "**/internal/platform/report/*.go"
+            - "**/internal/domain/wazuh/*.go"
             - "!$test"
           # A list of what may be, since what touches the world comes under many names: os/user, os/signal, io/ioutil, fsnotify.
           list-mode: strict
@@ -107,111 +107,111 @@ linters:
             - unicode
             - github.com/expr-lang/expr
             - github.com/tidwall/gjson
-            - custom-vault/internal/display$
-            - custom-vault/internal/alert$
-            - custom-vault/internal/identity$
-            - custom-vault/internal/observe$
-            - custom-vault/internal/declared$
-            - custom-vault/internal/incident$
-            - custom-vault/internal/escalation$
-            - custom-vault/internal/event$
-            - custom-vault/internal/wazuh$
+            - custom-vault/internal/platform/display$
+            - custom-vault/internal/domain/alert$
+            - custom-vault/internal/domain/identity$
+            - custom-vault/internal/domain/observe$
+            - custom-vault/internal/domain/declared$
+            - custom-vault/internal/domain/incident$
+            - custom-vault/internal/domain/escalation$
+            - custom-vault/internal/domain/event$
+            - custom-vault/internal/domain/wazuh$
         order:
-          files: ["**/internal/order/*.go", "!$test"]
+          files: ["**/internal/respond/order/*.go", "!$test"]
           list-mode: strict
-          allow: [bytes$, crypto/, encoding/, errors$, fmt$, slices$, strconv$, strings$, time$, custom-vault/internal/wazuh$]
+          allow: [bytes$, crypto/, encoding/, errors$, fmt$, slices$, strconv$, strings$, time$, custom-vault/internal/domain/wazuh$]
         prometheus-is-for-metrics:
-          files: ["**/*.go", "!**/internal/metrics/*.go"]
+          files: ["**/*.go", "!**/internal/daemon/metrics/*.go"]
           list-mode: lax
           deny:
-            - {pkg: github.com/prometheus, desc: "what counts is told to an observer; internal/metrics is one"}
+            - {pkg: github.com/prometheus, desc: "what counts is told to an observer; internal/daemon/metrics is one"}
         daemon-is-for-commands:
           files: ["**/internal/**/*.go", "!**/internal/daemon/*.go"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal/daemon, desc: "only commands import daemon"}
         pipeline-is-for-the-daemon:
-          files: ["**/internal/**/*.go", "!**/internal/pipeline/*.go", "!**/internal/daemon/*.go", "!**/internal/replay/*.go", "!**/internal/explain/*.go", "!**/internal/metrics/*.go"]
+          files: ["**/internal/**/*.go", "!**/internal/pipeline/*.go", "!**/internal/daemon/*.go", "!**/internal/pipeline/replay/*.go", "!**/internal/explain/*.go", "!**/internal/daemon/metrics/*.go"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal/pipeline, desc: "only daemon, replay, explain and metrics, which counts its reports, import pipeline"}
         response-keeps-to-itself:
-          files: ["**/internal/response/*.go", "!$test"]
+          files: ["**/internal/respond/response/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal/store, desc: "response declares what it needs, and the store keeps response's types"}
-            - {pkg: custom-vault/internal/publish, desc: "response gives messages to its store, in the transaction of what they tell"}
-            - {pkg: custom-vault/internal/queuesocket, desc: "response knows no destination of events"}
-            - {pkg: custom-vault/internal/activeresponse, desc: "carriers stand behind an interface of response"}
+            - {pkg: custom-vault/internal/notify/publish, desc: "response gives messages to its store, in the transaction of what they tell"}
+            - {pkg: custom-vault/internal/notify/analysisd, desc: "response knows no destination of events"}
+            - {pkg: custom-vault/internal/respond/activeresponse, desc: "carriers stand behind an interface of response"}
         respond-through-response:
-          files: ["**/cmd/**/*.go", "**/internal/**/*.go", "!**/internal/activeresponse/*.go", "!**/internal/wazuhapi/*.go", "!**/internal/daemon/*.go", "!**/internal/check/*.go", "!**/internal/setup/*.go"]
+          files: ["**/cmd/**/*.go", "**/internal/**/*.go", "!**/internal/respond/activeresponse/*.go", "!**/internal/wazuhapi/*.go", "!**/internal/daemon/*.go", "!**/internal/daemon/probe/*.go", "!**/internal/cli/setup/*.go"]
           list-mode: lax
           deny:
-            - {pkg: custom-vault/internal/wazuhapi, desc: "a response leaves from internal/response, and internal/activeresponse carries it"}
+            - {pkg: custom-vault/internal/wazuhapi, desc: "a response leaves from internal/respond/response, and internal/respond/activeresponse carries it"}
         vault-api:
-          files: ["**/*.go", "!**/internal/vaultclient/*.go", "!**/internal/vaultcluster/*.go", "!**/lab/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/vault/vaultclient/*.go", "!**/internal/vault/vaultcluster/*.go", "!**/lab/**/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/hashicorp/vault/api, desc: "vaultclient makes clients, vaultcluster reads their answers; nobody else needs it"}
         publish:
-          files: ["**/internal/publish/*.go", "!$test"]
+          files: ["**/internal/notify/publish/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal, desc: "a publisher knows no destination: that is the sender's part"}
-          allow: [custom-vault/internal/outbox$, custom-vault/internal/report$, custom-vault/internal/wait$]
+          allow: [custom-vault/internal/outbox$, custom-vault/internal/platform/report$, custom-vault/internal/platform/wait$]
         queuesocket:
-          files: ["**/internal/queuesocket/*.go", "!$test"]
+          files: ["**/internal/notify/analysisd/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal, desc: "a sender knows its destination, and not what an event tells"}
-          allow: [custom-vault/internal/outbox$, custom-vault/internal/versions$, custom-vault/internal/wazuh$, custom-vault/internal/display$]
+          allow: [custom-vault/internal/outbox$, custom-vault/internal/platform/versions$, custom-vault/internal/domain/wazuh$, custom-vault/internal/platform/display$]
         # From the bottom to the top: a package may import what is named, and none that stands above it.
         vaultcluster:
-          files: ["**/internal/vaultcluster/*.go", "!$test"]
+          files: ["**/internal/vault/vaultcluster/*.go", "!$test"]
           list-mode: lax
           deny: &lower
             - {pkg: custom-vault/internal, desc: "arrows between the packages that ask Vault run down"}
-          allow: [custom-vault/internal/display$, custom-vault/internal/report$, custom-vault/internal/alert$, custom-vault/internal/secret$, custom-vault/internal/vaultclient$]
+          allow: [custom-vault/internal/platform/display$, custom-vault/internal/platform/report$, custom-vault/internal/domain/alert$, custom-vault/internal/platform/secret$, custom-vault/internal/vault/vaultclient$]
         owntoken:
-          files: ["**/internal/owntoken/*.go", "!$test"]
+          files: ["**/internal/vault/conn/*.go", "!$test"]
           list-mode: lax
           deny: *lower
-          allow: [custom-vault/internal/smallfile$, custom-vault/internal/wait$, custom-vault/internal/report$, custom-vault/internal/alert$, custom-vault/internal/secret$, custom-vault/internal/vaultclient$, custom-vault/internal/vaultcluster$]
+          allow: [custom-vault/internal/platform/smallfile$, custom-vault/internal/platform/wait$, custom-vault/internal/platform/report$, custom-vault/internal/domain/alert$, custom-vault/internal/platform/secret$, custom-vault/internal/vault/vaultclient$, custom-vault/internal/vault/vaultcluster$]
         accessorindex:
-          files: ["**/internal/accessorindex/*.go", "!$test"]
+          files: ["**/internal/vault/accessorindex/*.go", "!$test"]
           list-mode: lax
           deny: *lower
-          allow: [custom-vault/internal/smallfile$, custom-vault/internal/wait$, custom-vault/internal/report$, custom-vault/internal/vaultclient$, custom-vault/internal/vaultcluster$]
+          allow: [custom-vault/internal/platform/smallfile$, custom-vault/internal/platform/wait$, custom-vault/internal/platform/report$, custom-vault/internal/vault/vaultclient$, custom-vault/internal/vault/vaultcluster$]
         vaultlookup:
           files: ["**/internal/vaultlookup/*.go", "!$test"]
           list-mode: lax
           deny: *lower
-          allow: [custom-vault/internal/alert$, custom-vault/internal/identity$, custom-vault/internal/secret$, custom-vault/internal/vaultclient$, custom-vault/internal/vaultcluster$]
+          allow: [custom-vault/internal/domain/alert$, custom-vault/internal/domain/identity$, custom-vault/internal/platform/secret$, custom-vault/internal/vault/vaultclient$, custom-vault/internal/vault/vaultcluster$]
         recorded:
-          files: ["**/internal/recorded/*.go", "!$test"]
+          files: ["**/internal/wazuh/recorded/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal, desc: "recorded reads lines, and knows nothing of what follows from them"}
-          allow: [custom-vault/internal/alert$, custom-vault/internal/smallfile$]
+          allow: [custom-vault/internal/domain/alert$, custom-vault/internal/platform/smallfile$]
         strictyaml:
-          files: ["**/*.go", "!**/internal/strictyaml/*.go", "!**/internal/sealing/*.go", "!**/lab/**/*.go", "!$test"]
+          files: ["**/*.go", "!**/internal/platform/strictyaml/*.go", "!**/internal/respond/sealer/*.go", "!**/lab/**/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/goccy/go-yaml, desc: "strictyaml reads what people write, and tells all their mistakes"}
         wazuhrules:
           files: ["**/internal/wazuhrules/*.go", "!$test"]
           list-mode: strict
-          allow: [$gostd, custom-vault/ossec-snippets$, custom-vault/internal/smallfile$]
+          allow: [$gostd, custom-vault/ossec-snippets$, custom-vault/internal/platform/smallfile$]
         ossecconf:
-          files: ["**/internal/ossecconf/*.go", "**/ossec-snippets/*.go", "!$test"]
+          files: ["**/internal/wazuh/ossecconf/*.go", "**/ossec-snippets/*.go", "!$test"]
           list-mode: strict
           allow: [$gostd, custom-vault/ossec-snippets$]
         hook:
-          files: ["**/integrations/custom-vault/*.go", "**/internal/journal/*.go", "!$test"]
+          files: ["**/integrations/custom-vault/*.go", "**/internal/wazuh/journal/*.go", "!$test"]
           list-mode: strict
-          allow: [$gostd, custom-vault/internal/journal]
+          allow: [$gostd, custom-vault/internal/wazuh/journal]
         seal-binary:
-          files: ["**/cmd/vault-seal/*.go", "**/internal/sealing/*.go", "!$test"]
+          files: ["**/cmd/vault-seal/*.go", "**/internal/respond/sealer/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: github.com/sirupsen/logrus, desc: "vault-seal is small"}
@@ -230,12 +230,12 @@ linters:
   exclusions:
     rules:
       - {path: 'main\.go', text: 'only main', linters: [forbidigo]}
-      - {path: 'internal/sealing/', text: 'only package sealing', linters: [forbidigo]}
+      - {path: 'internal/respond/sealer/', text: 'only package sealing', linters: [forbidigo]}
       - {path: 'internal/daemon/', text: 'only package daemon makes', linters: [forbidigo]}
-      - {path: 'internal/setup/', text: 'only package setup has', linters: [forbidigo]}
+      - {path: 'internal/cli/setup/', text: 'only package setup has', linters: [forbidigo]}
       - {path: 'internal/(activeresponse|wazuhapi)/', text: 'only package activeresponse', linters: [forbidigo]}
       # The hook is told errno values by the kernel itself, which nothing wraps, and is without package errors to be quick.
-      - {path: 'internal/journal/', linters: [errorlint]}
+      - {path: 'internal/wazuh/journal/', linters: [errorlint]}
       # The store keeps its statements prepared until it is closed.
       - {path: 'internal/store/', linters: [sqlclosecheck]}
       # Local sockets, each with a time-out of its own.

@@ -287,7 +287,7 @@ test-docs: host-packages quickstart ## run the commands of the documentation in 
 
 .PHONY: test-indexer
 test-indexer: ## try the index template on an empty OpenSearch: INDEXER=http://127.0.0.1:9200 WAZUH_FILES=DIR (wazuh-template.json, pipeline.json) ALERTS=FILE
-	go test -count=1 -v ./internal/check -run RealIndexer -indexer $(INDEXER) -wazuh-files $(abspath $(WAZUH_FILES)) -alerts $(abspath $(ALERTS))
+	go test -count=1 -v ./internal/daemon/probe -run RealIndexer -indexer $(INDEXER) -wazuh-files $(abspath $(WAZUH_FILES)) -alerts $(abspath $(ALERTS))
 
 .PHONY: test-same-bytes
 test-same-bytes: ## build the packages of the last commit in two clones, and compare them: [ARCH=amd64]

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/health"
 	"custom-vault/test/vaultfake"
 )
 
@@ -109,30 +109,30 @@ func (m *machine) arm(api *wazuhAPI, seal string, nodes ...*vaultfake.Server) {
 // analysisd takes nothing: its queue is full, and nobody reads from it. The orders to seal leave all the same.
 func TestAStuckSocketDelaysNoSeal(t *testing.T) {
 	t.Parallel()
-	api := newWazuhAPI(t, func(string) string { return orderSent })
+	client := newWazuhAPI(t, func(string) string { return orderSent })
 	m := newMachine(t)
-	m.arm(api, "armed", api.Server)
+	m.arm(client, "armed", client.Server)
 	m.start()
 	for i := range 100 { // more than the queue takes
 		m.alerts(strings.ReplaceAll(alertLine(fmt.Sprintf("2.%d", i), 3), "100617", "100605")) // which seals nothing
 	}
-	full := func(s control.Status) bool {
+	full := func(s api.Status) bool {
 		away := func(fault health.Fault) bool { return fault.Code == health.AnalysisdAway }
 		return slices.ContainsFunc(s.Faults, away) && s.Outbox.Pending > 50
 	}
 	m.until("analysisd's queue is full", full)
 	m.alerts(alertLine("1.1", 12))
-	api.await(t, 1)
+	client.await(t, 1)
 	m.until("the queue is still full", full)
 }
 
 // until asks for the daemon's status until something holds of it.
-func (m *machine) until(what string, holds func(control.Status) bool) {
+func (m *machine) until(what string, holds func(api.Status) bool) {
 	m.t.Helper()
 	var last string
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
 		_, last = m.asks(true)
-		var s control.Status
+		var s api.Status
 		if json.Unmarshal([]byte(last), &s) == nil && holds(s) {
 			return
 		}

@@ -15,8 +15,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/exit"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/platform/exit"
 )
 
 // newAsking is a daemon that asks people before it seals. The user of this test may answer; orders counts what the
@@ -215,10 +215,10 @@ func TestOthersMayOnlyWhatIsWritten(t *testing.T) {
 			t.Errorf("after the reload user %d ends with %d, want %d: %s", uid, cmd.ProcessState.ExitCode(), want, said)
 		}
 	}
-	r.until("it is halted", func(s control.Status) bool { return s.Halted })
+	r.until("it is halted", func(s api.Status) bool { return s.Halted })
 	if code, said := r.quiet("resume"); code != exit.Done || !strings.Contains(said, "may respond again") {
 		t.Errorf("root resumes: exit code %d: %s", code, said)
 	}
-	r.until("it is not halted", func(s control.Status) bool { return !s.Halted })
+	r.until("it is not halted", func(s api.Status) bool { return !s.Halted })
 	r.ends()
 }

@@ -3,8 +3,8 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/check"
 	"custom-vault/internal/cli"
+	"custom-vault/internal/daemon/probe"
 )
 
 func newCheck(opts *cli.Options) *cobra.Command {
@@ -16,13 +16,13 @@ func newCheck(opts *cli.Options) *cobra.Command {
 	user := command.Flags().String("indexer-user", "admin", "`name` of a user who may read its templates")
 	password := command.Flags().String("indexer-password-file", "", "`file` with that user's password")
 	command.RunE = func(cmd *cobra.Command, _ []string) (err error) {
-		var indexer *check.Indexer
+		var indexer *probe.Indexer
 		if *address != "" {
-			if indexer, err = check.NewIndexer(*address, *ca, *user, *password); err != nil {
+			if indexer, err = probe.NewIndexer(*address, *ca, *user, *password); err != nil {
 				return cli.Usage(err)
 			}
 		}
-		installation, err := check.Open(cmd.Context(), opts.Config, version)
+		installation, err := probe.Open(cmd.Context(), opts.Config, version)
 		if err != nil {
 			return cli.Coded(err)
 		}

@@ -10,8 +10,8 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/display"
-	"custom-vault/internal/orderkey"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/orderkey"
 )
 
 func newConfig(opts *cli.Options) *cobra.Command {

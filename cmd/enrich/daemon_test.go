@@ -21,11 +21,11 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
-	"custom-vault/internal/control"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/exit"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/systemd"
-	"custom-vault/internal/unixsocket"
 	"custom-vault/test/vaultfake"
 )
 
@@ -390,7 +390,7 @@ func TestStatusSaysWhatIsWrong(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 	code, said = m.asks(true)
-	var s control.Status
+	var s api.Status
 	must(t, json.Unmarshal([]byte(said), &s))
 	if code != exit.Failed || s.Healthy || len(s.Faults) != 1 || s.Faults[0].Code != "halted" || !s.Halted || s.Seal != "observe" {
 		t.Errorf("exit code %d: %s", code, said)
@@ -444,7 +444,7 @@ func (m *machine) metrics() string {
 	m.t.Helper()
 	request, err := http.NewRequestWithContext(m.t.Context(), http.MethodGet, "http://daemon/metrics", nil)
 	must(m.t, err)
-	answer, err := unixsocket.Client(m.path("metrics"), patience).Do(request)
+	answer, err := unixhttp.Client(m.path("metrics"), patience).Do(request)
 	must(m.t, err)
 	defer answer.Body.Close()
 	body, err := io.ReadAll(answer.Body)

@@ -49,8 +49,8 @@ func TestEnrichUsesWhatItIsBuiltOn(t *testing.T) {
 // has package os inside; nobody else may.)
 func TestDecidingPackagesReachNothing(t *testing.T) {
 	t.Parallel()
-	all := dependencies(t, "../../internal/alert", "../../internal/identity", "../../internal/observe",
-		"../../internal/incident", "../../internal/escalation", "../../internal/event")
+	all := dependencies(t, "../../internal/domain/alert", "../../internal/domain/identity", "../../internal/domain/observe",
+		"../../internal/domain/incident", "../../internal/domain/escalation", "../../internal/domain/event")
 	for _, forbidden := range []string{"net", "net/http", "os/exec", "os/signal", "database/sql", "crypto/rand", "math/rand", "math/rand/v2"} {
 		if _, reached := all[forbidden]; reached {
 			t.Errorf("they reach %s", forbidden)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/texts"
+	"custom-vault/internal/daemon/texts"
 )
 
 // shown finds commands in running text and in indented blocks.

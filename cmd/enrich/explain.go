@@ -12,10 +12,10 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/explain"
-	"custom-vault/internal/recorded"
-	"custom-vault/internal/replay"
+	"custom-vault/internal/pipeline/replay"
+	"custom-vault/internal/wazuh/recorded"
 )
 
 // explainOptions are the flags of enrich explain.

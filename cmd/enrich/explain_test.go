@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 )
 
 // What the daemon knew, and by which rules it decided, is explained later, also when the rules are others.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 )
 
 // Sixty files named for hours in 2099, and a name that would act on a terminal, lie in the journal's folder.

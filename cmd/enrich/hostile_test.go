@@ -19,11 +19,11 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/event"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/queuesocket"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/notify/analysisd"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/test/vaultfake"
 )
 
@@ -302,11 +302,11 @@ func (m *machine) hostileEvents(all []hostileAlert, last string) map[string]int 
 func checkDatagram(t *testing.T, datagram []byte) []byte {
 	t.Helper()
 	const manager, agent = `1:custom-vault:`, `1:[001] (`
-	at := bytes.Index(datagram, []byte(queuesocket.Location+`:{"integration":"custom-vault",`))
+	at := bytes.Index(datagram, []byte(analysisd.Location+`:{"integration":"custom-vault",`))
 	if at < 0 || len(datagram) > wazuh.MaxMessage || !bytes.HasPrefix(datagram, []byte(manager)) && !bytes.HasPrefix(datagram, []byte(agent)) {
 		t.Fatalf("a datagram of %d bytes: %.200q", len(datagram), datagram)
 	}
-	body := datagram[at+len(queuesocket.Location)+1:]
+	body := datagram[at+len(analysisd.Location)+1:]
 	if len(body) > event.MaxBody || !json.Valid(body) || !utf8.Valid(datagram) || bytes.ContainsFunc(datagram, func(r rune) bool { return r < ' ' }) {
 		t.Errorf("an event of %d bytes: %.200q", len(body), body)
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/casefile"
 	"custom-vault/internal/cli"
-	"custom-vault/internal/control"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/store"
 	"custom-vault/internal/typed"
 )
@@ -78,8 +78,8 @@ func newIncidentSearch(opts *cli.Options) *cobra.Command {
 
 func newIncidentClose(opts *cli.Options) *cobra.Command {
 	var verdict string
-	var closing control.Closing
-	command := cli.Asking(opts, "close ID", "Close an incident, and say what it was", cobra.ExactArgs(1), func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
+	var closing api.Closing
+	command := cli.Asking(opts, "close ID", "Close an incident, and say what it was", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
 		if err := closing.Verdict.UnmarshalText([]byte(verdict)); err != nil {
 			return nil, cli.Usage(err)
 		}

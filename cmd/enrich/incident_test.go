@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/test/keptstory"
 )
 
@@ -16,9 +16,9 @@ import (
 func TestAnIncidentIsClosed(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
-	alerts, err := keptstory.Read("../../internal/replay/testdata/stolen-approle.json.gz")
+	alerts, err := keptstory.Read("../../internal/pipeline/replay/testdata/stolen-approle.json.gz")
 	must(t, err)
-	must(t, keptstory.Keep(t.Context(), m.path("state"), alerts, "../../internal/casefile/testdata/rules.yml"))
+	must(t, keptstory.Keep(t.Context(), m.path("state"), alerts, "../../internal/daemon/casefile/testdata/rules.yml"))
 	m.configure(fmt.Sprintf("access: {people: [{user: %q, may: [close]}]}", fmt.Sprint(os.Getuid())))
 	m.start()
 	id := strings.Fields(strings.Split(m.prints("incident", "list"), "\n")[1])[2]

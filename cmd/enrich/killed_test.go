@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/health"
 	"custom-vault/test/vaultfake"
 )
 
@@ -24,19 +24,19 @@ func TestWhereverTheDaemonIsKilledThereIsOnePlanAndItCloses(t *testing.T) {
 			node, err := vaultfake.Start(vaultfake.Good, "t", "own")
 			must(t, err)
 			t.Cleanup(node.Close)
-			api := newWazuhAPI(t, func(string) string {
+			client := newWazuhAPI(t, func(string) string {
 				time.AfterFunc(50*time.Millisecond, func() { node.Seal(true) })
 				return orderSent
 			})
 			m := newMachine(t)
-			m.arm(api, "armed", node)
+			m.arm(client, "armed", node)
 			daemon := m.startProcess()
 			m.alerts(alertLine("1.1", 12))
 			time.Sleep(after)
 			must(t, daemon.Process.Kill())
 			_ = daemon.Wait()
 			daemon = m.startProcess()
-			m.until("the cluster is known to be sealed by us", func(s control.Status) bool { // the event may come late, since it may have left
+			m.until("the cluster is known to be sealed by us", func(s api.Status) bool { // the event may come late, since it may have left
 				return s.Responses.Running+s.Responses.Waiting == 0 && strings.Contains(codesOf(s.Faults), string(health.SealedByUs))
 			})
 			must(t, daemon.Process.Signal(syscall.SIGTERM))
@@ -46,7 +46,7 @@ func TestWhereverTheDaemonIsKilledThereIsOnePlanAndItCloses(t *testing.T) {
 			defer db.Close()
 			var plans, closed int
 			must(t, db.QueryRowContext(t.Context(), `SELECT COUNT(*), SUM(CASE WHEN state='closed' THEN 1 ELSE 0 END) FROM plans`).Scan(&plans, &closed))
-			if orders := api.count(); plans != 1 || closed != 1 || orders < 1 || orders > 2 {
+			if orders := client.count(); plans != 1 || closed != 1 || orders < 1 || orders > 2 {
 				t.Errorf("%d plans, %d of them closed, %d orders", plans, closed, orders)
 			}
 		})

@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/audit"
-	"custom-vault/internal/casefile"
 	"custom-vault/internal/cli"
-	"custom-vault/internal/exit"
+	"custom-vault/internal/cli/audit"
+	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
 )
 

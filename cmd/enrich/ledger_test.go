@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 
 	"github.com/tidwall/gjson"
 )

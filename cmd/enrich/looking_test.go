@@ -15,12 +15,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/incident"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/test/vaultfake"
 )

@@ -7,8 +7,8 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/display"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/display"
 	"custom-vault/internal/vaultlookup"
 )
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
 	"custom-vault/test/vaultfake"
 )

@@ -9,8 +9,8 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/texts"
 	"custom-vault/internal/manual"
-	"custom-vault/internal/texts"
 )
 
 // newManual makes a command for packages, which nobody needs to find in the list.

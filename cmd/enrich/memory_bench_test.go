@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/platform/unixhttp"
 )
 
 // millionConfig is the default configuration but for where things are.
@@ -123,7 +123,7 @@ func accepted(b *testing.B, ctx context.Context, m *manager) int {
 	if err != nil {
 		b.Fatal(err)
 	}
-	answer, err := unixsocket.Client(filepath.Join(m.dir, "metrics"), time.Minute).Do(request)
+	answer, err := unixhttp.Client(filepath.Join(m.dir, "metrics"), time.Minute).Do(request)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -7,20 +7,20 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
-	"custom-vault/internal/control"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/tail"
+	"custom-vault/internal/cli/tail"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/typed"
 )
 
 func newNotify(opts *cli.Options) *cobra.Command {
 	return cli.Group("notify", "See and try who is told of events besides Wazuh",
 		cli.Asking(opts, "list", "Show each destination: what waits for it, and whether it takes messages", cobra.NoArgs,
-			func(ctx context.Context, daemon *control.Finder, _ []string) (cli.Said, error) {
+			func(ctx context.Context, daemon *api.Finder, _ []string) (cli.Said, error) {
 				return daemon.Destinations(ctx)
 			}),
 		cli.Asking(opts, "test DESTINATION", "Send a marked sample to a destination, and show its answer", cobra.ExactArgs(1),
-			func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
+			func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
 				return daemon.SendSample(ctx, args[0])
 			}))
 }
@@ -58,10 +58,10 @@ func newTail(opts *cli.Options) *cobra.Command {
 
 func newSilence(opts *cli.Options) *cobra.Command {
 	return cli.Group("silence", "Make events quiet for a while, but never a response", newSilenceAdd(opts),
-		cli.Asking(opts, "list", "Show what is silenced", cobra.NoArgs, func(ctx context.Context, daemon *control.Finder, _ []string) (cli.Said, error) {
+		cli.Asking(opts, "list", "Show what is silenced", cobra.NoArgs, func(ctx context.Context, daemon *api.Finder, _ []string) (cli.Said, error) {
 			return daemon.Silences(ctx)
 		}),
-		cli.Asking(opts, "remove ID", "End a silence before its time", cobra.ExactArgs(1), func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
+		cli.Asking(opts, "remove ID", "End a silence before its time", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
 			return daemon.EndSilence(ctx, args[0])
 		}))
 }
@@ -69,7 +69,7 @@ func newSilence(opts *cli.Options) *cobra.Command {
 func newSilenceAdd(opts *cli.Options) *cobra.Command {
 	var s escalation.Silence
 	var until string
-	command := cli.Asking(opts, "add", "Make events about an actor or of a rule quiet for a while", cobra.NoArgs, func(ctx context.Context, daemon *control.Finder, _ []string) (_ cli.Said, err error) {
+	command := cli.Asking(opts, "add", "Make events about an actor or of a rule quiet for a while", cobra.NoArgs, func(ctx context.Context, daemon *api.Finder, _ []string) (_ cli.Said, err error) {
 		if s.Until, err = typed.Until(until, time.Now()); err != nil {
 			return nil, cli.Usage(err)
 		}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 )
 
 // Somebody sets a destination up, tries it, and sees how it stands.

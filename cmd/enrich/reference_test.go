@@ -15,9 +15,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/event"
-	"custom-vault/internal/sealing"
-	"custom-vault/internal/texts"
+	"custom-vault/internal/daemon/texts"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/respond/sealer"
 )
 
 var update = flag.Bool("update", false, "write docs/reference.md")
@@ -97,7 +97,7 @@ func eventReference(t *testing.T) string {
 		}
 	}
 	comments := make(map[string]string)
-	for _, spec := range declared[*ast.TypeSpec](t, "../../internal/event") {
+	for _, spec := range declared[*ast.TypeSpec](t, "../../internal/domain/event") {
 		if fields, is := spec.Type.(*ast.StructType); is {
 			for _, field := range fields.Fields.List {
 				for _, name := range field.Names {
@@ -115,7 +115,7 @@ func TestTheReferenceIsThatOfTheCode(t *testing.T) {
 	const path, command = "../../docs/reference.md", "\n### %s\n\n```text\n%s\n```\n"
 	var page strings.Builder
 	page.WriteString(referenceHead)
-	for _, code := range declared[*ast.ValueSpec](t, "../../internal/exit") {
+	for _, code := range declared[*ast.ValueSpec](t, "../../internal/platform/exit") {
 		if len(code.Values) == 1 {
 			page.WriteString(tableRow(types.ExprString(code.Values[0]), code.Comment.Text()))
 		}
@@ -126,7 +126,7 @@ func TestTheReferenceIsThatOfTheCode(t *testing.T) {
 	}
 	for _, text := range declared[*ast.ValueSpec](t, "../vault-seal") {
 		if text.Names[0].Name == "usage" {
-			usage := strings.ReplaceAll(types.ExprString(text.Values[0]), "` + sealing.DefaultConfigFile + `", sealing.DefaultConfigFile)
+			usage := strings.ReplaceAll(types.ExprString(text.Values[0]), "` + sealing.DefaultConfigFile + `", sealer.DefaultConfigFile)
 			fmt.Fprintf(&page, command, "vault-seal", strings.Trim(usage, "`\n"))
 		}
 	}

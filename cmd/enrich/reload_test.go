@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/health"
 	"custom-vault/test/vaultfake"
 )
 
@@ -101,9 +101,9 @@ func (r *reloading) signals(signal syscall.Signal) {
 }
 
 // works holds that the daemon does all that it is for: it answers, follows both ways in, and decides.
-func (r *reloading) works(round int) control.Status {
+func (r *reloading) works(round int) api.Status {
 	r.t.Helper()
-	s, err := control.NewClient(r.path("control")).Status(r.t.Context())
+	s, err := api.NewClient(r.path("control")).Status(r.t.Context())
 	must(r.t, err)
 	first, second := fmt.Sprintf("%d.1", round), fmt.Sprintf("%d.2", round)
 	r.alerts(alertLine(first, 12))
@@ -286,7 +286,7 @@ func TestAReloadInTheMiddleOfTroubleHurtsNothing(t *testing.T) {
 			r.signals(syscall.SIGHUP)
 			r.hears("READY=1")
 			r.alerts(alertLine("1.1", 12))
-			r.until("a plan runs", func(s control.Status) bool { return s.Responses.Running == 1 })
+			r.until("a plan runs", func(s api.Status) bool { return s.Responses.Running == 1 })
 			r.changes("name: prod", "name: renamed")
 		},
 	} {

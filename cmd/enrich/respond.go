@@ -10,11 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
-	"custom-vault/internal/control"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/response"
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -22,13 +22,13 @@ func newSeal(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Seal}
 	var yes, dryRun bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "seal", "Seal a Vault cluster now, and prove it", cobra.NoArgs, func(ctx context.Context, running *control.Finder, _ []string) (said cli.Said, err error) {
-		err = orStandIn(command, opts, running, func(daemon *control.Finder) (err error) {
+	command = cli.Asking(opts, "seal", "Seal a Vault cluster now, and prove it", cobra.NoArgs, func(ctx context.Context, running *api.Finder, _ []string) (said cli.Said, err error) {
+		err = orStandIn(command, opts, running, func(daemon *api.Finder) (err error) {
 			if dryRun {
 				said, err = daemon.Check(ctx, order)
 				return err
 			}
-			said, err = cli.CarryOut(ctx, command, daemon, order, func(control.Preview) string {
+			said, err = cli.CarryOut(ctx, command, daemon, order, func(api.Preview) string {
 				if yes {
 					return ""
 				}
@@ -47,12 +47,12 @@ func newSeal(opts *cli.Options) *cobra.Command {
 }
 
 // orStandIn asks the daemon, and where it does not run, does in this process what it would do.
-func orStandIn(command *cobra.Command, opts *cli.Options, running *control.Finder, ask func(*control.Finder) error) error {
+func orStandIn(command *cobra.Command, opts *cli.Options, running *api.Finder, ask func(*api.Finder) error) error {
 	err := ask(running)
-	if !errors.Is(err, control.ErrNotRunning) {
+	if !errors.Is(err, api.ErrNotRunning) {
 		return err
 	}
-	who, failed := unixsocket.Self() // before this process gives up root's rights
+	who, failed := unixhttp.Self() // before this process gives up root's rights
 	if failed != nil {
 		return errors.Join(err, failed)
 	}
@@ -67,8 +67,8 @@ func newDrill(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Drill}
 	var yes bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "drill", "Try all of a seal but the seal itself", cobra.NoArgs, func(ctx context.Context, daemon *control.Finder, _ []string) (cli.Said, error) {
-		return cli.CarryOut(ctx, command, daemon, order, func(preview control.Preview) string {
+	command = cli.Asking(opts, "drill", "Try all of a seal but the seal itself", cobra.NoArgs, func(ctx context.Context, daemon *api.Finder, _ []string) (cli.Said, error) {
+		return cli.CarryOut(ctx, command, daemon, order, func(preview api.Preview) string {
 			if yes || !preview.Drilled.IsZero() {
 				return ""
 			}
@@ -84,12 +84,12 @@ func newDrill(opts *cli.Options) *cobra.Command {
 }
 
 func newRevoke(opts *cli.Options) *cobra.Command {
-	var asked control.Revoking
+	var asked api.Revoking
 	var lasts time.Duration
 	var dryRun bool
 	var command *cobra.Command
 	command = cli.Asking(opts, "revoke ACCESSOR|NAME", "Revoke a token, or disable an entity, and see Vault confirm it", cobra.ExactArgs(1),
-		func(ctx context.Context, daemon *control.Finder, args []string) (_ cli.Said, err error) {
+		func(ctx context.Context, daemon *api.Finder, args []string) (_ cli.Said, err error) {
 			if asked.Whom, err = vaultlookup.ReadKey(args[0], command.InOrStdin()); err != nil {
 				return nil, cli.Usage(err)
 			}
@@ -111,21 +111,21 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 }
 
 func newUndo(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "undo INCIDENT|NAME", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
+	return cli.Asking(opts, "undo INCIDENT|NAME", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
 		return daemon.Undo(ctx, args[0])
 	})
 }
 
 func newRelease(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "release INCIDENT|PLAN", "Before you unseal: end the watch, and list what to replace", cobra.ExactArgs(1), func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
+	return cli.Asking(opts, "release INCIDENT|PLAN", "Before you unseal: end the watch, and list what to replace", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
 		return daemon.Release(ctx, args[0])
 	})
 }
 
 func newIncidentRotate(opts *cli.Options) *cobra.Command {
 	var why string
-	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what is left to revoke or replace, and tick it off", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *control.Finder, args []string) (cli.Said, error) {
-		return daemon.Rotate(ctx, args[0], control.Ticks{Items: args[1:], Why: why})
+	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what is left to revoke or replace, and tick it off", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
+		return daemon.Rotate(ctx, args[0], api.Ticks{Items: args[1:], Why: why})
 	})
 	command.Flags().StringVar(&why, "why", "", "`text` that says what you have done about the items")
 	return command

@@ -9,9 +9,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/store"
 	"custom-vault/test/vaultfake"
 )
@@ -42,24 +42,24 @@ func (m *machine) event(kind string, wanted func(gjson.Result) bool) gjson.Resul
 // The agent is away, so it is told again every two seconds. SIGHUP takes the arming away in the middle of that.
 func TestAReloadToObserveStopsAPlanThatIsUnderWay(t *testing.T) {
 	t.Parallel()
-	api := newWazuhAPI(t, func(string) string { return agentNotActive })
+	client := newWazuhAPI(t, func(string) string { return agentNotActive })
 	m := newMachine(t)
-	m.arm(api, "armed", api.Server)
+	m.arm(client, "armed", client.Server)
 	m.start()
 	m.alerts(alertLine("1.1", 12))
-	api.await(t, 2)
-	m.arm(api, "observe", api.Server)
+	client.await(t, 2)
+	m.arm(client, "observe", client.Server)
 	m.reload <- syscall.SIGHUP
 	m.hears("READY=1")
-	orders := api.count()
+	orders := client.count()
 	e := m.responded("failed")
 	if says := e.Get("response.detail").String(); !strings.Contains(says, "seal is not armed") {
 		t.Errorf("told %s", e)
 	}
-	if got := api.count(); got != orders {
+	if got := client.count(); got != orders {
 		t.Errorf("%d orders, %d of them before the reload", got, orders)
 	}
-	m.until("no plan runs", func(s control.Status) bool { return s.Responses.Running == 0 })
+	m.until("no plan runs", func(s api.Status) bool { return s.Responses.Running == 0 })
 	if err := m.end(); err != nil {
 		t.Error(err)
 	}
@@ -76,7 +76,7 @@ func TestAClusterThatHangsDelaysNoOther(t *testing.T) {
 		nodes = append(nodes, node)
 	}
 	nodes[0].Always("sys/seal-status", nodes[0].Hang())
-	api := newWazuhAPI(t, func(agent string) string {
+	client := newWazuhAPI(t, func(agent string) string {
 		if agent == "001" {
 			return ""
 		}
@@ -84,15 +84,15 @@ func TestAClusterThatHangsDelaysNoOther(t *testing.T) {
 		return orderSent
 	})
 	m := newMachine(t)
-	m.arm(api, "armed", nodes...)
+	m.arm(client, "armed", nodes...)
 	m.start()
 	m.alerts(alertLine("1.1", 12))
-	api.await(t, 1)
+	client.await(t, 1)
 	m.alerts(strings.ReplaceAll(alertLine("1.2", 12), `"id":"001"`, `"id":"002"`))
 	if e := m.responded("sealed"); e.Get("cluster").String() != "c2" {
 		t.Errorf("told %s", e)
 	}
-	m.until("the other plan runs on", func(s control.Status) bool { return s.Responses.Running == 1 })
+	m.until("the other plan runs on", func(s api.Status) bool { return s.Responses.Running == 1 })
 	if err := m.end(); err != nil {
 		t.Error(err)
 	}
@@ -105,15 +105,15 @@ func TestASealThatWasUndoneIsNotRepeatedForOldReads(t *testing.T) {
 	node, err := vaultfake.Start(vaultfake.Good, "t", "own")
 	must(t, err)
 	t.Cleanup(node.Close)
-	api := newWazuhAPI(t, func(string) string { node.Seal(true); return orderSent })
+	client := newWazuhAPI(t, func(string) string { node.Seal(true); return orderSent })
 	m := newMachine(t)
-	m.arm(api, "armed", node)
+	m.arm(client, "armed", node)
 	m.start()
 	late := []string{alertLine("1.2", 12), alertLine("1.3", 12)}
 	m.alerts(alertLine("1.1", 12))
 	m.responded("sealed")
 	node.Seal(false)
-	m.until("the node is known to serve again, and that is kept", func(s control.Status) bool {
+	m.until("the node is known to serve again, and that is kept", func(s api.Status) bool {
 		return strings.Contains(m.said.String(), "closed=false") && !strings.Contains(codesOf(s.Faults), string(health.SealedByUs))
 	})
 	for i, line := range late {
@@ -128,7 +128,7 @@ func TestASealThatWasUndoneIsNotRepeatedForOldReads(t *testing.T) {
 			m.start()
 		}
 	}
-	if got := api.count(); got != 1 {
+	if got := client.count(); got != 1 {
 		t.Errorf("%d orders", got)
 	}
 	s, err := store.Open(t.Context(), m.path("state"))

@@ -10,8 +10,8 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/rules"
+	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/ruletest"
 	"custom-vault/internal/wazuhrules"
 )

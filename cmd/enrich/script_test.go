@@ -65,7 +65,7 @@ func setUp(env *testscript.Env) error {
 	}
 	return errors.Join(err,
 		os.WriteFile(filepath.Join(env.WorkDir, "alert.json"), []byte(line+"\n"), 0o644),
-		os.CopyFS(filepath.Join(env.WorkDir, "stories"), os.DirFS("../../internal/replay/testdata")),
+		os.CopyFS(filepath.Join(env.WorkDir, "stories"), os.DirFS("../../internal/pipeline/replay/testdata")),
 		os.WriteFile(filepath.Join(env.WorkDir, "ca.pem"), fake.CAPEM, 0o644),
 		os.MkdirAll(filepath.Join(env.WorkDir, "ossec/queue/sockets"), 0o755),
 		os.MkdirAll(filepath.Join(env.WorkDir, "ossec/queue/custom-vault/journal"), 0o750),
@@ -141,7 +141,7 @@ func received(ts *testscript.TestScript, neg bool, args []string) {
 func keep(ts *testscript.TestScript, _ bool, args []string) {
 	alerts, err := keptstory.Read(ts.MkAbs(args[1]))
 	ts.Check(err)
-	ts.Check(keptstory.Keep(context.Background(), ts.MkAbs(args[0]), alerts, "../../internal/casefile/testdata/rules.yml"))
+	ts.Check(keptstory.Keep(context.Background(), ts.MkAbs(args[0]), alerts, "../../internal/daemon/casefile/testdata/rules.yml"))
 }
 
 func status(ts *testscript.TestScript, _ bool, args []string) {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/test/vaultfake"
 )

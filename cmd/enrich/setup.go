@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
-	"custom-vault/internal/setup"
+	"custom-vault/internal/cli/setup"
 )
 
 func newSetup(opts *cli.Options) *cobra.Command {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 
 	"github.com/tidwall/gjson"
 )

@@ -16,12 +16,12 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/control"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/health"
-	"custom-vault/internal/response"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 
@@ -170,7 +170,7 @@ func TestTheDaemonIsAskedAlthoughItsConfigurationIsBroken(t *testing.T) {
 		if code != exit.Failed || !strings.Contains(said, "configuration-refused") || !strings.Contains(said, "would not start again") || !strings.Contains(said, "daemon ") {
 			t.Errorf("%s: exit code %d: %s", name, code, said)
 		}
-		var s control.Status
+		var s api.Status
 		code, said = r.statusSays("--json")
 		if err := json.Unmarshal([]byte(said), &s); err != nil || code != exit.Failed || s.Healthy || !strings.Contains(codesOf(s.Faults), "configuration-refused") {
 			t.Errorf("%s: exit code %d, %v: %s", name, code, err, said)
@@ -252,7 +252,7 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 	r.changes("seal: observe", "seal: armed")
 	r.cmd = r.startProcess()
 	r.alerts(alertLine("1.1", 12))
-	sealed := func(s control.Status) bool {
+	sealed := func(s api.Status) bool {
 		return slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == health.SealedByUs && f.Of == "prod" })
 	}
 	r.until("the cluster is sealed by us", sealed)
@@ -267,7 +267,7 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 		r.cmd = r.startProcess()
 	}
 	r.vault.Seal(false)
-	r.until("it is over", func(s control.Status) bool { return !sealed(s) })
+	r.until("it is over", func(s api.Status) bool { return !sealed(s) })
 	r.ends()
 }
 

@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
-	"custom-vault/internal/support"
+	"custom-vault/internal/cli/support"
 )
 
 func newSupport(opts *cli.Options) *cobra.Command {

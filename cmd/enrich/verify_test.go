@@ -8,15 +8,15 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/exit"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/platform/exit"
 )
 
 // certified takes the certificate of a plan to another machine, where nothing is known but the public key.
 func (m *machine) certified(plan string) {
 	m.t.Helper()
 	var text string
-	m.until("the certificate", func(control.Status) bool {
+	m.until("the certificate", func(api.Status) bool {
 		code, said := m.quiet("incident", "certificate", plan)
 		text = said
 		return code == exit.Done

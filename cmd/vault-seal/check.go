@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/readiness"
-	"custom-vault/internal/sealing"
+	"custom-vault/internal/respond/sealer"
 )
 
 // marks stand before the findings of each verdict.
@@ -18,7 +18,7 @@ var marks = map[readiness.Verdict]string{readiness.Good: "ok   ", readiness.Doub
 
 // check tells a person whether an order would be carried out. It seals nothing, and reports nothing to the manager.
 func check(ctx context.Context, configFile string, stdout, stderr io.Writer) int {
-	cfg, err := sealing.LoadConfig(configFile)
+	cfg, err := sealer.LoadConfig(configFile)
 	if err != nil {
 		fmt.Fprintf(stderr, "vault-seal: %v\n", err)
 		return exit.Usage
@@ -51,11 +51,11 @@ func (h *host) drill(ctx context.Context) int {
 	return codeOf(countReady(cfg, found), len(cfg.Nodes))
 }
 
-func findings(ctx context.Context, cfg sealing.Config) []readiness.Finding {
+func findings(ctx context.Context, cfg sealer.Config) []readiness.Finding {
 	return slices.Concat(readiness.Host(cfg), readiness.Nodes(ctx, cfg), readiness.Peers(ctx, cfg))
 }
 
-func countReady(cfg sealing.Config, found []readiness.Finding) (ready int) {
+func countReady(cfg sealer.Config, found []readiness.Finding) (ready int) {
 	for _, node := range cfg.Nodes {
 		if readiness.WouldSeal(node.Name, found) {
 			ready++

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 )
 
 // check runs "vault-seal check" as a person does, somewhere else than in the agent's home.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/exit"
-	"custom-vault/internal/sealing"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/sealer"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )
@@ -24,7 +24,7 @@ func TestWhatTakesLongIsDoneByAnotherProcess(t *testing.T) {
 	if code := a.run(t, lineOf("order="+first)); code != exit.Unproved {
 		t.Errorf("exit code %d, %s", code, a.report(t))
 	}
-	if took := time.Since(began); took > 10*sealing.BeginTime {
+	if took := time.Since(began); took > 10*sealer.BeginTime {
 		t.Errorf("execd was held up for %s", took)
 	}
 	if code := a.run(t, lineOf("plan=plan-2")); code != exit.Unproved || !strings.Contains(a.lastReport(t), "INFO - nothing to do: an order that came before is still being carried out plan=plan-2 node=none") {
@@ -80,7 +80,7 @@ func TestTheServiceDoesNotInheritTheLock(t *testing.T) {
 	a.vault.Always("sys/seal", vaultfake.Status(403, "permission denied"))
 	a.run(t, order)
 	testbed.Until(t, "the other process gives up", func() bool {
-		text, _ := os.ReadFile(a.home + "/" + sealing.DefaultReportFile) // it may not be there yet
+		text, _ := os.ReadFile(a.home + "/" + sealer.DefaultReportFile) // it may not be there yet
 		return strings.Contains(string(text), "ERROR")
 	})
 	if open, err := os.ReadFile(a.home + "/descriptors"); err != nil || strings.Contains(string(open), "vault-seal/lock") {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 )
 
 func TestAHostThatIsHaltedObeysNobody(t *testing.T) {

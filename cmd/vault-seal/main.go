@@ -20,10 +20,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/exit"
 	"custom-vault/internal/manual"
-	"custom-vault/internal/sealing"
-	"custom-vault/internal/versions"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/versions"
+	"custom-vault/internal/respond/sealer"
 )
 
 // version is set by the Makefile from git.
@@ -39,7 +39,7 @@ usage: vault-seal [-config FILE] < LINE
        vault-seal version | -version
        vault-seal manual                 prints its manual page
 
-  -config FILE   instead of ` + sealing.DefaultConfigFile + `
+  -config FILE   instead of ` + sealer.DefaultConfigFile + `
 
 EXIT STATUS
   0 every node is sealed, or there was nothing to do; 1 failed; 2 usage, configuration or token file;
@@ -112,7 +112,7 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 // look.
 func atHome(named string) (config string, former bool, err error) {
 	if named == "" {
-		config, former = sealing.FindConfig(sealing.DefaultConfigFile, sealing.FormerConfigFile)
+		config, former = sealer.FindConfig(sealer.DefaultConfigFile, sealer.FormerConfigFile)
 	} else if config, err = filepath.Abs(named); err != nil {
 		return "", false, err
 	}

@@ -7,25 +7,25 @@ import (
 	"io"
 	"time"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/sealing"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/sealer"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // renew makes the token last longer, and reports how long that is: the manager shows a fault for as long as the last
 // report is a bad one. A Vault that does not answer is no matter of the token, until that has little time left.
 func renew(ctx context.Context, configFile string, stderr io.Writer) int {
 	r := newReporter(stderr)
-	cfg, err := sealing.LoadConfig(configFile)
+	cfg, err := sealer.LoadConfig(configFile)
 	if err != nil {
-		r.report(sealing.Expiring, sealing.NoNode, "the token was not renewed: "+err.Error())
+		r.report(sealer.Expiring, sealer.NoNode, "the token was not renewed: "+err.Error())
 		return exit.Usage
 	}
 	r.file = cfg.ReportFile
-	memory, memoryErr := sealing.OpenMemory(cfg.MemoryDir)
+	memory, memoryErr := sealer.OpenMemory(cfg.MemoryDir)
 	defer func() { _ = memory.Close() }() // what is written through it is on the disk already
-	lifetime, anew, err := sealing.Renew(ctx, cfg)
+	lifetime, anew, err := sealer.Renew(ctx, cfg)
 	code := r.reportLifetime(cfg, lifetime, anew, memory.TokenEnds(), err)
 	if err == nil && !lifetime.Never {
 		memoryErr = errors.Join(memoryErr, memory.NoteTokenEnds(time.Now().Add(lifetime.Left)))
@@ -39,25 +39,25 @@ func renew(ctx context.Context, configFile string, stderr io.Writer) int {
 	return code
 }
 
-func (r *reporter) reportLifetime(cfg sealing.Config, lifetime sealing.Lifetime, anew bool, known time.Time, err error) int {
+func (r *reporter) reportLifetime(cfg sealer.Config, lifetime sealer.Lifetime, anew bool, known time.Time, err error) int {
 	left := time.Until(known)
 	switch {
 	case err == nil && lifetime.EndsSoon():
-		r.report(sealing.Expiring, sealing.NoNode, fmt.Sprintf("the token ends in %s, although it was renewed: write one with a period into %s", display.Age(lifetime.Left), cfg.TokenFile))
+		r.report(sealer.Expiring, sealer.NoNode, fmt.Sprintf("the token ends in %s, although it was renewed: write one with a period into %s", display.Age(lifetime.Left), cfg.TokenFile))
 		return exit.Failed
 	case err == nil && lifetime.Never:
-		r.report(sealing.Renewed, sealing.NoNode, "the token never ends")
+		r.report(sealer.Renewed, sealer.NoNode, "the token never ends")
 		return exit.Done
 	case err == nil && anew:
-		r.report(sealing.Renewed, sealing.NoNode, "there is a new token, which lasts "+display.Age(lifetime.Left))
+		r.report(sealer.Renewed, sealer.NoNode, "there is a new token, which lasts "+display.Age(lifetime.Left))
 		return exit.Done
 	case err == nil:
-		r.report(sealing.Renewed, sealing.NoNode, "the token lasts "+display.Age(lifetime.Left))
+		r.report(sealer.Renewed, sealer.NoNode, "the token lasts "+display.Age(lifetime.Left))
 		return exit.Done
 	case vaultclient.Classify(err) == vaultclient.OwnTokenInvalid:
-		r.report(sealing.Expiring, sealing.NoNode, "the token is dead, it was revoked, has expired or is another Vault's: write a new one into "+cfg.TokenFile)
+		r.report(sealer.Expiring, sealer.NoNode, "the token is dead, it was revoked, has expired or is another Vault's: write a new one into "+cfg.TokenFile)
 		return exit.Dead
-	case sealing.NoAnswer(err) && !(sealing.Lifetime{Left: left}).IsShort():
+	case sealer.NoAnswer(err) && !(sealer.Lifetime{Left: left}).IsShort():
 		fmt.Fprintf(r.stderr, "vault-seal: the token was not renewed, and lasts %s yet: %v\n", display.Age(left), err)
 		return exit.Unreachable
 	}
@@ -65,6 +65,6 @@ func (r *reporter) reportLifetime(cfg sealing.Config, lifetime sealing.Lifetime,
 	if left > 0 {
 		text = fmt.Sprintf("the token ends in %s, and was not renewed: %v", display.Age(left), err)
 	}
-	r.report(sealing.Expiring, sealing.NoNode, text)
+	r.report(sealer.Expiring, sealer.NoNode, text)
 	return exit.Failed
 }

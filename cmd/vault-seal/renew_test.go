@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 )
 
 func (a *agent) renew(t *testing.T) (code int) {

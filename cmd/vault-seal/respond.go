@@ -8,8 +8,8 @@ import (
 	"os"
 	"time"
 
-	"custom-vault/internal/exit"
-	"custom-vault/internal/sealing"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/sealer"
 )
 
 // inputTime is how long execd has to write its line. It writes it at once.
@@ -30,16 +30,16 @@ func newReporter(stderr io.Writer) *reporter {
 	if err != nil {
 		name = "" // the report has a stand-in for it
 	}
-	return &reporter{file: sealing.DefaultReportFile, name: name, plan: sealing.NoPlan, started: time.Now(), stderr: stderr}
+	return &reporter{file: sealer.DefaultReportFile, name: name, plan: sealer.NoPlan, started: time.Now(), stderr: stderr}
 }
 
-func (r *reporter) report(level sealing.Level, node, text string) {
+func (r *reporter) report(level sealer.Level, node, text string) {
 	now := time.Now()
-	line := sealing.Line{
+	line := sealer.Line{
 		At: now, Host: r.name, Level: level, Text: text, Plan: r.plan, Node: node, Took: now.Sub(r.started),
 	}
 	fmt.Fprintln(r.stderr, line) // a person reads it here; execd has led it to /dev/null
-	if err := sealing.AppendReport(r.file, line); err != nil {
+	if err := sealer.AppendReport(r.file, line); err != nil {
 		r.failed = true
 		fmt.Fprintf(r.stderr, "vault-seal: this line could not be reported: %v\n", err)
 	}
@@ -51,7 +51,7 @@ func respond(ctx context.Context, configFile string, former, drill bool, stdin *
 	r := newReporter(stderr)
 	code := handle(ctx, r, configFile, drill, stdin, stdout)
 	if former {
-		r.report(sealing.Info, sealing.NoNode, "the configuration is still read from "+configFile+": move it to "+sealing.DefaultConfigFile+
+		r.report(sealer.Info, sealer.NoNode, "the configuration is still read from "+configFile+": move it to "+sealer.DefaultConfigFile+
 			", since the next release does not look there")
 	}
 	if r.failed && code == exit.Done {
@@ -63,7 +63,7 @@ func respond(ctx context.Context, configFile string, former, drill bool, stdin *
 func handle(ctx context.Context, r *reporter, configFile string, drill bool, stdin *os.File, stdout io.Writer) int {
 	message, messageErr := readMessage(stdin)
 	message.Drill = message.Drill || drill
-	cfg, configErr := sealing.LoadConfig(configFile)
+	cfg, configErr := sealer.LoadConfig(configFile)
 	if configErr == nil {
 		r.file = cfg.ReportFile
 	}
@@ -72,22 +72,22 @@ func handle(ctx context.Context, r *reporter, configFile string, drill bool, std
 	}
 	switch {
 	case messageErr != nil:
-		r.report(sealing.Error, sealing.NoNode, "nothing was sealed: "+messageErr.Error())
+		r.report(sealer.Error, sealer.NoNode, "nothing was sealed: "+messageErr.Error())
 		return exit.Failed
-	case message.Action == sealing.Undo:
-		r.report(sealing.Info, sealing.NoNode, "nothing to do: a seal is not undone by a response that ends")
+	case message.Action == sealer.Undo:
+		r.report(sealer.Info, sealer.NoNode, "nothing to do: a seal is not undone by a response that ends")
 		return exit.Done
 	case message.RollCall:
-		r.report(sealing.Info, sealing.NoNode, "roll call: vault-seal is installed")
+		r.report(sealer.Info, sealer.NoNode, "roll call: vault-seal is installed")
 		return exit.Done
 	case configErr != nil:
-		r.report(sealing.Error, sealing.NoNode, "nothing was sealed: "+configErr.Error())
+		r.report(sealer.Error, sealer.NoNode, "nothing was sealed: "+configErr.Error())
 		return exit.Usage
-	case sealing.HasTimeout() && sealing.CheckKeys(stdin, stdout):
-		r.report(sealing.Error, sealing.NoNode, "nothing was sealed: execd has aborted the response: remove its timeout from ossec.conf")
+	case sealer.HasTimeout() && sealer.CheckKeys(stdin, stdout):
+		r.report(sealer.Error, sealer.NoNode, "nothing was sealed: execd has aborted the response: remove its timeout from ossec.conf")
 		return exit.Held
 	}
-	memory, memoryErr := sealing.OpenMemory(cfg.MemoryDir)
+	memory, memoryErr := sealer.OpenMemory(cfg.MemoryDir)
 	defer func() { _ = memory.Close() }() // nothing is written through it
 	h := &host{reporter: r, configFile: configFile, cfg: cfg, memory: memory}
 	return h.sealOnce(ctx, message, memoryErr)
@@ -97,28 +97,28 @@ func handle(ctx context.Context, r *reporter, configFile string, drill bool, std
 type host struct {
 	*reporter
 	configFile string
-	cfg        sealing.Config
-	memory     *sealing.Memory // nil where it cannot be used
+	cfg        sealer.Config
+	memory     *sealer.Memory // nil where it cannot be used
 }
 
 // sealOnce seals unless the order is refused, or its plan was obeyed before. A memory or a file of keys that fails must
 // not keep Vault open: then it is sealed, maybe once more, and said.
-func (h *host) sealOnce(ctx context.Context, message sealing.Message, memoryErr error) int {
+func (h *host) sealOnce(ctx context.Context, message sealer.Message, memoryErr error) int {
 	last, err := h.memory.Mark()
-	admission := sealing.Admit(h.cfg, message, last, time.Now())
+	admission := sealer.Admit(h.cfg, message, last, time.Now())
 	h.plan = admission.Plan
 	memoryErr = errors.Join(memoryErr, err)
 	code := exit.Held
 	switch {
 	case admission.Refused != "":
-		h.report(sealing.Refused, sealing.NoNode, "the order does nothing: "+admission.Refused)
+		h.report(sealer.Refused, sealer.NoNode, "the order does nothing: "+admission.Refused)
 	case admission.Drill:
 		code = max(h.drill(ctx), h.reportMemoryError(memoryErr))
 	default:
 		code = max(h.obey(ctx, message, admission), h.reportMemoryError(memoryErr))
 	}
 	if admission.Trouble != nil {
-		h.report(sealing.Error, sealing.NoNode, "signatures of orders cannot be checked: "+admission.Trouble.Error())
+		h.report(sealer.Error, sealer.NoNode, "signatures of orders cannot be checked: "+admission.Trouble.Error())
 		code = max(code, exit.Failed)
 	}
 	return code
@@ -129,14 +129,14 @@ func (r *reporter) reportMemoryError(err error) int {
 	if err == nil {
 		return exit.Done
 	}
-	r.report(sealing.Error, sealing.NoNode, "the same order would be obeyed again: "+err.Error())
+	r.report(sealer.Error, sealer.NoNode, "the same order would be obeyed again: "+err.Error())
 	return exit.Failed
 }
 
-func readMessage(stdin *os.File) (sealing.Message, error) {
-	line, err := sealing.ReadLine(stdin, inputTime)
+func readMessage(stdin *os.File) (sealer.Message, error) {
+	line, err := sealer.ReadLine(stdin, inputTime)
 	if err != nil {
-		return sealing.Message{}, err
+		return sealer.Message{}, err
 	}
-	return sealing.ParseMessage(line)
+	return sealer.ParseMessage(line)
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/exit"
+	"custom-vault/internal/platform/exit"
 )
 
 // These tests call the program's own function, for what execd throws away (stderr) and for what needs no process.

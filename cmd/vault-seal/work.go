@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/exit"
-	signing "custom-vault/internal/order"
-	"custom-vault/internal/sealing"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/order"
+	"custom-vault/internal/respond/sealer"
 )
 
 // carryOn is the command of a process that goes on with the work of another one. Nobody else has a use for it.
@@ -23,10 +23,10 @@ const carryOn = "carry-on"
 
 // work is an order that is being carried out.
 type work struct {
-	Plan    string           `json:"plan"`
-	Started time.Time        `json:"started"`
-	Ignored int              `json:"ignored"` // arguments of the order
-	Targets []sealing.Target `json:"targets"` // without an outcome yet
+	Plan    string          `json:"plan"`
+	Started time.Time       `json:"started"`
+	Ignored int             `json:"ignored"` // arguments of the order
+	Targets []sealer.Target `json:"targets"` // without an outcome yet
 	// How many nodes have their outcome, and which.
 	Closed        int `json:"closed"`
 	Misconfigured int `json:"misconfigured"`
@@ -38,24 +38,24 @@ type work struct {
 
 // obey seals, and remembers it. execd runs nothing else until this process ends, so that what takes longer than a
 // moment is left to another one.
-func (h *host) obey(ctx context.Context, message sealing.Message, admission sealing.Admission) int {
+func (h *host) obey(ctx context.Context, message sealer.Message, admission sealer.Admission) int {
 	lock, lockErr := h.memory.Lock()
-	if errors.Is(lockErr, sealing.ErrBusy) {
-		h.report(sealing.Info, sealing.NoNode, "nothing to do: "+lockErr.Error())
+	if errors.Is(lockErr, sealer.ErrBusy) {
+		h.report(sealer.Info, sealer.NoNode, "nothing to do: "+lockErr.Error())
 		return exit.Unproved
 	}
 	w := &work{Plan: admission.Plan, Started: h.started, Ignored: message.Ignored, Targets: h.cfg.Targets(), lock: lock}
 	defer w.unlock()
 	at, obeyed, err := h.memory.Obeyed(admission.Plan)
 	if obeyed {
-		h.report(sealing.Info, sealing.NoNode, "nothing to do: this plan was obeyed before, at "+at.UTC().Format(time.RFC3339))
+		h.report(sealer.Info, sealer.NoNode, "nothing to do: this plan was obeyed before, at "+at.UTC().Format(time.RFC3339))
 		return exit.Done
 	}
 	if admission.Unsigned != "" {
-		defer h.report(sealing.Unsigned, sealing.NoNode, "the order was obeyed although "+admission.Unsigned)
+		defer h.report(sealer.Unsigned, sealer.NoNode, "the order was obeyed although "+admission.Unsigned)
 	}
 	var code int
-	if startedByExecd() && h.cfg.Timeout > sealing.BeginTime {
+	if startedByExecd() && h.cfg.Timeout > sealer.BeginTime {
 		code, err = h.hurry(ctx, w, admission.Mark, err)
 	} else {
 		code, err = w.finish(ctx, h, err)
@@ -72,8 +72,8 @@ func startedByExecd() bool {
 
 // hurry does what can be done in a moment, and leaves the rest to another process. err is what went wrong with the
 // memory before, as in all that follows.
-func (h *host) hurry(ctx context.Context, w *work, mark signing.Mark, err error) (int, error) {
-	w.Targets = sealing.Begin(ctx, h.cfg, w.reportTo(h.reporter))
+func (h *host) hurry(ctx context.Context, w *work, mark order.Mark, err error) (int, error) {
+	w.Targets = sealer.Begin(ctx, h.cfg, w.reportTo(h.reporter))
 	// The mark is kept also where it failed: the manager's next order has another number.
 	err = errors.Join(err, h.memory.Advance(mark))
 	code := exit.Unproved
@@ -91,10 +91,10 @@ func (h *host) hurry(ctx context.Context, w *work, mark signing.Mark, err error)
 
 // finish seals the nodes that have no outcome yet. Then it looks after those of other hosts.
 func (w *work) finish(ctx context.Context, h *host, err error) (int, error) {
-	sealing.Seal(ctx, h.cfg, w.Targets, w.reportTo(h.reporter))
+	sealer.Seal(ctx, h.cfg, w.Targets, w.reportTo(h.reporter))
 	code, err := w.settle(h, err)
 	if code == exit.Done {
-		sealing.SealOthers(ctx, h.cfg, w.reportTo(h.reporter))
+		sealer.SealOthers(ctx, h.cfg, w.reportTo(h.reporter))
 	}
 	return code, err
 }
@@ -119,8 +119,8 @@ func (w *work) unlock() {
 }
 
 // reportTo counts and reports what becomes of the nodes.
-func (w *work) reportTo(r *reporter) func(sealing.Outcome) {
-	return func(o sealing.Outcome) {
+func (w *work) reportTo(r *reporter) func(sealer.Outcome) {
+	return func(o sealer.Outcome) {
 		if o.Closed() {
 			w.Closed++
 		}
@@ -128,7 +128,7 @@ func (w *work) reportTo(r *reporter) func(sealing.Outcome) {
 			w.Misconfigured++
 		}
 		level, text := o.Report()
-		if w.Ignored > 0 && o.State != sealing.AtWork {
+		if w.Ignored > 0 && o.State != sealer.AtWork {
 			text += fmt.Sprintf(" (arguments ignored: %d)", w.Ignored)
 		}
 		r.report(level, o.Node, text)
@@ -167,7 +167,7 @@ func goOn(ctx context.Context, configFile string, stdin io.Reader, stderr io.Wri
 	r := newReporter(stderr)
 	var w work
 	err := json.NewDecoder(io.LimitReader(stdin, 64<<10)).Decode(&w)
-	if err == nil && w.Plan != sealing.NoPlan && !signing.IsLabel(w.Plan) {
+	if err == nil && w.Plan != sealer.NoPlan && !order.IsLabel(w.Plan) {
 		err = errors.New("it names no plan")
 	}
 	if err != nil {
@@ -179,14 +179,14 @@ func goOn(ctx context.Context, configFile string, stdin io.Reader, stderr io.Wri
 		w.lock = os.NewFile(3, "lock")
 	}
 	r.plan, r.started = w.Plan, w.Started
-	cfg, err := sealing.LoadConfig(configFile)
+	cfg, err := sealer.LoadConfig(configFile)
 	if err != nil {
-		r.report(sealing.Error, sealing.NoNode, "not all was sealed: "+err.Error())
+		r.report(sealer.Error, sealer.NoNode, "not all was sealed: "+err.Error())
 		return exit.Usage
 	}
 	r.file = cfg.ReportFile
-	cfg.Timeout = max(cfg.Timeout-time.Since(w.Started), sealing.BeginTime)
-	memory, memoryErr := sealing.OpenMemory(cfg.MemoryDir)
+	cfg.Timeout = max(cfg.Timeout-time.Since(w.Started), sealer.BeginTime)
+	memory, memoryErr := sealer.OpenMemory(cfg.MemoryDir)
 	defer func() { _ = memory.Close() }() // nothing is written through it
 	code, err := w.finish(ctx, &host{reporter: r, configFile: configFile, cfg: cfg, memory: memory}, memoryErr)
 	return max(code, r.reportMemoryError(err))

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/journal"
+	"custom-vault/internal/wazuh/journal"
 )
 
 func TestHooksSideBySideKeepTheirLinesWhole(t *testing.T) {

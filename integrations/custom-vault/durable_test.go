@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/journal"
+	"custom-vault/internal/wazuh/journal"
 )
 
 // filesystemCalls is what the traced hook did to files, in order, from the alert file on, each call that succeeded.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/journal"
+	"custom-vault/internal/wazuh/journal"
 )
 
 // nested is an object with arrays in it, depth deep in all.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/journal"
+	"custom-vault/internal/wazuh/journal"
 )
 
 func must(t testing.TB, err error) {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/exit"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
 )
 
@@ -18,12 +18,12 @@ type Said interface {
 }
 
 // Asking makes a command that asks the running daemon, and shows what it says. An answer can be an exit.Coder.
-func Asking(opts *Options, use, short string, args cobra.PositionalArgs, ask func(context.Context, *control.Finder, []string) (Said, error)) *cobra.Command {
+func Asking(opts *Options, use, short string, args cobra.PositionalArgs, ask func(context.Context, *api.Finder, []string) (Said, error)) *cobra.Command {
 	command := &cobra.Command{Use: use, Short: short, Args: args}
 	asJSON := command.Flags().Bool("json", false, "print the answer as JSON")
 	socket := command.Flags().String("socket", "", "`path` of the daemon's control socket, if it is not the one in the configuration")
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		answer, err := ask(cmd.Context(), control.Find(opts.Config, *socket), args)
+		answer, err := ask(cmd.Context(), api.Find(opts.Config, *socket), args)
 		if err != nil {
 			return Coded(err)
 		}

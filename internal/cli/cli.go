@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/runas"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/terminal"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/process"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/terminal"
 )
 
 // Options are those of every command.
@@ -38,7 +38,7 @@ func (o *Options) LoadAsDaemon() (config.Config, error) {
 	if err != nil {
 		return cfg, err
 	}
-	return cfg, Failed(runas.OwnerOf(cfg.Store.Dir))
+	return cfg, Failed(process.OwnerOf(cfg.Store.Dir))
 }
 
 // NotLoaded gives an error of the configuration its exit code.

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"io/fs"
 
-	"custom-vault/internal/casefile"
-	"custom-vault/internal/control"
-	"custom-vault/internal/exit"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/explain"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // Failed gives an error the code of a failure, unless it has one of its own.
@@ -45,17 +45,17 @@ func codeOf(err error) int {
 	switch {
 	case errors.As(err, &coded):
 		return coded.ExitCode()
-	case errors.Is(err, control.ErrNoSocket), errors.Is(err, control.ErrConfig):
+	case errors.Is(err, api.ErrNoSocket), errors.Is(err, api.ErrConfig):
 		return exit.Usage
-	case errors.Is(err, control.ErrNoAnswer): // before what it wraps
+	case errors.Is(err, api.ErrNoAnswer): // before what it wraps
 		return exit.Unreachable
-	case errors.Is(err, fs.ErrPermission), errors.Is(err, vaultcluster.ErrNotPermitted), errors.Is(err, control.ErrNotPermitted):
+	case errors.Is(err, fs.ErrPermission), errors.Is(err, vaultcluster.ErrNotPermitted), errors.Is(err, api.ErrNotPermitted):
 		return exit.NotPermitted
 	case errors.Is(err, vaultcluster.ErrGone):
 		return exit.Dead
-	case errors.Is(err, vaultcluster.ErrUnknown), errors.Is(err, explain.ErrNoAlert), errors.Is(err, casefile.ErrNone), errors.Is(err, control.ErrUnknown):
+	case errors.Is(err, vaultcluster.ErrUnknown), errors.Is(err, explain.ErrNoAlert), errors.Is(err, casefile.ErrNone), errors.Is(err, api.ErrUnknown):
 		return exit.Unknown
-	case errors.Is(err, control.ErrHeld):
+	case errors.Is(err, api.ErrHeld):
 		return exit.Held
 	case errors.Is(err, vaultcluster.ErrUnreachable):
 		return exit.Unreachable

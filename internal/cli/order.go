@@ -10,13 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/display"
-	"custom-vault/internal/response"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/response"
 )
 
 // CarryOut has the daemon carry out an order, after a yes if there is a question.
-func CarryOut(ctx context.Context, command *cobra.Command, daemon *control.Finder, order response.Command, question func(control.Preview) string) (Said, error) {
+func CarryOut(ctx context.Context, command *cobra.Command, daemon *api.Finder, order response.Command, question func(api.Preview) string) (Said, error) {
 	preview, err := daemon.Preview(ctx, order)
 	if err != nil || preview.Held != "" {
 		return preview, err
@@ -36,7 +36,7 @@ func CarryOut(ctx context.Context, command *cobra.Command, daemon *control.Finde
 }
 
 // confirm asks once, and goes on only after a yes.
-func confirm(command *cobra.Command, preview control.Preview, question string) error {
+func confirm(command *cobra.Command, preview api.Preview, question string) error {
 	stderr := command.ErrOrStderr()
 	if err := preview.Write(stderr, time.Now()); err != nil {
 		return err
@@ -44,15 +44,15 @@ func confirm(command *cobra.Command, preview control.Preview, question string) e
 	fmt.Fprint(stderr, question)
 	answer, _ := bufio.NewReader(command.InOrStdin()).ReadString('\n') // the end of the input is a no
 	if !slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(answer))) {
-		return fmt.Errorf("%w: nobody has said yes (scripts use --yes)", control.ErrHeld)
+		return fmt.Errorf("%w: nobody has said yes (scripts use --yes)", api.ErrHeld)
 	}
 	return nil
 }
 
 // Progress prints each node whose state has changed.
-func Progress(command *cobra.Command) func(control.Ordered) {
+func Progress(command *cobra.Command) func(api.Ordered) {
 	shown := make(map[string]string)
-	return func(o control.Ordered) {
+	return func(o api.Ordered) {
 		for _, node := range o.Nodes {
 			if line := display.Visible(node.String()); shown[node.Name] != line {
 				shown[node.Name] = line

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/replay"
+	"custom-vault/internal/pipeline/replay"
 )
 
 // Trial reads the configuration and the rules. Whoever has no configuration, or may not read the daemon's, tries rules

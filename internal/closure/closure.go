@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/ledger"
-	"custom-vault/internal/loss"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/loss"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/ledger"
 )
 
 // Certificate says how a cluster was closed. Its JSON form is a contract: fields are only ever added.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/respond/ledger"
 )
 
 func newKey(t *testing.T) ledger.Key {

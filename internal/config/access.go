@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/permission"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/escalation"
 )
 
 // Access says who may do what with enrich while the daemon runs, and how a person is asked.
@@ -21,10 +21,10 @@ type Access struct {
 
 // Person is a user or a group with what they may do.
 type Person struct {
-	User    string             `yaml:"user" doc:"Name of a unix user, or his number where he is not in /etc/passwd, as with LDAP."`
-	Group   string             `yaml:"group" doc:"Or the name or number of a unix group: everybody whose login has it."`
-	May     []permission.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill."`
-	Approve string             `yaml:"approve" doc:"The highest response that they may approve or deny: revoke, disable or seal. Empty: none."`
+	User    string         `yaml:"user" doc:"Name of a unix user, or his number where he is not in /etc/passwd, as with LDAP."`
+	Group   string         `yaml:"group" doc:"Or the name or number of a unix group: everybody whose login has it."`
+	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill."`
+	Approve string         `yaml:"approve" doc:"The highest response that they may approve or deny: revoke, disable or seal. Empty: none."`
 }
 
 // Approvers is how many people have to say yes.
@@ -60,8 +60,8 @@ func (a *Access) check(c *checker) {
 			c.fail(at, "wants either user or group")
 		}
 		for j, right := range person.May {
-			if !slices.Contains(permission.Rights(), right) {
-				c.fail(fmt.Sprintf("%s.may[%d]", at, j), "%q is none of %q", right, permission.Rights())
+			if !slices.Contains(access.Rights(), right) {
+				c.fail(fmt.Sprintf("%s.may[%d]", at, j), "%q is none of %q", right, access.Rights())
 			}
 		}
 		if person.Approve != "" {
@@ -71,18 +71,18 @@ func (a *Access) check(c *checker) {
 }
 
 // Permissions looks up the users and groups that access.people names, and gives all that cannot be found.
-func (cfg *Config) Permissions() (permission.Table, []Problem) {
-	var table permission.Table
+func (cfg *Config) Permissions() (access.Table, []Problem) {
+	var table access.Table
 	var found []Problem
 	for i, person := range cfg.Access.People {
-		grant := permission.Grant{Group: person.Group != "", May: person.May}
+		grant := access.Grant{Group: person.Group != "", May: person.May}
 		grant.Approve, _ = escalation.ParseAction(person.Approve)
 		key, name, idOf := "user", person.User, idOfUser
 		if grant.Group {
 			key, name, idOf = "group", person.Group, idOfGroup
 		}
 		id, err := idOf(name)
-		if err == nil && id == permission.Nobody && !grant.Group {
+		if err == nil && id == access.Nobody && !grant.Group {
 			err = fmt.Errorf("%q stands for everybody whom the kernel cannot name, so nobody is let in by it", person.User)
 		}
 		if err != nil {

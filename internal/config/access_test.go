@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/permission"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/escalation"
 )
 
 func TestPeopleBecomeTheirNumbers(t *testing.T) {
@@ -24,10 +24,10 @@ access:
 		t.Fatal(err)
 	}
 	table, wrong := cfg.Permissions()
-	want := permission.Table{
-		{ID: 0, May: []permission.Right{permission.Halt, permission.Resume}},
+	want := access.Table{
+		{ID: 0, May: []access.Right{access.Halt, access.Resume}},
 		{ID: 1234, Approve: escalation.Seal},
-		{ID: 0, Group: true, May: []permission.Right{permission.Close}, Approve: escalation.Revoke},
+		{ID: 0, Group: true, May: []access.Right{access.Close}, Approve: escalation.Revoke},
 	}
 	if d := cmp.Diff(want, table); d != "" || wrong != nil {
 		t.Errorf("%v; -want +got:\n%s", wrong, d)
@@ -37,7 +37,7 @@ access:
 func TestWhoIsNotThereIsNamed(t *testing.T) {
 	t.Parallel()
 	cfg := Default()
-	cfg.Access.People = []Person{{User: "no-such-user"}, {Group: "no-such-group"}, {User: fmt.Sprint(permission.Nobody)}}
+	cfg.Access.People = []Person{{User: "no-such-user"}, {Group: "no-such-group"}, {User: fmt.Sprint(access.Nobody)}}
 	table, wrong := cfg.Permissions()
 	if len(table) != 0 || len(wrong) != 3 {
 		t.Fatalf("%v, %v", table, wrong)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 var (

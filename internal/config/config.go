@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/declared"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // Config is the whole file. Struct tags are the declaration of a key: its name, its documentation (shown by `enrich

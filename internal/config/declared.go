@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/declared"
+	"custom-vault/internal/domain/declared"
 )
 
 // DeclaredProblems are those of a section declared that stands in another file. unread says whether a part of a value

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/declared"
+	"custom-vault/internal/domain/declared"
 )
 
 const declarations = `declared:

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/smallfile"
-	"custom-vault/internal/strictyaml"
+	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // maxFile is the largest configuration that is read, in bytes.

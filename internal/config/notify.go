@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/secret"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/secret"
 )
 
 // Notify is one destination of events besides Wazuh: a person's chat or pager, or another system.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // Origin is whose line an alert is about, by the place that it came from.

@@ -3,7 +3,7 @@ package config
 import (
 	"testing"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 func TestWhoseLineItIs(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/platform/display"
 )
 
 // Where the agents' part of ossec.conf, as it is shipped, reads Vault's logs. A local user cannot write there.

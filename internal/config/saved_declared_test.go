@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/declared"
+	"custom-vault/internal/domain/declared"
 )
 
 func TestDeclarationsAreReadAsPeopleWriteThem(t *testing.T) {

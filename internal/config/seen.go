@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // Seen is a place that alerts about Vault came from lately.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // SourceKind says what the lines of a source are.

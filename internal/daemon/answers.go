@@ -6,44 +6,44 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/approval"
-	"custom-vault/internal/control"
-	"custom-vault/internal/event"
-	"custom-vault/internal/halt"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/permission"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
-	"custom-vault/internal/unixsocket"
 )
 
-// Approvals implements control.Service.
+// Approvals implements api.Service.
 func (d *Daemon) Approvals(ctx context.Context) ([]approval.Approval, error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return nil, control.ErrStarting
+		return nil, api.ErrStarting
 	}
 	return inst.approvals.Waiting(ctx)
 }
 
-// Answer implements control.Service.
-func (d *Daemon) Answer(ctx context.Context, who unixsocket.Peer, id string, answer control.Answer) (approval.Approval, error) {
+// Answer implements api.Service.
+func (d *Daemon) Answer(ctx context.Context, who unixhttp.Peer, id string, answer api.Answer) (approval.Approval, error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return approval.Approval{}, control.ErrStarting
+		return approval.Approval{}, api.ErrStarting
 	}
 	return inst.approvals.Answer(ctx, who, id, answer.Yes, answer.Why)
 }
 
-// Halt implements control.Service. The daemon may not write where people make their halt file, and has one of its own.
-func (d *Daemon) Halt(ctx context.Context, who unixsocket.Peer, halted bool, why string) (h control.Halting, err error) {
+// Halt implements api.Service. The daemon may not write where people make their halt file, and has one of its own.
+func (d *Daemon) Halt(ctx context.Context, who unixhttp.Peer, halted bool, why string) (h api.Halting, err error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return h, control.ErrStarting
+		return h, api.ErrStarting
 	}
 	inst.halting.Lock()
 	defer inst.halting.Unlock()
-	by, now := permission.PersonOf(who).Name(nameOf), time.Now()
+	by, now := access.PersonOf(who).Name(nameOf), time.Now()
 	files := inst.cfg.HaltFiles()
 	if halted {
 		if before, _ := halt.On(files...); before { // where it is not known, one more file does no harm

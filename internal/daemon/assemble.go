@@ -10,18 +10,18 @@ import (
 
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/ownrequests"
-	"custom-vault/internal/owntoken"
-	"custom-vault/internal/rules"
-	"custom-vault/internal/screen"
-	"custom-vault/internal/sealwatch"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/sealwatch"
+	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vaultlookup"
-	"custom-vault/internal/wait"
 	"custom-vault/internal/wazuhapi"
 )
 
@@ -29,13 +29,13 @@ import (
 type resolvers struct {
 	clusters map[string]*vault
 	record   *vaultlookup.Resolver // knows no Vault: identities come from the record
-	own      *owntoken.Memory
+	own      *conn.Memory
 	peers    map[string][]string // by cluster: accessors and entities of other managers' tokens
 	hashed   map[string]bool     // clusters with audit devices that hash accessors
 	retry    wait.Signal         // lookups that gave too little may give more now
 }
 
-func newResolvers(cfg config.Config, cas authorities, requests *ownrequests.Writer, own *owntoken.Memory, log logrus.FieldLogger) (*resolvers, error) {
+func newResolvers(cfg config.Config, cas authorities, requests *ownrequests.Writer, own *conn.Memory, log logrus.FieldLogger) (*resolvers, error) {
 	record, err := vaultlookup.New(vaultlookup.Options{})
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func (r *resolvers) Ask(ctx context.Context, cluster string, a *alert.Alert, pur
 
 // self is how our own tokens for a cluster show in its audit records, those of earlier daemons included.
 func (r *resolvers) self(cluster string) screen.Self {
-	var now owntoken.Marks
+	var now conn.Marks
 	if v, ok := r.clusters[cluster]; ok {
 		now = v.token.State().Marks()
 		if v.stops != nil {

@@ -8,13 +8,13 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/activeresponse"
-	"custom-vault/internal/canary"
 	"custom-vault/internal/config"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/screen"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/respond/activeresponse"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // newCanaries makes one canary for each cluster whose audit log has to arrive here.

@@ -1,10 +1,10 @@
 package daemon
 
 import (
-	"custom-vault/internal/activeresponse"
-	"custom-vault/internal/order"
-	"custom-vault/internal/orderkey"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/activeresponse"
+	"custom-vault/internal/respond/order"
+	"custom-vault/internal/respond/orderkey"
+	"custom-vault/internal/respond/response"
 )
 
 // newCarrier returns the way to the agents. Each order expires by the clock of the host that gets it.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/order"
-	"custom-vault/internal/sealwatch"
+	"custom-vault/internal/respond/order"
+	"custom-vault/internal/vault/sealwatch"
 )
 
 // skewedNodes answer with their own clocks.

@@ -12,14 +12,14 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/ownrequests"
-	"custom-vault/internal/owntoken"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/store"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // What commands do once, beside a daemon that may run. They write down what they ask of Vault, so that the daemon does
@@ -86,7 +86,7 @@ func lookup(ctx context.Context, cfg config.Config, cluster config.Cluster, key 
 	}
 	requests := ownrequests.NewWriter(cfg.Store.Dir, new(sharedState).reporter(log))
 	defer func() { _ = requests.Close() }() // what was asked is on the disk already
-	own, err := owntoken.LoadMemory(cfg.Store.Dir, true, new(sharedState).reporter(log))
+	own, err := conn.LoadMemory(cfg.Store.Dir, true, new(sharedState).reporter(log))
 	if err != nil {
 		return identity.Identity{}, err
 	}

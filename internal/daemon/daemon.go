@@ -15,10 +15,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/follow"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/systemd"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // Options is what a daemon is started with.

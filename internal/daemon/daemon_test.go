@@ -12,8 +12,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/outbox"
 	"custom-vault/internal/store"
 	"custom-vault/internal/systemd"

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/publish"
 	"custom-vault/internal/store"
 	"custom-vault/internal/systemd"
 )

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/report"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/control"
+	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/localhttp"
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/platform/unixhttp"
 )
 
 // endpoint is where the running daemon is asked: the control socket, or the metrics.
@@ -23,7 +23,7 @@ type endpoint struct {
 	place   func(config.Config) place // the zero place: none is wanted
 	listen  func(context.Context, config.Config) (net.Listener, error)
 	handler http.Handler
-	known   func(unixsocket.Peer) bool // see localhttp.Options
+	known   func(unixhttp.Peer) bool // see localhttp.Options
 
 	wanted place  // of the configuration that serves
 	stop   func() // ends the listening and waits for it; nil: nobody listens
@@ -41,7 +41,7 @@ type endpoints struct {
 
 func newEndpoints(cfg config.Config, d *Daemon) *endpoints {
 	all := []*endpoint{
-		{name: "control socket", place: controlPlace, listen: listenControl, handler: control.Handler(d), known: d.knows},
+		{name: "control socket", place: controlPlace, listen: listenControl, handler: api.Handler(d), known: d.knows},
 		{name: "metrics", place: metricsPlace, listen: listenMetrics, handler: metricsOnly(d.monitor.Handler())},
 	}
 	for _, e := range all {
@@ -133,7 +133,7 @@ func controlPlace(cfg config.Config) place {
 }
 
 func listenControl(_ context.Context, cfg config.Config) (net.Listener, error) {
-	return control.Listen(cfg.Control.Socket)
+	return api.Listen(cfg.Control.Socket)
 }
 
 func metricsPlace(cfg config.Config) place {
@@ -149,7 +149,7 @@ func listenMetrics(ctx context.Context, cfg config.Config) (net.Listener, error)
 	if at := metricsPlace(cfg); at.network != "unix" {
 		return new(net.ListenConfig).Listen(ctx, at.network, at.address)
 	}
-	return unixsocket.Listen(metricsPlace(cfg).address, 0o660)
+	return unixhttp.Listen(metricsPlace(cfg).address, 0o660)
 }
 
 func metricsOnly(handler http.Handler) http.Handler {

@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"custom-vault/internal/check"
 	"custom-vault/internal/config"
-	"custom-vault/internal/event"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/probe"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/outbox"
 	"custom-vault/internal/store"
 )
@@ -33,7 +33,7 @@ func (i *inspection) refresh(ctx context.Context, cfg config.Config, age time.Du
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if time.Since(i.at) >= age {
-		if found := check.Manager(ctx, cfg); ctx.Err() == nil {
+		if found := probe.Manager(ctx, cfg); ctx.Err() == nil {
 			i.at = time.Now()
 			i.found.Store(&found)
 		}

@@ -10,11 +10,11 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/notify"
-	"custom-vault/internal/runas"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/platform/process"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/store"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/wazuhapi"
 	"custom-vault/internal/wazuhrules"
 )
@@ -32,7 +32,7 @@ type authorities struct {
 func CheckConfig(file config.File) (cfg config.Config, odd []string, err error) {
 	warn := func(what string) { odd = append(odd, what) }
 	known, _ := file.Check(nil) // what is wrong is told below, with what is wrong elsewhere
-	if err := runas.OwnerOf(known.Store.Dir); err != nil {
+	if err := process.OwnerOf(known.Store.Dir); err != nil {
 		return known, nil, err
 	}
 	if !file.Changed.IsZero() {

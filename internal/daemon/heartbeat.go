@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/health"
 )
 
 // heartbeat is when a worker last showed that it goes on: it began or ended something, or found nothing to do. A worker

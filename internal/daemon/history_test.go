@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"custom-vault/internal/store"
-	"custom-vault/internal/storemark"
+	"custom-vault/internal/store/storemark"
 )
 
 func TestATimeInTheFutureIsTakenBack(t *testing.T) {

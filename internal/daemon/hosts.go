@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/wait"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/wazuhapi"
 )
 

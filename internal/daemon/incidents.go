@@ -6,35 +6,35 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/casefile"
-	"custom-vault/internal/control"
-	"custom-vault/internal/display"
-	"custom-vault/internal/event"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/permission"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
-	"custom-vault/internal/unixsocket"
 )
 
 // maxWhy is how much of a reason is kept, in bytes.
 const maxWhy = 500
 
-// CloseIncident implements control.Service. Whoever closes an incident again corrects what was said before.
-func (d *Daemon) CloseIncident(ctx context.Context, who unixsocket.Peer, id string, c control.Closing) (said control.Said, err error) {
+// CloseIncident implements api.Service. Whoever closes an incident again corrects what was said before.
+func (d *Daemon) CloseIncident(ctx context.Context, who unixhttp.Peer, id string, c api.Closing) (said api.Said, err error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return said, control.ErrStarting
+		return said, api.ErrStarting
 	}
 	why := display.Line(c.Why, maxWhy)
 	if strings.TrimSpace(why) == "" || c.Verdict.Means() == "" {
-		return said, fmt.Errorf("%w: say what the incident was, and why", control.ErrHeld)
+		return said, fmt.Errorf("%w: say what the incident was, and why", api.ErrHeld)
 	}
 	n, err := casefile.Find(ctx, inst.store.Reader(), id)
 	if err != nil {
 		return said, err
 	}
-	by, now := nameOf(permission.PersonOf(who).UID), time.Now()
+	by, now := nameOf(access.PersonOf(who).UID), time.Now()
 	e := event.Closed(n, c.Verdict, by, why, now)
 	message, err := outbox.For(outbox.Analysisd, e)
 	if err != nil {
@@ -51,5 +51,5 @@ func (d *Daemon) CloseIncident(ctx context.Context, who unixsocket.Peer, id stri
 		return said, err
 	}
 	inst.stepWritten()
-	return control.Said{Text: fmt.Sprintf("incident %s is closed as %s", n.ID, c.Verdict.Means())}, nil
+	return api.Said{Text: fmt.Sprintf("incident %s is closed as %s", n.ID, c.Verdict.Means())}, nil
 }

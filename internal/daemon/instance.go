@@ -9,21 +9,21 @@ import (
 
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/approval"
-	"custom-vault/internal/canary"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/halt"
-	"custom-vault/internal/lockout"
+	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/notify"
+	"custom-vault/internal/notify/analysisd"
+	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/permission"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/publish"
-	"custom-vault/internal/queuesocket"
-	"custom-vault/internal/response"
-	"custom-vault/internal/sealwatch"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/vault/sealwatch"
 	"custom-vault/internal/wazuhapi"
 )
 
@@ -42,10 +42,10 @@ type instance struct {
 	seals      *sealwatch.Watch // nil in a dry run
 	prober     *prober          // nil in a dry run
 	api        *wazuhapi.Client // nil: none is configured
-	people     permission.Table // who may do what
+	people     access.Table     // who may do what
 	approvals  *approval.Desk
 	receivers  []*notify.Destination
-	lockouts   *lockout.Desk
+	lockouts   *revoke.Desk
 	closers    []func() error
 	inspection inspection
 	lastReads  lastReads
@@ -123,7 +123,7 @@ func (inst *instance) watchSeals() error {
 func (inst *instance) workers() error {
 	var err error
 	inst.newCanaries()
-	socket := queuesocket.New(inst.cfg.Wazuh.QueueSocket(), queuesocket.DialectOf(inst.cfg.Wazuh.Version), 0)
+	socket := analysisd.New(inst.cfg.Wazuh.QueueSocket(), analysisd.DialectOf(inst.cfg.Wazuh.Version), 0)
 	inst.closers = append(inst.closers, socket.Close)
 	err = inst.publishTo(socket, publish.Config{
 		To: outbox.Analysisd, PerSecond: float64(inst.cfg.Publish.Pace), SeenWithin: inst.cfg.Publish.SeenWithin,
@@ -145,7 +145,7 @@ func (inst *instance) workers() error {
 	}
 	inst.lockouts = inst.newDesk()
 	inst.responder = response.New(response.Config{
-		Acts:  map[escalation.Action]response.Act{escalation.Revoke: lockout.Revoke{Desk: inst.lockouts}, escalation.Disable: lockout.Disable{Desk: inst.lockouts}},
+		Acts:  map[escalation.Action]response.Act{escalation.Revoke: revoke.Revoke{Desk: inst.lockouts}, escalation.Disable: revoke.Disable{Desk: inst.lockouts}},
 		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.unlisted,
 		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide), Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
 	})

@@ -10,9 +10,9 @@ import (
 
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/observe"
-	"custom-vault/internal/report"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/smallfile"
 )
 
 // Files in the store's folder that say what subjects did. What a daemon has written when it ended is whole. After a

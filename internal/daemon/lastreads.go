@@ -3,10 +3,10 @@ package daemon
 import (
 	"sync"
 
-	"custom-vault/internal/casefile"
 	"custom-vault/internal/closure"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
 )
 

@@ -16,13 +16,13 @@ import (
 
 	"custom-vault/internal/closure"
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/event"
-	"custom-vault/internal/halt"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/sirupsen/logrus/hooks/test"
 
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
 )
 

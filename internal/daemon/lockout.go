@@ -13,29 +13,29 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/lockout"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/ownrequests"
-	"custom-vault/internal/owntoken"
-	"custom-vault/internal/report"
-	"custom-vault/internal/response"
-	"custom-vault/internal/secret"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // stopper is a cluster that is asked with the responder's token. As long as nobody has made one, it is asked nothing.
 type stopper struct {
 	file  string
 	nodes *vaultcluster.Cluster
-	token *owntoken.Keeper
+	token *conn.Keeper
 }
 
 // newStopper makes one beside the way in which the cluster is asked otherwise; nil where the configuration has none.
-func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *owntoken.Memory, lookups *vault, log logrus.FieldLogger) (*stopper, error) {
+func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *conn.Memory, lookups *vault, log logrus.FieldLogger) (*stopper, error) {
 	file := cfg.ResponderToken(cluster)
 	if file == "" {
 		return nil, nil
@@ -52,8 +52,8 @@ func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *
 	}
 	s := &stopper{file: file}
 	s.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: namespacesOf(cluster), Trace: requests.Of(cluster.Name), Report: report.Nobody})
-	s.token = owntoken.New(owntoken.Options{
-		Vault: hashing{s.nodes, lookups.nodes}, Source: owntoken.Source{File: file}, Name: "the responder's Vault token", Devices: hashedDevices(cluster),
+	s.token = conn.New(conn.Options{
+		Vault: hashing{s.nodes, lookups.nodes}, Source: conn.Source{File: file}, Name: "the responder's Vault token", Devices: hashedDevices(cluster),
 		Cluster: cluster.Name, Memory: own, Report: logReport,
 	})
 	return s, nil
@@ -91,13 +91,13 @@ func (s *stopper) offered() bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// ready says why nothing can be asked with the token now. It is lockout.ErrNotYet where that may pass by itself.
+// ready says why nothing can be asked with the token now. It is revoke.ErrNotYet where that may pass by itself.
 func (s *stopper) ready() error {
 	if s == nil {
-		return lockout.ErrNoToken
+		return revoke.ErrNoToken
 	}
 	if !s.offered() {
-		return fmt.Errorf("%w: there is no file %s", lockout.ErrNoToken, s.file)
+		return fmt.Errorf("%w: there is no file %s", revoke.ErrNoToken, s.file)
 	}
 	switch own := s.token.State(); {
 	case own.Tried && own.Valid:
@@ -108,7 +108,7 @@ func (s *stopper) ready() error {
 	if _, err := secret.ReadFile(s.file); err != nil {
 		return fmt.Errorf("the responder's Vault token cannot be read: %w", err)
 	}
-	return lockout.ErrNotYet
+	return revoke.ErrNotYet
 }
 
 // wantsStops says whether rules may lead to a revoked token or a disabled entity.
@@ -119,7 +119,7 @@ func wantsStops(decide config.Decide) bool {
 // missing says why nothing can be done with the token, where that matters: it is there, or rules want it.
 func (s *stopper) missing(wanted bool) string {
 	err := s.ready()
-	if err == nil || errors.Is(err, lockout.ErrNotYet) || errors.Is(err, lockout.ErrNoToken) && !wanted {
+	if err == nil || errors.Is(err, revoke.ErrNotYet) || errors.Is(err, revoke.ErrNoToken) && !wanted {
 		return ""
 	}
 	return err.Error()
@@ -131,21 +131,21 @@ func (r *resolvers) unable(cluster string) string {
 	if v := r.clusters[cluster]; v != nil {
 		stops = v.stops
 	}
-	if err := stops.ready(); err != nil && !errors.Is(err, lockout.ErrNotYet) {
+	if err := stops.ready(); err != nil && !errors.Is(err, revoke.ErrNotYet) {
 		return err.Error()
 	}
 	return ""
 }
 
 // newDesk makes what revokes, disables, and enables again.
-func (inst *instance) newDesk() *lockout.Desk {
-	clusters := make(map[string]lockout.Cluster)
+func (inst *instance) newDesk() *revoke.Desk {
+	clusters := make(map[string]revoke.Cluster)
 	for _, cluster := range inst.cfg.Clusters {
 		v := inst.resolvers.clusters[cluster.Name]
 		if v == nil || v.stops == nil {
 			continue
 		}
-		clusters[cluster.Name] = lockout.Cluster{
+		clusters[cluster.Name] = revoke.Cluster{
 			Lookups: v.nodes, Stops: v.stops.nodes, Namespaces: namespacesOf(cluster), Who: inst.whoOf(v), Ready: v.stops.ready, Changed: v.ForgetEntity,
 			Ours: func(accessor string) bool {
 				return slices.Contains(inst.resolvers.self(cluster.Name).Accessors, accessor)
@@ -153,7 +153,7 @@ func (inst *instance) newDesk() *lockout.Desk {
 			Spares: func(who identity.Identity) string { return inst.spares(cluster.Name, who) },
 		}
 	}
-	return lockout.New(lockout.Config{
+	return revoke.New(revoke.Config{
 		Store: inst.store, Clusters: clusters, ObserveOnly: inst.cfg.Decide.ObserveOnly, Took: inst.revocations.add, Again: inst.revokeAgain, Report: inst.report, EventsWritten: inst.stepWritten,
 	})
 }

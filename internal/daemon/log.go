@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
+	"custom-vault/internal/platform/display"
 )
 
 // newLog returns the log of the daemon: to stderr, and to the file of the configuration. A file that cannot be written

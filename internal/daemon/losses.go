@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/loss"
-	"custom-vault/internal/report"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/domain/loss"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"custom-vault/internal/wait"
+	"custom-vault/internal/platform/wait"
 )
 
 // What the Go runtime may hold, in bytes. The program's text and SQLite's page caches, some 35 MiB, come on top of it.

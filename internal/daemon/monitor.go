@@ -11,15 +11,15 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/follow"
-	"custom-vault/internal/health"
-	"custom-vault/internal/metrics"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/metrics"
+	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/runas"
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
 	"custom-vault/internal/systemd"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // monitor knows how the running daemon stands, for status, metrics, log and watchdog. The pipeline and the workers
@@ -298,7 +298,7 @@ func (m *monitor) place() health.Place {
 	if inst == nil {
 		return health.Place{}
 	}
-	user, group := runas.Names(os.Geteuid(), os.Getegid())
+	user, group := process.Names(os.Geteuid(), os.Getegid())
 	return health.Place{Config: inst.cfg, File: m.configFile, User: user, Group: group}
 }
 

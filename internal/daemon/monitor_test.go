@@ -14,7 +14,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/systemd"
 )
 

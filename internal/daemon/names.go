@@ -13,18 +13,18 @@ import (
 	"sync/atomic"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
-	"custom-vault/internal/display"
-	"custom-vault/internal/exit"
-	"custom-vault/internal/health"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/vaultlookup"
-	"custom-vault/internal/wait"
 )
 
 // How often a cluster is asked about the declared names. A change of identities in the audit log makes it sooner, but

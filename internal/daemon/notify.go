@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/control"
-	"custom-vault/internal/display"
-	"custom-vault/internal/event"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
+	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/permission"
-	"custom-vault/internal/publish"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/store"
-	"custom-vault/internal/unixsocket"
 )
 
 // notifyPeople makes the destinations besides Wazuh. Each has a publisher of its own, so that none waits for another.
@@ -66,20 +66,20 @@ func (inst *instance) route(ctx context.Context) {
 	}
 }
 
-// Destinations implements control.Service.
-func (d *Daemon) Destinations(ctx context.Context) (control.Destinations, error) {
+// Destinations implements api.Service.
+func (d *Daemon) Destinations(ctx context.Context) (api.Destinations, error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return nil, control.ErrStarting
+		return nil, api.ErrStarting
 	}
 	backlog, err := inst.store.Backlog(ctx)
 	if err != nil {
 		return nil, err
 	}
-	all := control.Destinations{} // in JSON, too
+	all := api.Destinations{} // in JSON, too
 	for _, receiver := range inst.receivers {
 		state, events := receiver.State(), backlog.Events[outbox.Destination(receiver.Name())]
-		to := control.Destination{
+		to := api.Destination{
 			Name: receiver.Name(), Kind: receiver.Kind(), Away: state.Failure != nil, Waiting: events.Pending + events.Sent, Oldest: events.OldestPending, GivenUp: events.Faults,
 			LastSuccess: state.LastSuccess, LastFailure: state.LastFailure,
 		}
@@ -94,24 +94,24 @@ func (d *Daemon) Destinations(ctx context.Context) (control.Destinations, error)
 // sampleTime is how long somebody who tries a destination waits for its answer. The command waits a little longer.
 const sampleTime = 8 * time.Second
 
-// SendSample implements control.Service.
-func (d *Daemon) SendSample(ctx context.Context, who unixsocket.Peer, name string) (control.Sample, error) {
+// SendSample implements api.Service.
+func (d *Daemon) SendSample(ctx context.Context, who unixhttp.Peer, name string) (api.Sample, error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return control.Sample{}, control.ErrStarting
+		return api.Sample{}, api.ErrStarting
 	}
 	i := slices.IndexFunc(inst.receivers, func(r *notify.Destination) bool { return r.Name() == name })
 	if i < 0 {
-		return control.Sample{}, fmt.Errorf("%w: the configuration has no destination %s in notify", control.ErrUnknown, display.Word(name, maxWhy))
+		return api.Sample{}, fmt.Errorf("%w: the configuration has no destination %s in notify", api.ErrUnknown, display.Word(name, maxWhy))
 	}
 	ctx, cancel := context.WithTimeout(ctx, sampleTime)
 	defer cancel()
-	answer, err := inst.receivers[i].Try(ctx, event.Sample(permission.PersonOf(who).Name(nameOf), time.Now()))
+	answer, err := inst.receivers[i].Try(ctx, event.Sample(access.PersonOf(who).Name(nameOf), time.Now()))
 	if err != nil {
-		return control.Sample{}, err
+		return api.Sample{}, err
 	}
 	inst.wakePublishers()
-	return control.Sample{Name: name, Outcome: string(answer.Outcome), Taken: answer.Outcome == notify.Delivered, Answer: answer.Text, TookMS: answer.Took.Milliseconds()}, nil
+	return api.Sample{Name: name, Outcome: string(answer.Outcome), Taken: answer.Outcome == notify.Delivered, Answer: answer.Text, TookMS: answer.Took.Milliseconds()}, nil
 }
 
 func (inst *instance) receiverStandings() []health.Receiver {

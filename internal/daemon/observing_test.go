@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/rules"
+	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/systemd"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"

@@ -7,12 +7,12 @@ import (
 	"strconv"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/permission"
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/platform/unixhttp"
 )
 
 // permissionsOf looks up the people whom the configuration names.
-func permissionsOf(cfg config.Config) (permission.Table, error) {
+func permissionsOf(cfg config.Config) (access.Table, error) {
 	table, found := cfg.Permissions()
 	if len(found) > 0 {
 		return nil, &ConfigError{joined(found)}
@@ -21,15 +21,15 @@ func permissionsOf(cfg config.Config) (permission.Table, error) {
 }
 
 // Check implements control.Service. The daemon's own user may look, since whoever is that user can read the store.
-func (d *Daemon) Check(who unixsocket.Peer, right permission.Right) error {
-	if right == permission.Look && who.UID == uint32(os.Geteuid()) {
+func (d *Daemon) Check(who unixhttp.Peer, right access.Right) error {
+	if right == access.Look && who.UID == uint32(os.Geteuid()) {
 		return nil
 	}
 	return d.permissions.Load().Check(who, right)
 }
 
 // knows tells those who may ask from strangers.
-func (d *Daemon) knows(who unixsocket.Peer) bool { return d.Check(who, permission.Look) == nil }
+func (d *Daemon) knows(who unixhttp.Peer) bool { return d.Check(who, access.Look) == nil }
 
 // nameOf names a user to people.
 func nameOf(uid uint32) string {

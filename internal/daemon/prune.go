@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wait"
 )
 
 // Paces of pruning the store. Between two steps the pipeline has the store to itself for a while.

@@ -6,11 +6,11 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"custom-vault/internal/activeresponse"
-	"custom-vault/internal/check"
 	"custom-vault/internal/config"
-	"custom-vault/internal/health"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/probe"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/wazuhapi"
 )
 
@@ -64,7 +64,7 @@ func (inst *instance) watchReadiness(ctx context.Context) {
 func (inst *instance) checkReadiness(ctx context.Context, lookout *activeresponse.Lookout, clusters []config.Cluster) (found readiness) {
 	err := inst.api.TryLogin(ctx)
 	if err == nil {
-		found.unready, err = check.Agents(ctx, lookout, clusters)
+		found.unready, err = probe.Agents(ctx, lookout, clusters)
 	}
 	if refused := new(wazuhapi.Error); errors.As(err, &refused) && refused.RefusesLogin() {
 		return readiness{noLogin: err.Error()}

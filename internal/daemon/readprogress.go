@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/follow"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // quiet is how often it is noted at the least that there is nothing left to read.

@@ -7,20 +7,20 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/casefile"
-	"custom-vault/internal/control"
-	"custom-vault/internal/display"
-	"custom-vault/internal/permission"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/store"
-	"custom-vault/internal/unixsocket"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
-// Release implements control.Service.
-func (d *Daemon) Release(ctx context.Context, who unixsocket.Peer, id string) (list casefile.Checklist, err error) {
+// Release implements api.Service.
+func (d *Daemon) Release(ctx context.Context, who unixhttp.Peer, id string) (list casefile.Checklist, err error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return list, control.ErrStarting
+		return list, api.ErrStarting
 	}
 	plan, isPlan, err := inst.store.Ordered(ctx, id)
 	if isPlan {
@@ -32,34 +32,34 @@ func (d *Daemon) Release(ctx context.Context, who unixsocket.Peer, id string) (l
 	if err != nil {
 		return list, err
 	}
-	release, err := inst.responder.Release(ctx, list.Cluster, id, permission.PersonOf(who).Name(nameOf))
+	release, err := inst.responder.Release(ctx, list.Cluster, id, access.PersonOf(who).Name(nameOf))
 	switch {
 	case err != nil:
 		return list, err
 	case release.Refused:
-		return list, fmt.Errorf("%w: %s", control.ErrHeld, release.Text)
+		return list, fmt.Errorf("%w: %s", api.ErrHeld, release.Text)
 	}
 	list.Released = release.Text
 	defer inst.stepWritten()
 	return list, inst.store.Commit(ctx, store.Commit{At: time.Now(), Entries: release.Entries, Events: release.Events})
 }
 
-// Rotate implements control.Service.
-func (d *Daemon) Rotate(ctx context.Context, who unixsocket.Peer, id string, ticks control.Ticks) (list casefile.Checklist, err error) {
+// Rotate implements api.Service.
+func (d *Daemon) Rotate(ctx context.Context, who unixhttp.Peer, id string, ticks api.Ticks) (list casefile.Checklist, err error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return list, control.ErrStarting
+		return list, api.ErrStarting
 	}
 	if list, err = inst.checklist(ctx, id); err != nil || len(ticks.Items) == 0 {
 		return list, err
 	}
 	why := display.Line(ticks.Why, maxWhy)
 	if strings.TrimSpace(why) == "" {
-		return list, fmt.Errorf("%w: say what you have done, with --why", control.ErrHeld)
+		return list, fmt.Errorf("%w: say what you have done, with --why", api.ErrHeld)
 	}
-	entry, err := list.Tick(ticks.Items, permission.PersonOf(who).Name(nameOf), why, time.Now())
+	entry, err := list.Tick(ticks.Items, access.PersonOf(who).Name(nameOf), why, time.Now())
 	if err != nil {
-		return list, fmt.Errorf("%w: %w", control.ErrHeld, err)
+		return list, fmt.Errorf("%w: %w", api.ErrHeld, err)
 	}
 	defer inst.stepWritten()
 	return list, inst.store.Record(ctx, entry)

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/follow"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // tryReload reads the configuration anew, whole or not at all; an error says that the old one goes on. The log is

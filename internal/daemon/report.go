@@ -3,10 +3,10 @@ package daemon
 import (
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/follow"
+	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/publish"
-	"custom-vault/internal/report"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // reporter passes on what happened to a log, and where a daemon runs to its monitor.

@@ -7,16 +7,16 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/display"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/lockout"
-	"custom-vault/internal/permission"
-	"custom-vault/internal/response"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
-	"custom-vault/internal/unixsocket"
-	"custom-vault/internal/vaultcluster"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 const (
@@ -32,27 +32,27 @@ type revocation struct {
 	*instance
 	order   response.Command
 	trigger response.Trigger
-	found   lockout.Found
+	found   revoke.Found
 }
 
 // findRevocable finds out whose access somebody means, and whether it can be taken away now.
-func (d *Daemon) findRevocable(ctx context.Context, asked control.Revoking) (r revocation, err error) {
+func (d *Daemon) findRevocable(ctx context.Context, asked api.Revoking) (r revocation, err error) {
 	r.instance = d.monitor.current()
 	if r.instance == nil {
-		return r, control.ErrStarting
+		return r, api.ErrStarting
 	}
 	cluster, err := r.cfg.ClusterToAsk(asked.Cluster)
 	if asked.Why = display.Line(asked.Why, maxWhy); err == nil && strings.TrimSpace(asked.Why) == "" {
 		err = errors.New("say why")
 	}
 	if err != nil {
-		return r, fmt.Errorf("%w: %w", control.ErrHeld, err)
+		return r, fmt.Errorf("%w: %w", api.ErrHeld, err)
 	}
 	if r.found, err = r.find(ctx, cluster.Name, asked.Whom); err != nil {
 		return r, notFound(err)
 	}
 	if asked.ForS > 0 && r.found.Action == escalation.Revoke {
-		return r, fmt.Errorf("%w: --for is for entities: a revoked token never comes back", control.ErrHeld)
+		return r, fmt.Errorf("%w: --for is for entities: a revoked token never comes back", api.ErrHeld)
 	}
 	r.order = response.Command{Why: asked.Why, Cluster: cluster.Name, Action: r.found.Action}
 	preview, err := r.responder.Preview(ctx, r.order)
@@ -60,7 +60,7 @@ func (d *Daemon) findRevocable(ctx context.Context, asked control.Revoking) (r r
 		err = errors.New(preview.Held)
 	}
 	if err != nil {
-		return r, fmt.Errorf("%w: %w", control.ErrHeld, err)
+		return r, fmt.Errorf("%w: %w", api.ErrHeld, err)
 	}
 	who := r.found.Who
 	r.trigger = response.Trigger{Subject: who.Subject(), Name: who.Name(), Whom: r.found.Whom(), Decision: escalation.Decision{For: asked.ForS}}
@@ -72,7 +72,7 @@ func (d *Daemon) findRevocable(ctx context.Context, asked control.Revoking) (r r
 }
 
 // find looks up whose access a person means.
-func (inst *instance) find(ctx context.Context, cluster, key string) (found lockout.Found, err error) {
+func (inst *instance) find(ctx context.Context, cluster, key string) (found revoke.Found, err error) {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	if v, ok := inst.resolvers.clusters[cluster]; ok {
@@ -82,7 +82,7 @@ func (inst *instance) find(ctx context.Context, cluster, key string) (found lock
 	}
 	for {
 		found, err = inst.lockouts.Find(ctx, cluster, key)
-		if !errors.Is(err, lockout.ErrNotYet) || !wait.For(ctx, readyAgain) {
+		if !errors.Is(err, revoke.ErrNotYet) || !wait.For(ctx, readyAgain) {
 			return found, err
 		}
 	}
@@ -91,13 +91,13 @@ func (inst *instance) find(ctx context.Context, cluster, key string) (found lock
 // notFound says to a client why nobody's access can be taken away.
 func notFound(err error) error {
 	if errors.Is(err, vaultcluster.ErrGone) || errors.Is(err, vaultcluster.ErrUnknown) {
-		return fmt.Errorf("%w: %w", control.ErrUnknown, err)
+		return fmt.Errorf("%w: %w", api.ErrUnknown, err)
 	}
-	return fmt.Errorf("%w: %w", control.ErrHeld, err)
+	return fmt.Errorf("%w: %w", api.ErrHeld, err)
 }
 
-// Revocable implements control.Service.
-func (d *Daemon) Revocable(ctx context.Context, asked control.Revoking) (said control.Said, err error) {
+// Revocable implements api.Service.
+func (d *Daemon) Revocable(ctx context.Context, asked api.Revoking) (said api.Said, err error) {
 	r, err := d.findRevocable(ctx, asked)
 	if err != nil {
 		return said, err
@@ -110,13 +110,13 @@ func (d *Daemon) Revocable(ctx context.Context, asked control.Revoking) (said co
 	return said, nil
 }
 
-// Revoke implements control.Service.
-func (d *Daemon) Revoke(ctx context.Context, who unixsocket.Peer, asked control.Revoking) (s response.Standing, err error) {
+// Revoke implements api.Service.
+func (d *Daemon) Revoke(ctx context.Context, who unixhttp.Peer, asked api.Revoking) (s response.Standing, err error) {
 	r, err := d.findRevocable(ctx, asked)
 	if err != nil {
 		return s, err
 	}
-	r.order.By = permission.PersonOf(who).Name(nameOf)
+	r.order.By = access.PersonOf(who).Name(nameOf)
 	now := time.Now()
 	intent, err := response.NewCommanded(r.order, r.trigger, now)
 	if err == nil {
@@ -129,13 +129,13 @@ func (d *Daemon) Revoke(ctx context.Context, who unixsocket.Peer, asked control.
 	return response.StandingOfIntent(intent, false, ""), nil
 }
 
-// Undo implements control.Service.
-func (d *Daemon) Undo(ctx context.Context, who unixsocket.Peer, of string) (said control.Said, err error) {
+// Undo implements api.Service.
+func (d *Daemon) Undo(ctx context.Context, who unixhttp.Peer, of string) (said api.Said, err error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return said, control.ErrStarting
+		return said, api.ErrStarting
 	}
-	by := permission.PersonOf(who).Name(nameOf)
+	by := access.PersonOf(who).Name(nameOf)
 	texts, err := inst.lockouts.Undo(ctx, of, by)
 	for cluster, v := range inst.resolvers.clusters {
 		if err != nil || len(texts) > 0 {
@@ -147,9 +147,9 @@ func (d *Daemon) Undo(ctx context.Context, who unixsocket.Peer, of string) (said
 	}
 	switch {
 	case err != nil:
-		return said, fmt.Errorf("%w: %w", control.ErrHeld, err)
+		return said, fmt.Errorf("%w: %w", api.ErrHeld, err)
 	case len(texts) == 0:
-		return said, fmt.Errorf("%w: custom-vault keeps nobody disabled because of %s. Whoever has lost a token logs in again, and only the holders of the keys unseal Vault", control.ErrUnknown, display.Word(of, maxWhy))
+		return said, fmt.Errorf("%w: custom-vault keeps nobody disabled because of %s. Whoever has lost a token logs in again, and only the holders of the keys unseal Vault", api.ErrUnknown, display.Word(of, maxWhy))
 	}
-	return control.Said{Text: strings.Join(texts, "\n")}, nil
+	return api.Said{Text: strings.Join(texts, "\n")}, nil
 }

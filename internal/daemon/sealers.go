@@ -4,12 +4,12 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/response"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/respond/response"
 )
 
 // tokenReport is what vault-seal on an agent last reported about its token, and when.

@@ -6,11 +6,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/wazuh"
 )
 
 func TestWhatASealerLastSaidOfItsTokenCounts(t *testing.T) {

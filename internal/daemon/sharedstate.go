@@ -10,17 +10,17 @@ import (
 
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/ledger"
-	"custom-vault/internal/lockout"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/ownrequests"
-	"custom-vault/internal/owntoken"
-	"custom-vault/internal/permission"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/conn"
 )
 
 // sharedState is what one instance hands on to the next: a daemon that reads its configuration anew forgets nothing.
@@ -28,7 +28,7 @@ type sharedState struct {
 	started          time.Time
 	store            *store.Store // nil in a dry run
 	screen           *screen.Screen
-	ownTokens        *owntoken.Memory
+	ownTokens        *conn.Memory
 	requestLog       *ownrequests.Writer // what is asked of Vault
 	memory           *pipeline.Memory
 	progress         readProgress
@@ -38,7 +38,7 @@ type sharedState struct {
 	revocations      revocations
 	hosts            hosts
 	rules            installedRules
-	permissions      atomic.Pointer[permission.Table]
+	permissions      atomic.Pointer[access.Table]
 
 	dir           string     // that of the store
 	journal       string     // the folder with the store mark
@@ -53,7 +53,7 @@ type sharedState struct {
 // openSharedState opens the store, and takes up what the process before has left.
 func openSharedState(ctx context.Context, cfg config.Config, since time.Duration, log logrus.FieldLogger) (_ *sharedState, err error) {
 	s := &sharedState{started: time.Now(), memory: pipeline.NewMemory(), dir: cfg.Store.Dir}
-	if s.ownTokens, err = owntoken.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
+	if s.ownTokens, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
 		return nil, err
 	}
 	if s.store, err = store.Open(ctx, cfg.Store.Dir); err != nil {
@@ -75,7 +75,7 @@ func openSharedState(ctx context.Context, cfg config.Config, since time.Duration
 func newDryRunState(cfg config.Config, log logrus.FieldLogger) (_ *sharedState, err error) {
 	s := &sharedState{memory: pipeline.NewMemory()}
 	s.requestLog = ownrequests.NewWriter(cfg.Store.Dir, s.reporter(log))
-	if s.ownTokens, err = owntoken.LoadMemory(cfg.Store.Dir, true, s.reporter(log)); err != nil {
+	if s.ownTokens, err = conn.LoadMemory(cfg.Store.Dir, true, s.reporter(log)); err != nil {
 		return nil, err
 	}
 	s.screen = screen.New(s.self, screen.NopRequestLog{})
@@ -130,7 +130,7 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	if err != nil {
 		return err
 	}
-	s.revocations.restore(lockout.Remembered(revoked))
+	s.revocations.restore(revoke.Remembered(revoked))
 	findings, err := s.store.Memories(ctx, pipeline.MemoryOfFindings, now.Add(-observe.Memory))
 	if unread := s.memory.RestoreFindings(findings); unread > 0 {
 		log.WithField("subjects", unread).Error("rules: earlier signals about some actors cannot be read; the rules decide without them")

@@ -7,46 +7,46 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/control"
-	"custom-vault/internal/display"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/ledger"
-	"custom-vault/internal/permission"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
-	"custom-vault/internal/unixsocket"
 )
 
-// Silences implements control.Service.
-func (d *Daemon) Silences(ctx context.Context) (control.Silences, error) {
+// Silences implements api.Service.
+func (d *Daemon) Silences(ctx context.Context) (api.Silences, error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return nil, control.ErrStarting
+		return nil, api.ErrStarting
 	}
 	return inst.store.Silences(ctx, time.Now())
 }
 
-// Silence implements control.Service.
-func (d *Daemon) Silence(ctx context.Context, who unixsocket.Peer, s escalation.Silence) (escalation.Silence, error) {
+// Silence implements api.Service.
+func (d *Daemon) Silence(ctx context.Context, who unixhttp.Peer, s escalation.Silence) (escalation.Silence, error) {
 	inst := d.monitor.current()
 	if inst == nil {
-		return s, control.ErrStarting
+		return s, api.ErrStarting
 	}
 	s.Why = display.Line(s.Why, maxWhy)
-	s, err := s.Begun(permission.PersonOf(who).Name(nameOf), time.Now(), inst.ruleList)
+	s, err := s.Begun(access.PersonOf(who).Name(nameOf), time.Now(), inst.ruleList)
 	if err == nil {
 		s.Subject, err = inst.silenceSubject(ctx, s.Cluster, s.Subject)
 	}
 	if err != nil {
-		return s, fmt.Errorf("%w: %w", control.ErrHeld, err)
+		return s, fmt.Errorf("%w: %w", api.ErrHeld, err)
 	}
 	if s.Cluster != "" && !slices.ContainsFunc(inst.cfg.Clusters, func(c config.Cluster) bool { return c.Name == s.Cluster }) {
-		return s, fmt.Errorf("%w: the configuration has no cluster %s", control.ErrHeld, display.Word(s.Cluster, maxWhy))
+		return s, fmt.Errorf("%w: the configuration has no cluster %s", api.ErrHeld, display.Word(s.Cluster, maxWhy))
 	}
 	return s, inst.store.AddSilence(ctx, s, silenceEntry(s, s.By, s.Begin, s.About()+": "+s.String()))
 }
 
-// EndSilence implements control.Service.
-func (d *Daemon) EndSilence(ctx context.Context, who unixsocket.Peer, id string) (said control.Said, err error) {
+// EndSilence implements api.Service.
+func (d *Daemon) EndSilence(ctx context.Context, who unixhttp.Peer, id string) (said api.Said, err error) {
 	all, err := d.Silences(ctx)
 	if err != nil {
 		return said, err
@@ -55,12 +55,12 @@ func (d *Daemon) EndSilence(ctx context.Context, who unixsocket.Peer, id string)
 	if i < 0 {
 		return said, store.ErrNoSilence
 	}
-	by, s := permission.PersonOf(who).Name(nameOf), all[i]
+	by, s := access.PersonOf(who).Name(nameOf), all[i]
 	entry := silenceEntry(s, by, time.Now(), fmt.Sprintf("%s has ended silence %s: %s", by, id, s.About()))
 	if err := d.monitor.current().store.EndSilence(ctx, id, entry); err != nil {
 		return said, err
 	}
-	return control.Said{Text: "silence " + id + " is over: " + s.About()}, nil
+	return api.Said{Text: "silence " + id + " is over: " + s.About()}, nil
 }
 
 func silenceEntry(s escalation.Silence, by string, at time.Time, text string) ledger.Entry {

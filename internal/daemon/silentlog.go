@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"time"
 
-	"custom-vault/internal/event"
-	"custom-vault/internal/health"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 )
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/event"
-	"custom-vault/internal/health"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/store"
 )

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/follow"
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/store"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // openSourcesOnce finds the place in both files where the last commit left them. At the very first start that is their

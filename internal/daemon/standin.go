@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/control"
-	"custom-vault/internal/response"
-	"custom-vault/internal/unixsocket"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/response"
 )
 
 // leaveFor is how long a command that has done the daemon's work waits until its events have left. What has not is sent
@@ -19,7 +19,7 @@ const leaveFor = 3 * time.Second
 // StandIn does what people order while the daemon does not run, in the process of their command and in place of Run. It
 // has the daemon's configuration and store, but reads no alerts, decides nothing, and carries out nothing else that
 // waits. do asks it as it would ask the daemon, in the name of whoever has started the process.
-func StandIn(ctx context.Context, o Options, who unixsocket.Peer, do func(*control.Finder) error) error {
+func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Finder) error) error {
 	d, err := New(ctx, o)
 	if err != nil {
 		return err
@@ -27,7 +27,7 @@ func StandIn(ctx context.Context, o Options, who unixsocket.Peer, do func(*contr
 	return errors.Join(d.standIn(ctx, who, do), d.Close())
 }
 
-func (d *Daemon) standIn(ctx context.Context, who unixsocket.Peer, do func(*control.Finder) error) error {
+func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Finder) error) error {
 	inst := d.first
 	if err := inst.seals.Load(ctx); err != nil {
 		return err
@@ -39,7 +39,7 @@ func (d *Daemon) standIn(ctx context.Context, who unixsocket.Peer, do func(*cont
 	defer running.Wait()
 	defer stop()
 	begun := false
-	err := do(control.Within(standIn{d, func(intent response.Intent) {
+	err := do(api.Within(standIn{d, func(intent response.Intent) {
 		if !begun {
 			begun = true
 			running.Go(func() { inst.seals.Run(working) })
@@ -62,8 +62,8 @@ type standIn struct {
 	carryOut func(response.Intent)
 }
 
-// Order implements control.Service.
-func (s standIn) Order(ctx context.Context, who unixsocket.Peer, c response.Command) (response.Standing, error) {
+// Order implements api.Service.
+func (s standIn) Order(ctx context.Context, who unixhttp.Peer, c response.Command) (response.Standing, error) {
 	intent, err := s.order(ctx, who, c)
 	if err != nil {
 		return response.Standing{}, err

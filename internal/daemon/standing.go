@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/follow"
-	"custom-vault/internal/halt"
-	"custom-vault/internal/health"
-	"custom-vault/internal/lockout"
-	"custom-vault/internal/loss"
-	"custom-vault/internal/orderkey"
-	"custom-vault/internal/response"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/loss"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/orderkey"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // standing gathers how the daemon stands.
@@ -190,7 +190,7 @@ func (inst *instance) clusterStandings() []health.Cluster {
 		if v, ok := inst.resolvers.clusters[cluster.Name]; ok {
 			f := v.facts(cluster)
 			f.NamesUnasked = v.names.last.Load() == nil && len(inst.cfg.Declared.Names(time.Now())) > 0
-			f.ResponderUntried = errors.Is(v.stops.ready(), lockout.ErrNotYet)
+			f.ResponderUntried = errors.Is(v.stops.ready(), revoke.ErrNotYet)
 			f.Responder = v.stops.missing(wantsStops(inst.cfg.Decide))
 			if c := inst.canaries[cluster.Name]; c != nil {
 				trip := c.Trip()

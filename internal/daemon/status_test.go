@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/systemd"
 	"custom-vault/test/vaultfake"
 )

@@ -9,12 +9,12 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/event"
-	"custom-vault/internal/follow"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/outbox"
 	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/store"
-	"custom-vault/internal/storemark"
+	"custom-vault/internal/store/storemark"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // checkStore finds out whether the store is new, was lost, or was put back from a copy, and writes down where it

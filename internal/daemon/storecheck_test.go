@@ -8,7 +8,7 @@ import (
 
 	"github.com/sirupsen/logrus/hooks/test"
 
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
 )
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // hashes hashes a text as an audit device does.

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // A device writes hashes of what is sent to Vault. What the daemon looks for, it has hashed, too.

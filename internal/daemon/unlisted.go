@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/report"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // surveyTime is how long Vault has to say which nodes it has.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 func TestWhichNodesTheConfigurationLacks(t *testing.T) {

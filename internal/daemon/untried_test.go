@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"custom-vault/internal/replay"
+	"custom-vault/internal/pipeline/replay"
 )
 
 // The report is the one that enrich replay writes. It counts only for the very rules that it has tried.

@@ -9,23 +9,23 @@ import (
 
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/accessorindex"
 	"custom-vault/internal/config"
-	"custom-vault/internal/health"
+	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/ownrequests"
-	"custom-vault/internal/owntoken"
-	"custom-vault/internal/report"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/vault/accessorindex"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/vaultlookup"
-	"custom-vault/internal/wait"
 )
 
 // vault is one Vault cluster that we may ask, with all that it takes to say who is behind its alerts.
 type vault struct {
 	*vaultlookup.Resolver
 	nodes *vaultcluster.Cluster
-	token *owntoken.Keeper
+	token *conn.Keeper
 	index *accessorindex.Index // nil: hashed accessors are not looked up
 	names nameCache
 	stops *stopper // nil: nobody can be revoked or disabled
@@ -34,7 +34,7 @@ type vault struct {
 	retry wait.Signal
 }
 
-func newVault(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *owntoken.Memory, log logrus.FieldLogger) (*vault, error) {
+func newVault(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *conn.Memory, log logrus.FieldLogger) (*vault, error) {
 	clients, err := clientsOf(cfg, cluster, ca, func(c vaultclient.Config) (*vaultclient.Client, error) {
 		c.MaxAnswer = vaultlookup.MaxAnswer
 		return vaultclient.New(c)
@@ -52,7 +52,7 @@ func newVault(cfg config.Config, cluster config.Cluster, ca []byte, requests *ow
 	v.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: namespacesOf(cluster), Trace: requests.Of(cluster.Name), Report: logReport, OnRecovery: v.recovered})
 	devices := hashedDevices(cluster)
 	v.names.finder = vaultlookup.Finder{Vault: v.nodes, Namespaces: namespacesOf(cluster), Devices: devices}
-	v.token = owntoken.New(owntoken.Options{
+	v.token = conn.New(conn.Options{
 		Vault: v.nodes, Source: tokenSource(cluster), Devices: devices, Cluster: cluster.Name, Memory: own, Report: logReport, OnToken: v.recovered,
 	})
 	options := vaultlookup.Options{
@@ -109,15 +109,15 @@ func hashedDevices(cluster config.Cluster) []string {
 	return names
 }
 
-func tokenSource(cluster config.Cluster) owntoken.Source {
+func tokenSource(cluster config.Cluster) conn.Source {
 	if cluster.TokenFile != "" {
-		return owntoken.Source{File: cluster.TokenFile}
+		return conn.Source{File: cluster.TokenFile}
 	}
-	role := owntoken.AppRole{Mount: cluster.AppRole.Mount, RoleID: cluster.AppRole.RoleID, SecretIDFile: cluster.AppRole.SecretIDFile}
+	role := conn.AppRole{Mount: cluster.AppRole.Mount, RoleID: cluster.AppRole.RoleID, SecretIDFile: cluster.AppRole.SecretIDFile}
 	if role.Mount == "" {
 		role.Mount = "approle"
 	}
-	return owntoken.Source{AppRole: &role}
+	return conn.Source{AppRole: &role}
 }
 
 // run keeps our token alive, tries nodes that are away and fills the index until ctx ends.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/sirupsen/logrus/hooks/test"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/vaultlookup"
 	"custom-vault/test/vaultfake"

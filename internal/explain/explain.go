@@ -6,10 +6,10 @@ package explain
 import (
 	"encoding/json"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/replay"
+	"custom-vault/internal/pipeline/replay"
 )
 
 // Alert is what became of an alert. Its JSON form is a contract: fields are only ever added.

@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/grounds"
-	"custom-vault/internal/replay"
-	"custom-vault/internal/rules"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/pipeline/replay"
+	"custom-vault/internal/platform/display"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/grounds"
 )
 
 // ErrNoAlert says that there is no alert of that name.

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/platform/display"
 )
 
 // sourceText says what the place of a line is worth.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // Quiet is how long nothing more is told of a place after it was told of. It doubles each time, up to longest: what

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/wazuh"
 )
 
 var noon = time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)

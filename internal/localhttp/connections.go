@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/platform/unixhttp"
 )
 
 // connections bounds how many connections are open: some for those who are known, and fewer for all others, who so
@@ -15,7 +15,7 @@ import (
 // Nobody has more than half of either.
 type connections struct {
 	most  int // of those who are not known
-	known func(unixsocket.Peer) bool
+	known func(unixhttp.Peer) bool
 
 	mu   sync.Mutex
 	open []connection // the one whose state changed last comes last
@@ -26,7 +26,7 @@ const forKnown = 4
 
 type connection struct {
 	net.Conn
-	peer  *unixsocket.Peer // nil: it is not known who asks
+	peer  *unixhttp.Peer // nil: it is not known who asks
 	known bool
 	busy  bool // with a request
 }
@@ -34,7 +34,7 @@ type connection struct {
 // accepted is an http.Server's ConnContext: it takes a new connection, and makes room for it.
 func (c *connections) accepted(ctx context.Context, conn net.Conn) context.Context {
 	fresh := connection{Conn: conn}
-	if peer, err := unixsocket.PeerOf(conn); err == nil { // a TCP port does not know
+	if peer, err := unixhttp.PeerOf(conn); err == nil { // a TCP port does not know
 		fresh.peer, fresh.known = &peer, c.known(peer)
 		ctx = WithCaller(ctx, peer)
 	}

@@ -5,8 +5,8 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/report"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/report"
 )
 
 // maxError bounds an error of net/http, in bytes: a panic comes with its whole stack.

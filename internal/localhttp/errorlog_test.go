@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode"
 
-	"custom-vault/internal/report"
+	"custom-vault/internal/platform/report"
 )
 
 // A request breaks the handler, again and again, and what is said of it holds what the caller wrote.

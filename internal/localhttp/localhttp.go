@@ -11,8 +11,8 @@ import (
 	"net/http"
 	"time"
 
-	"custom-vault/internal/report"
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/unixhttp"
 )
 
 const (
@@ -24,14 +24,14 @@ const (
 type Options struct {
 	Report report.Func // is told what goes wrong with single requests
 	// Known says whose connections strangers must not take the place of; nil: nobody's.
-	Known func(unixsocket.Peer) bool
+	Known func(unixhttp.Peer) bool
 }
 
 // Serve answers whoever connects until ctx ends. It closes the listener.
 func Serve(ctx context.Context, listener net.Listener, handler http.Handler, o Options) error {
 	open := &connections{most: maxConnections, known: o.Known}
 	if open.known == nil {
-		open.known = func(unixsocket.Peer) bool { return false }
+		open.known = func(unixhttp.Peer) bool { return false }
 	}
 	server := &http.Server{
 		Handler: handler, ReadTimeout: 5 * time.Second, WriteTimeout: 15 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
@@ -59,12 +59,12 @@ func Serve(ctx context.Context, listener net.Listener, handler http.Handler, o O
 type callerKey struct{}
 
 // Caller is the process that asks, from the context of its request. It is known at Unix sockets only.
-func Caller(ctx context.Context) (who unixsocket.Peer, known bool) {
-	who, known = ctx.Value(callerKey{}).(unixsocket.Peer)
+func Caller(ctx context.Context) (who unixhttp.Peer, known bool) {
+	who, known = ctx.Value(callerKey{}).(unixhttp.Peer)
 	return who, known
 }
 
 // WithCaller is the context of a request by a process.
-func WithCaller(ctx context.Context, who unixsocket.Peer) context.Context {
+func WithCaller(ctx context.Context, who unixhttp.Peer) context.Context {
 	return context.WithValue(ctx, callerKey{}, who)
 }

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/report"
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/unixhttp"
 )
 
 // patience bounds what a test waits for; a busy machine takes long.
@@ -162,10 +162,10 @@ func TestTheCallerIsKnownAtASocket(t *testing.T) {
 // Somebody who opens connections without end closes his own, and strangers close those of strangers.
 func TestConnectionsMakeRoomAmongTheirLike(t *testing.T) {
 	t.Parallel()
-	all := &connections{most: 4, known: func(p unixsocket.Peer) bool { return p.UID < 10 }}
+	all := &connections{most: 4, known: func(p unixhttp.Peer) bool { return p.UID < 10 }}
 	closed := make(map[string]bool)
 	open := func(name string, uid uint32) {
-		peer := unixsocket.Peer{UID: uid}
+		peer := unixhttp.Peer{UID: uid}
 		all.take(connection{Conn: conn{name, closed}, peer: &peer, known: all.known(peer)})
 	}
 	open("root", 0)

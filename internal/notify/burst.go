@@ -4,7 +4,7 @@ import (
 	"maps"
 	"time"
 
-	"custom-vault/internal/notice"
+	"custom-vault/internal/notify/notice"
 )
 
 // gatherFor is how long events that only repeat a message are gathered, before one message counts them.

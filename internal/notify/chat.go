@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"custom-vault/internal/notice"
+	"custom-vault/internal/notify/notice"
 )
 
 // slackErrors say what an error of chat.postMessage means

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/event"
-	"custom-vault/internal/notice"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/notify/notice"
+	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/publish"
-	"custom-vault/internal/report"
+	"custom-vault/internal/platform/report"
 )
 
 // Attempt is a message that was sent to a destination, or was to be.

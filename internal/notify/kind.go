@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"time"
 
-	"custom-vault/internal/notice"
-	"custom-vault/internal/secret"
+	"custom-vault/internal/notify/notice"
+	"custom-vault/internal/platform/secret"
 )
 
 // kind is what one kind of destination needs.

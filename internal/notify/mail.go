@@ -16,7 +16,7 @@ import (
 
 	"github.com/wneessen/go-mail"
 
-	"custom-vault/internal/notice"
+	"custom-vault/internal/notify/notice"
 )
 
 // sendMail sends a letter. Those about one incident are one conversation: they name the first one.

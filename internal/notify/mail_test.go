@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
 )
 
 // mailServer speaks SMTP (RFC 5321) with STARTTLS (RFC 3207), or with TLS from the beginning.

@@ -23,9 +23,9 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/publish"
 )
 
 // planted is in every secret of a destination. It must come out nowhere.

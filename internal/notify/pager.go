@@ -5,8 +5,8 @@ import (
 	"context"
 	"net/http"
 
-	"custom-vault/internal/event"
-	"custom-vault/internal/notice"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/notify/notice"
 )
 
 // resolved is the thread of an incident that was resolved at PagerDuty.

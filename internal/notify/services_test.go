@@ -10,8 +10,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/event"
-	"custom-vault/internal/notice"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/notify/notice"
 	"custom-vault/internal/outbox"
 )
 

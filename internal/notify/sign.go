@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/secret"
+	"custom-vault/internal/platform/secret"
 )
 
 // sign signs a request as Standard Webhooks 1.0 wants it, with each key

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/secret"
+	"custom-vault/internal/platform/secret"
 )
 
 // The values are those with which the libraries of Standard Webhooks test themselves

@@ -3,8 +3,8 @@ package notify
 import (
 	"context"
 
-	"custom-vault/internal/notice"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/notify/notice"
+	"custom-vault/internal/platform/smallfile"
 )
 
 // maxTemplate is the largest template, in bytes.

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/display"
-	"custom-vault/internal/notice"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/notify/notice"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/smallfile"
 )
 
 // maxAnswer is how much of an answer is read, in bytes.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"custom-vault/internal/notice"
-	"custom-vault/internal/secret"
+	"custom-vault/internal/notify/notice"
+	"custom-vault/internal/platform/secret"
 )
 
 // sendWebhook sends an event, signed: as a CloudEvent, or in the schema of OCSF.

@@ -6,8 +6,8 @@ package outbox
 import (
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
 )
 
 // Destination names where messages go. Each has a publisher of its own.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
 )
 
 // What is about one alert is known by its alert; all else is to be found again by what it tells.

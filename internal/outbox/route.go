@@ -3,7 +3,7 @@ package outbox
 import (
 	"slices"
 
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
 )
 
 // About is what a route goes by.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
 )
 
 func TestWhichEventsARouteTakes(t *testing.T) {

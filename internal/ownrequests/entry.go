@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/screen"
+	"custom-vault/internal/pipeline/screen"
 )
 
 // Bounds on what is read of a line, in bytes.

@@ -15,9 +15,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/report"
-	"custom-vault/internal/screen"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/smallfile"
 )
 
 // Bounds on what is kept. An audit record may come as late as this and still be known as ours.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/screen"
+	"custom-vault/internal/pipeline/screen"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)

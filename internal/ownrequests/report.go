@@ -1,6 +1,6 @@
 package ownrequests
 
-import "custom-vault/internal/report"
+import "custom-vault/internal/platform/report"
 
 // Status says whether requests can be written down and read. It is reported when that changes.
 type Status struct{ Err error } // nil: they can be again

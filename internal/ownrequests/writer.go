@@ -17,9 +17,9 @@ import (
 	"syscall"
 	"time"
 
-	"custom-vault/internal/report"
-	"custom-vault/internal/screen"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/smallfile"
 )
 
 // A segment is left for a new one when it is full or old, so that old ones can be removed.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/platform/wait"
 )
 
 // parse reads lines as alerts, on all processors, and leaves out those that are not ours.

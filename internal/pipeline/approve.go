@@ -3,11 +3,11 @@ package pipeline
 import (
 	"slices"
 
-	"custom-vault/internal/approval"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/report"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/response"
 )
 
 // TargetsOf are the clusters as plans need them.

@@ -9,12 +9,12 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/approval"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/unixsocket"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/respond/approval"
 )
 
 func asksPeople(cfg *config.Config) {
@@ -48,7 +48,7 @@ func (w *world) desk() *approval.Desk {
 
 func (w *world) answer(t *testing.T, a approval.Approval, yes bool) error {
 	t.Helper()
-	_, err := w.desk().Answer(t.Context(), unixsocket.Peer{Login: unixsocket.NoLogin}, a.ID, yes, "")
+	_, err := w.desk().Answer(t.Context(), unixhttp.Peer{Login: unixhttp.NoLogin}, a.ID, yes, "")
 	return err
 }
 

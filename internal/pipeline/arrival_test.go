@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 )
 
 // An alert is as old as it was when it could first be read. What it waits then is no reason not to act on it.

@@ -15,10 +15,10 @@ import (
 
 	_ "modernc.org/sqlite"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vaultlookup"
 )

@@ -3,10 +3,10 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/observe"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // Dated tells by how much an audit record of a cluster's agent is dated ahead, where that is more than is accepted.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 )
 
 // by are records that a clock has dated which runs ahead.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/store"
 )
 

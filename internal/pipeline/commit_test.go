@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/store"
 )
 

@@ -4,12 +4,12 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/grounds"
-	"custom-vault/internal/report"
-	"custom-vault/internal/response"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store/grounds"
 )
 
 // decide asks rules and guards, and groups what belongs together.

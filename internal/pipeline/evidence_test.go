@@ -10,8 +10,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 )
 
 // reads are audit records of one token's reads, by the time that Vault gives them.

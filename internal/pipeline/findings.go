@@ -3,8 +3,8 @@ package pipeline
 import (
 	"encoding/json"
 
-	"custom-vault/internal/observe"
-	"custom-vault/internal/report"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/platform/report"
 	"custom-vault/internal/store"
 )
 

@@ -3,7 +3,7 @@ package pipeline
 import (
 	"testing"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 )
 
 // The first of two signals was found before a restart. They justify together what neither does alone, all the same.

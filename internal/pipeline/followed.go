@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/incident"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
 )
 
 // followAgain is how long after one seal by others that is followed another one can be told apart.

@@ -3,7 +3,7 @@ package pipeline
 import (
 	"testing"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 func TestASealWithoutAPlanIsNotCountedToOurs(t *testing.T) {

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/queuesocket"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/notify/analysisd"
 )
 
 // FuzzLine: whatever line a source gives, it is told of under exactly one outcome, and an alert that goes through all
@@ -59,8 +59,8 @@ func checkDecided(t *testing.T, d Decided) {
 	if err != nil || len(body) > event.MaxBody || !json.Valid(body) {
 		t.Fatalf("an event of %d bytes: %v", len(body), err)
 	}
-	agent := queuesocket.AgentRef{ID: d.Event.Agent.ID, Name: d.Event.Agent.Name, IP: d.Event.Agent.IP}
-	if frame, err := queuesocket.Frame(agent, body, queuesocket.Escaped); err != nil && !errors.Is(err, queuesocket.ErrAgentID) || len(frame) > wazuh.MaxMessage {
+	agent := analysisd.AgentRef{ID: d.Event.Agent.ID, Name: d.Event.Agent.Name, IP: d.Event.Agent.IP}
+	if frame, err := analysisd.Frame(agent, body, analysisd.Escaped); err != nil && !errors.Is(err, analysisd.ErrAgentID) || len(frame) > wazuh.MaxMessage {
 		t.Errorf("a frame of %d bytes: %v", len(frame), err)
 	}
 	if _, err := d.row(""); err != nil {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/respond/ledger"
 )
 
 // maxHeld is how many acts that were not taken the ledger gets within an hour: it is kept for years, and an attacker

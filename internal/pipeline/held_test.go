@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/respond/ledger"
 )
 
 func observing(cfg *config.Config) { cfg.Decide.Seal = config.ModeObserve }

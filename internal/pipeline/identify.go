@@ -8,9 +8,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"custom-vault/internal/screen"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/vaultlookup"
-	"custom-vault/internal/wait"
 )
 
 // Bounds on how long alerts that only inform keep the pipeline waiting for Vault. What is not known by then comes from

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
 )
 
 // The text of a policy stands hashed in the record. Somebody finds out what it is before the rules look, but not for a

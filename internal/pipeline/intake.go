@@ -3,7 +3,7 @@ package pipeline
 import (
 	"context"
 
-	"custom-vault/internal/follow"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // read reads a source, and parses ahead. What the pipeline has not taken yet is held, and what comes meanwhile is

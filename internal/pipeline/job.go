@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/incident"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/report"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
 	"custom-vault/internal/store"
 )
 

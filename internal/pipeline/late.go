@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/event"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/store"
 )
 

@@ -10,12 +10,12 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/vaultlookup"
 )
 

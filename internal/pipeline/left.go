@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/store"
 )
 

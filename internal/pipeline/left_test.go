@@ -9,9 +9,9 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/respond/response"
 )
 
 // readsAt are ten reads by an accessor at a second of the minute in which lineOf's are.

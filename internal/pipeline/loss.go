@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/observe"
 )
 
 // trackLosses hands the audit records of the sources to the tracker, our own requests too.

@@ -4,9 +4,9 @@ import (
 	"io"
 	"time"
 
+	"custom-vault/internal/domain/loss"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/foreign"
-	"custom-vault/internal/loss"
-	"custom-vault/internal/observe"
 	"custom-vault/internal/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/observe"
 )
 
 // later is a source that gives nothing before something has begun.

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/report"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
 )
 
 // misuse is what is remembered of somebody else who uses one of our tokens at a cluster. It belongs to the pipeline's

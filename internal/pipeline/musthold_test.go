@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/response"
-	"custom-vault/internal/rules"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vaultlookup"
 )
 

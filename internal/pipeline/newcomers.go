@@ -3,12 +3,12 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/pipeline/screen"
 )
 
 // Bounds on events about actors that were not seen before that day, and of whom only a token or an address is known:

@@ -9,8 +9,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/vaultlookup"
 )
 

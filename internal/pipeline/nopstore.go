@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 

@@ -3,9 +3,9 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/declared"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/observe"
 )
 
 // observe counts what the subject did to its cluster. A record of which a part is missing is no act that is counted,

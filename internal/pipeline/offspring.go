@@ -3,15 +3,15 @@ package pipeline
 import (
 	"strings"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/lockout"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 )
 
 // offspring is what the actor of an alert got with its token. When that is revoked, it has to end, too.
-func (d *Decided) offspring() []lockout.Offspring {
+func (d *Decided) offspring() []revoke.Offspring {
 	record := d.Alert.Record
 	if record == nil || record.Cut || record.Outcome() != alert.Done || record.Login() || d.Cluster == "" || d.Foreign() {
 		return nil
@@ -20,12 +20,12 @@ func (d *Decided) offspring() []lockout.Offspring {
 	if parent == "" {
 		return nil
 	}
-	made := lockout.Offspring{Cluster: d.Cluster, Parent: parent, At: record.Time}
+	made := revoke.Offspring{Cluster: d.Cluster, Parent: parent, At: record.Time}
 	if lease := record.Response.LeaseID; lease != "" {
 		made.Child, made.Lease = lease, true
-		return []lockout.Offspring{made}
+		return []revoke.Offspring{made}
 	}
-	var all []lockout.Offspring
+	var all []revoke.Offspring
 	for _, child := range []string{record.Response.AuthAccessor, record.Response.WrapAccessor, record.Response.WrappedAccessor} {
 		if child != "" && child != parent && !strings.Contains(record.Path, "/renew") {
 			made.Child = child
@@ -47,7 +47,7 @@ func (d *Decided) replacement() []store.Memory {
 
 // whom is whose access a response could take away, and on which machine it was used.
 func (d *Decided) whom() response.Whom {
-	whom := lockout.WhomOf(d.Identity)
+	whom := revoke.WhomOf(d.Identity)
 	whom.Host = d.Input.State.Host
 	return whom
 }

@@ -3,12 +3,12 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/foreign"
-	"custom-vault/internal/report"
+	"custom-vault/internal/platform/report"
 )
 
 // splitForeign sets lines apart that look like Vault's and come from no source. They are not looked up, in Vault or in

@@ -10,12 +10,12 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/foreign"
-	"custom-vault/internal/response"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/respond/response"
 )
 
 // from is the line with another place that it came from.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/foreign"
-	"custom-vault/internal/report"
+	"custom-vault/internal/platform/report"
 )
 
 // foreignPlan is a plan that this daemon did not issue, and the alert that tells of it.

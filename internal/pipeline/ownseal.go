@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/report"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/response"
 )
 
 // Bounds on the time between a plan of ours and the lines that tell of its sealing: clocks differ, and an order may be

@@ -8,10 +8,10 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/response"
 )
 
 // sealedLines are the alerts that a seal leads to: the sealer's request, Vault's own words, the sealer's report.

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/vaultlookup"
 )
 

@@ -11,20 +11,20 @@ import (
 
 	"github.com/maypok86/otter/v2"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/follow"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/observe"
-	"custom-vault/internal/report"
-	"custom-vault/internal/response"
-	"custom-vault/internal/screen"
-	"custom-vault/internal/sealwatch"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/sealwatch"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // Store is what the pipeline needs of the state.

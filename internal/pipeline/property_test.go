@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 )
 
 // However the same lines are split into batches, however often each comes, by whichever way, and however often a commit

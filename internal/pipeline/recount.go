@@ -3,7 +3,7 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 )
 
 // maxFired bounds the tokens for which it is remembered when a frequency rule last fired.

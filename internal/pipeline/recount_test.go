@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
 )
 
 // readsUncounted are requests of one token for which analysisd raises 100611 only, as it does on a busy manager.

@@ -3,10 +3,10 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/event"
-	"custom-vault/internal/report"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
 )
 
 // What the pipeline reports, from several goroutines. Each alert and event is reported once, when it is decided on,

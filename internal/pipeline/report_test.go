@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
 )
 
 // witness counts what is reported to it.

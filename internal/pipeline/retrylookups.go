@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/vaultlookup"
 )
 

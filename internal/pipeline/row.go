@@ -6,10 +6,10 @@ import (
 
 	"github.com/goccy/go-json"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/grounds"
-	"custom-vault/internal/report"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/report"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/grounds"
 )
 
 // rowKind says what becomes of a decided alert's row.

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
 )
 
 // fill gives most of the exported fields of a value something.

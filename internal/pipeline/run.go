@@ -7,11 +7,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"custom-vault/internal/event"
-	"custom-vault/internal/follow"
-	"custom-vault/internal/observe"
-	"custom-vault/internal/report"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // Source gives batches of lines, in order, each with the bookmark behind it. Next waits until there is something.

@@ -12,9 +12,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/vaultlookup"
 )
 

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/observe"
-	"custom-vault/internal/sealwatch"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/vault/sealwatch"
 )
 
 // recordSeals hands on what a batch says of sealing, before anything of the batch is decided: an alert may stand before

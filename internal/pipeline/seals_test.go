@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/follow"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/sealwatch"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wait"
+	"custom-vault/internal/vault/sealwatch"
+	"custom-vault/internal/wazuh/follow"
 )
 
 // told believes of every request to seal that it was granted and undone.

@@ -6,15 +6,15 @@ import (
 	"errors"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/halt"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/response"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/response"
 )
 
 // snapshot is what was known just before a batch was decided. It is kept up to date while the batch is.

@@ -3,14 +3,14 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/observe"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline/screen"
 )
 
 // An alert is one value that grows from stage to stage. Each stage takes what the one before gave, so that its

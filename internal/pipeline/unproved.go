@@ -3,7 +3,7 @@ package pipeline
 import (
 	"slices"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 )
 
 // maxUnproved is how many alerts wait for proof; the oldest are given up first.

@@ -5,14 +5,14 @@ import (
 	"encoding/json"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/observe"
-	"custom-vault/internal/report"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/platform/report"
 	"custom-vault/internal/store"
 )
 

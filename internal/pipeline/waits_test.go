@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 )
 
 // restart ends the process: what follows knows only what is in the store.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"custom-vault/internal/sealing"
+	"custom-vault/internal/respond/sealer"
 )
 
 // Verdicts of a node in a drill's report.
@@ -14,7 +14,7 @@ const (
 )
 
 // Report turns what was found about a node and its host into the level and text of one line.
-func Report(node string, found []Finding) (sealing.Level, string) {
+func Report(node string, found []Finding) (sealer.Level, string) {
 	var bad, doubtful []string
 	for _, f := range found {
 		switch {
@@ -26,11 +26,11 @@ func Report(node string, found []Finding) (sealing.Level, string) {
 		}
 	}
 	if !WouldSeal(node, found) {
-		return sealing.Unready, wouldNotSeal + strings.Join(bad, "; ")
+		return sealer.Unready, wouldNotSeal + strings.Join(bad, "; ")
 	}
 	text := wouldSeal
 	if len(doubtful) > 0 {
 		text += fmt.Sprintf(" (%s)", strings.Join(doubtful, "; "))
 	}
-	return sealing.Drill, text
+	return sealer.Drill, text
 }

@@ -7,16 +7,16 @@ import (
 	"io/fs"
 	"sync"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/halt"
-	"custom-vault/internal/sealing"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/sealer"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // Host looks at what all nodes of this host need: how orders are told from forged ones, where reports go, and where
 // obeyed orders are noted. The last two keep no Vault open.
-func Host(cfg sealing.Config) []Finding {
+func Host(cfg sealer.Config) []Finding {
 	found := []Finding{orders(cfg)}
 	if halted, _ := halt.On(cfg.HaltFile); halted {
 		found = append(found, Finding{About: "halt", Verdict: Bad, Found: "somebody has halted this host", Remedy: "remove " + cfg.HaltFile})
@@ -25,7 +25,7 @@ func Host(cfg sealing.Config) []Finding {
 		about, good, remedy string
 		err                 error
 	}{
-		{"report", "the report file can be written", "the manager does not hear what became of an order", sealing.CheckReport(cfg.ReportFile)},
+		{"report", "the report file can be written", "the manager does not hear what became of an order", sealer.CheckReport(cfg.ReportFile)},
 		{"memory", "the orders that were obeyed are remembered", "an order that comes twice is obeyed twice", checkMemory(cfg.MemoryDir)},
 	} {
 		if f.err != nil {
@@ -39,7 +39,7 @@ func Host(cfg sealing.Config) []Finding {
 
 // Peers looks whether the other nodes of the cluster can be asked. Without their answer nobody knows that a standby
 // will never lead.
-func Peers(ctx context.Context, cfg sealing.Config) []Finding {
+func Peers(ctx context.Context, cfg sealer.Config) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()
 	found := make([]Finding, len(cfg.Peers))
@@ -48,7 +48,7 @@ func Peers(ctx context.Context, cfg sealing.Config) []Finding {
 		peers.Go(func() {
 			found[i] = Finding{About: "peer " + peer.Address, Verdict: Good, Found: "it answers"}
 			if err := askPeer(ctx, cfg, peer); err != nil {
-				why, remedy := sealing.Explain(err)
+				why, remedy := sealer.Explain(err)
 				found[i].Verdict, found[i].Found, found[i].Remedy = Doubtful, why, remedy
 			}
 		})
@@ -57,8 +57,8 @@ func Peers(ctx context.Context, cfg sealing.Config) []Finding {
 	return found
 }
 
-func askPeer(ctx context.Context, cfg sealing.Config, peer sealing.Peer) error {
-	client, err := vaultclient.New(cfg.ClientOf(sealing.Node{Address: peer.Address, ServerName: peer.ServerName}, secret.Text{}))
+func askPeer(ctx context.Context, cfg sealer.Config, peer sealer.Peer) error {
+	client, err := vaultclient.New(cfg.ClientOf(sealer.Node{Address: peer.Address, ServerName: peer.ServerName}, secret.Text{}))
 	if err != nil {
 		return err
 	}
@@ -68,11 +68,11 @@ func askPeer(ctx context.Context, cfg sealing.Config, peer sealing.Peer) error {
 }
 
 // orders tells whether an order of the manager would be obeyed.
-func orders(cfg sealing.Config) Finding {
+func orders(cfg sealer.Config) Finding {
 	f := Finding{About: "orders", Verdict: Good}
 	keys, err := cfg.PublicKeys()
 	if err == nil {
-		_, err = sealing.OwnAgent() // without its id, a signed order is refused
+		_, err = sealer.OwnAgent() // without its id, a signed order is refused
 		if err != nil {
 			f.Verdict, f.Found = Bad, err.Error()
 			return f
@@ -82,9 +82,9 @@ func orders(cfg sealing.Config) Finding {
 	switch {
 	case err == nil:
 		f.Found = fmt.Sprintf("signatures are checked with %s, and unsigned orders: %s", display.Count(len(keys), "key"), cfg.Unsigned)
-	case cfg.Unsigned == sealing.Refuse && missing:
+	case cfg.Unsigned == sealer.Refuse && missing:
 		f.Verdict, f.Found, f.Remedy = Bad, "every order is refused, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
-	case cfg.Unsigned == sealing.Refuse:
+	case cfg.Unsigned == sealer.Refuse:
 		f.Verdict, f.Found = Bad, "every order is refused: "+err.Error()
 	case missing:
 		f.Verdict, f.Found, f.Remedy = Doubtful, "nobody's orders are refused, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
@@ -95,7 +95,7 @@ func orders(cfg sealing.Config) Finding {
 }
 
 func checkMemory(dir string) error {
-	memory, err := sealing.OpenMemory(dir)
+	memory, err := sealer.OpenMemory(dir)
 	if err != nil {
 		return err
 	}

@@ -5,14 +5,14 @@ import (
 	"slices"
 	"sync"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/sealing"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/respond/sealer"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // Nodes looks at every node at once. What it finds about one node stands together, in the order of the configuration.
-func Nodes(ctx context.Context, cfg sealing.Config) []Finding {
+func Nodes(ctx context.Context, cfg sealer.Config) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()
 	found := make([][]Finding, len(cfg.Nodes))
@@ -38,7 +38,7 @@ func (l *inspection) say(about string, verdict Verdict, found, remedy string) {
 	l.found = append(l.found, Finding{Node: l.node, About: about, Verdict: verdict, Found: found, Remedy: remedy})
 }
 
-func (l *inspection) at(ctx context.Context, cfg sealing.Config, node sealing.Node) {
+func (l *inspection) at(ctx context.Context, cfg sealer.Config, node sealer.Node) {
 	token, tokenErr := secret.ReadFile(cfg.TokenFile)
 	client, err := vaultclient.New(cfg.ClientOf(node, token))
 	if err != nil {
@@ -49,7 +49,7 @@ func (l *inspection) at(ctx context.Context, cfg sealing.Config, node sealing.No
 	status, err := client.SealStatus(ctx)
 	switch {
 	case err != nil:
-		why, remedy := sealing.Explain(err)
+		why, remedy := sealer.Explain(err)
 		l.say("vault", Bad, why, remedy)
 	case status.Sealed:
 		l.say("vault", Good, "it is sealed already", "")
@@ -62,27 +62,27 @@ func (l *inspection) at(ctx context.Context, cfg sealing.Config, node sealing.No
 		l.say("seal", Good, "auto-unseal: it is unsealed again when somebody restarts its service", "")
 	}
 	switch {
-	case tokenErr != nil && cfg.AppRole != (sealing.AppRole{}):
+	case tokenErr != nil && cfg.AppRole != (sealer.AppRole{}):
 		l.say("token", Doubtful, "there has to be a login first: "+tokenErr.Error(), "run vault-seal renew")
 	case tokenErr != nil:
 		l.say("token", Bad, tokenErr.Error(), "")
 	case err != nil || status.Sealed:
 		l.say("token", Doubtful, "whether it is valid cannot be seen now", "")
 	default:
-		l.atToken(ctx, client, cfg.AppRole != (sealing.AppRole{}))
+		l.atToken(ctx, client, cfg.AppRole != (sealer.AppRole{}))
 	}
 }
 
 // atRole looks whether the node leads its cluster: Vault seals no other.
-func (l *inspection) atRole(ctx context.Context, client *vaultclient.Client, node sealing.Node, status vaultclient.SealStatus) {
+func (l *inspection) atRole(ctx context.Context, client *vaultclient.Client, node sealer.Node, status vaultclient.SealStatus) {
 	leader, err := client.Leader(ctx)
 	l.judgeRole(node, status, leader, err)
 }
 
-func (l *inspection) judgeRole(node sealing.Node, status vaultclient.SealStatus, leader vaultclient.Leader, err error) {
+func (l *inspection) judgeRole(node sealer.Node, status vaultclient.SealStatus, leader vaultclient.Leader, err error) {
 	switch {
 	case err != nil:
-		why, remedy := sealing.Explain(err)
+		why, remedy := sealer.Explain(err)
 		l.say("role", Doubtful, "whether it leads its cluster is not known: "+why, remedy)
 	case leader.HAEnabled && !leader.IsSelf && node.Service == nil && status.StorageType == "raft" && !status.StandbyReads():
 		l.say("role", Bad, "it is a standby without a service: Vault refuses to seal the nodes that are left without a quorum",
@@ -97,7 +97,7 @@ func (l *inspection) judgeRole(node sealing.Node, status vaultclient.SealStatus,
 }
 
 // atService looks whether the service is the right one: Vault answers, so it should run.
-func (l *inspection) atService(ctx context.Context, node sealing.Node) {
+func (l *inspection) atService(ctx context.Context, node sealer.Node) {
 	if node.Service == nil {
 		return
 	}
@@ -114,7 +114,7 @@ func (l *inspection) atService(ctx context.Context, node sealing.Node) {
 
 // atToken looks whether the token lives, for how long, and whether it may seal.
 func (l *inspection) atToken(ctx context.Context, client *vaultclient.Client, appRole bool) {
-	lifetime, err := sealing.TokenLifetime(ctx, client)
+	lifetime, err := sealer.TokenLifetime(ctx, client)
 	switch {
 	case vaultclient.Classify(err) == vaultclient.OwnTokenInvalid && appRole:
 		l.say("token", Doubtful, "it is not valid, so there has to be a login first", "run vault-seal renew")
@@ -149,7 +149,7 @@ func (l *inspection) failed(about, question string, err error) {
 	case vaultclient.NotPermitted:
 		l.say(about, Bad, "the token may not ask about itself ("+question+")", "write the policy wazuh-seal of this release into Vault")
 	default:
-		why, remedy := sealing.Explain(err)
+		why, remedy := sealer.Explain(err)
 		l.say(about, Bad, why, remedy)
 	}
 }

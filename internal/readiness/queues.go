@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/ossecconf"
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/wazuh/ossecconf"
 )
 
 // Sizes of logcollector's output queue, in lines: Wazuh's default, and what the package sets.

@@ -5,23 +5,23 @@ import (
 	"path/filepath"
 	"testing"
 
-	"custom-vault/internal/sealing"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/respond/sealer"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 func TestARaftStandbyNeedsItsService(t *testing.T) {
 	for _, c := range []struct {
 		status  vaultclient.SealStatus
-		service *sealing.Service
+		service *sealer.Service
 		want    bool
 	}{
 		{vaultclient.SealStatus{StorageType: "raft"}, nil, false},
-		{vaultclient.SealStatus{StorageType: "raft"}, &sealing.Service{}, true},
+		{vaultclient.SealStatus{StorageType: "raft"}, &sealer.Service{}, true},
 		{vaultclient.SealStatus{StorageType: "consul"}, nil, true},
 		{vaultclient.SealStatus{StorageType: "raft", OpenBao: true}, nil, true},
 	} {
 		l := inspection{node: "n"}
-		l.judgeRole(sealing.Node{Service: c.service}, c.status, vaultclient.Leader{HAEnabled: true}, nil)
+		l.judgeRole(sealer.Node{Service: c.service}, c.status, vaultclient.Leader{HAEnabled: true}, nil)
 		if WouldSeal("n", l.found) != c.want {
 			t.Errorf("%+v: %v", c, l.found)
 		}

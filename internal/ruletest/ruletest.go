@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"custom-vault/internal/display"
-	"custom-vault/internal/replay"
-	"custom-vault/internal/rules"
-	"custom-vault/internal/smallfile"
-	"custom-vault/internal/strictyaml"
+	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/pipeline/replay"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // maxAlerts bounds a file of recorded alerts, in bytes.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/ledger"
 )
 
 func TestAnAnswerFromBeforeOrDuringAWriteIsNotUsedAfterIt(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/approval"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/response"
 )
 
 const insertApproval = `INSERT INTO approvals (id, cluster, action, subject, state, asked, deadline, ended, detail)

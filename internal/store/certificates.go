@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/response"
 )
 
 // certificates is the kind of memory that holds what is certified, by the id of the plan.

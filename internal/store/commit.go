@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/approval"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/ledger"
-	"custom-vault/internal/lockout"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 )
 
 // Alert is what the store keeps of an alert.
@@ -62,7 +62,7 @@ type Commit struct {
 	Settled   []alert.Key // suspects that were judged
 	Waits     []Wait
 	Memories  []Memory
-	Offspring []lockout.Offspring
+	Offspring []revoke.Offspring
 	Entries   []ledger.Entry // for the ledger, beside those that intents bring along
 }
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/response"
 )
 
 func TestFaultsAreReplacedAsAWhole(t *testing.T) {

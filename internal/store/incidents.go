@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/incident"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/respond/ledger"
 )
 
 // Reader reads the open store.

@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // Reader reads the store of a daemon that may run. It takes no lock, and writes nothing.

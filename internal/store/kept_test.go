@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // The programs are new, and the daemon was not restarted yet.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // knownAtOnce is how many keys selectKnown asks about. The number is fixed, so that the query is prepared once.

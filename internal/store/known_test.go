@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // undated are alerts about which only the database can answer.

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 )
 
 // LastPlans returns the plan of an action that ended last at each cluster. Reopened is when the cluster was first met

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/respond/ledger"
 )
 
 const (

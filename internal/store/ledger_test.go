@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/respond/ledger"
 )
 
 // entriesOf tells the kinds of the entries that the store's ledger has about an incident.

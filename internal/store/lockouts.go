@@ -7,14 +7,14 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/ledger"
-	"custom-vault/internal/lockout"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 )
 
 // offspring keeps what was made with tokens.
-func (w *transaction) offspring(all []lockout.Offspring) error {
+func (w *transaction) offspring(all []revoke.Offspring) error {
 	for _, o := range all {
 		if err := w.exec(`INSERT INTO offspring (cluster, parent, child, lease, at) VALUES ($1,$2,$3,$4,$5) ON CONFLICT DO NOTHING`,
 			o.Cluster, o.Parent, o.Child, bit(o.Lease), millis(o.At)); err != nil {
@@ -25,13 +25,13 @@ func (w *transaction) offspring(all []lockout.Offspring) error {
 }
 
 // OffspringOf gives what was made with any of the tokens, the oldest first.
-func (s *Store) OffspringOf(ctx context.Context, cluster string, accessors ...string) (all []lockout.Offspring, err error) {
+func (s *Store) OffspringOf(ctx context.Context, cluster string, accessors ...string) (all []revoke.Offspring, err error) {
 	for chunk := range slices.Chunk(accessors, knownAtOnce) {
 		args := []any{cluster}
 		for _, accessor := range chunk {
 			args = append(args, accessor)
 		}
-		some, err := list(ctx, s, "what was made with a token", func(o *lockout.Offspring) []any {
+		some, err := list(ctx, s, "what was made with a token", func(o *revoke.Offspring) []any {
 			return []any{&o.Cluster, &o.Parent, &o.Child, &o.Lease, (*unixMillis)(&o.At)}
 		}, `SELECT cluster, parent, child, lease, at FROM offspring WHERE cluster=$1 AND parent IN (`+placesFrom(2, len(chunk))+`) ORDER BY at, child`, args...)
 		if err != nil {
@@ -43,11 +43,11 @@ func (s *Store) OffspringOf(ctx context.Context, cluster string, accessors ...st
 }
 
 // KeepDisabled keeps that an entity is disabled, or is about to be.
-func (s *Store) KeepDisabled(ctx context.Context, d lockout.Disabled) error {
+func (s *Store) KeepDisabled(ctx context.Context, d revoke.Disabled) error {
 	return s.write(ctx, func(w *transaction) error { return w.keepDisabled(d) })
 }
 
-func (w *transaction) keepDisabled(d lockout.Disabled) error {
+func (w *transaction) keepDisabled(d revoke.Disabled) error {
 	detail, err := json.Marshal(d)
 	if err == nil {
 		err = w.exec(`INSERT INTO disabled (plan, cluster, entity, until, ended, detail) VALUES ($1,$2,$3,$4,$5,$6)
@@ -61,7 +61,7 @@ func (w *transaction) keepDisabled(d lockout.Disabled) error {
 }
 
 // EndDisabled keeps what became of an entity that was disabled, with the event and the entry that tell it.
-func (s *Store) EndDisabled(ctx context.Context, d lockout.Disabled, at time.Time, entry ledger.Entry, events ...outbox.Message) error {
+func (s *Store) EndDisabled(ctx context.Context, d revoke.Disabled, at time.Time, entry ledger.Entry, events ...outbox.Message) error {
 	return s.write(ctx, func(w *transaction) error {
 		if err := w.keepDisabled(d); err != nil {
 			return err
@@ -75,13 +75,13 @@ func (s *Store) EndDisabled(ctx context.Context, d lockout.Disabled, at time.Tim
 
 // Disabled gives the entities that custom-vault has disabled and nobody has enabled since, the first to be enabled
 // first, and besides what became of the one of a plan.
-func (s *Store) Disabled(ctx context.Context, plan string) ([]lockout.Disabled, error) {
+func (s *Store) Disabled(ctx context.Context, plan string) ([]revoke.Disabled, error) {
 	details, err := list(ctx, s, "disabled entities", func(detail *string) []any { return []any{detail} },
 		`SELECT detail FROM disabled WHERE ended=0 OR plan=$1 ORDER BY until, plan`, plan)
 	if err != nil {
 		return nil, err
 	}
-	all := make([]lockout.Disabled, len(details))
+	all := make([]revoke.Disabled, len(details))
 	for i, detail := range details {
 		if err := json.Unmarshal([]byte(detail), &all[i]); err != nil {
 			return nil, fmt.Errorf("read a disabled entity: %w", err)

@@ -6,20 +6,20 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/ledger"
-	"custom-vault/internal/lockout"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 )
 
 func TestWhatWasMadeWithATokenIsFound(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, folder(t))
-	made := []lockout.Offspring{
+	made := []revoke.Offspring{
 		{Cluster: "prod", Parent: "a", Child: "b", At: now}, {Cluster: "prod", Parent: "b", Child: "c", At: now.Add(time.Second)},
 		{Cluster: "prod", Parent: "b", Child: "database/creds/x/1", Lease: true, At: now.Add(2 * time.Second)},
 	}
-	elsewhere := lockout.Offspring{Cluster: "staging", Parent: "a", Child: "d", At: now}
+	elsewhere := revoke.Offspring{Cluster: "staging", Parent: "a", Child: "d", At: now}
 	for range 2 { // a line that comes twice
 		if err := s.Commit(t.Context(), Commit{At: now, Offspring: append(made, elsewhere)}); err != nil {
 			t.Fatal(err)
@@ -27,7 +27,7 @@ func TestWhatWasMadeWithATokenIsFound(t *testing.T) {
 	}
 	for _, c := range []struct {
 		of   []string
-		want []lockout.Offspring
+		want []revoke.Offspring
 	}{{nil, nil}, {[]string{"z"}, nil}, {[]string{"a"}, made[:1]}, {[]string{"b", "a"}, made}} {
 		got, err := s.OffspringOf(t.Context(), "prod", c.of...)
 		if diff := cmp.Diff(c.want, got); err != nil || diff != "" {
@@ -41,9 +41,9 @@ func TestWhoIsDisabledIsKeptUntilThatEnds(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	s := openIn(t, dir)
-	late := lockout.Disabled{Plan: "plan-2", Cluster: "prod", Entity: "e-2", Until: now.Add(2 * time.Hour), Changed: "x"}
-	soon := lockout.Disabled{Plan: "plan-1", Cluster: "prod", Entity: "e-1", Name: "bob", Until: now.Add(time.Hour)}
-	for _, d := range []lockout.Disabled{late, soon} {
+	late := revoke.Disabled{Plan: "plan-2", Cluster: "prod", Entity: "e-2", Until: now.Add(2 * time.Hour), Changed: "x"}
+	soon := revoke.Disabled{Plan: "plan-1", Cluster: "prod", Entity: "e-1", Name: "bob", Until: now.Add(time.Hour)}
+	for _, d := range []revoke.Disabled{late, soon} {
 		if err := s.KeepDisabled(t.Context(), d); err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +52,7 @@ func TestWhoIsDisabledIsKeptUntilThatEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = openIn(t, dir)
-	wants := func(plan string, want ...lockout.Disabled) {
+	wants := func(plan string, want ...revoke.Disabled) {
 		t.Helper()
 		if got, err := s.Disabled(t.Context(), plan); err != nil || cmp.Diff(want, got) != "" {
 			t.Errorf("%+v, %v", got, err)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/loss"
+	"custom-vault/internal/domain/loss"
 )
 
 // losses is the kind of memory under which lost audit records are kept.

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/response"
 )
 
 // schema/0001.sql makes the tables of an empty database, and each later file leads from the schema before it to the

@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/response"
 )
 
 func ask(t *testing.T, db *sql.DB, query string) []string {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/publish"
 )
 
 var _ publish.Outbox = Outbox{}

@@ -14,7 +14,7 @@ import (
 	"modernc.org/sqlite"
 	sqlite3 "modernc.org/sqlite/lib"
 
-	"custom-vault/internal/wait"
+	"custom-vault/internal/platform/wait"
 )
 
 // ErrLocked says that another process owns the store.

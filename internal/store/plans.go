@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/order"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/order"
+	"custom-vault/internal/respond/response"
 )
 
 // How an intent ends.

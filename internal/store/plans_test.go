@@ -12,9 +12,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/response"
 )
 
 func keepIntent(t testing.TB, s *Store, id, cluster string, severity int, at time.Time) response.Intent {

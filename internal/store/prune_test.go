@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/response"
 )
 
 // forgetAll takes steps until nothing older is left, and counts rows by their table.

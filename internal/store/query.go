@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
 )
 
 // query asks the reader. A prepared query is not broken off when ctx ends: it takes microseconds, and to watch ctx

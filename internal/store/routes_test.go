@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/event"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/outbox"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/response"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/response"
 )
 
 // SealingPlan returns the plan under which a cluster was being sealed within a span of time; of several the last. ok is

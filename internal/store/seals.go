@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"custom-vault/internal/sealwatch"
+	"custom-vault/internal/vault/sealwatch"
 )
 
 // KeepSeals keeps when witnesses said that something was sealed; of each the last time.

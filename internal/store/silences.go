@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/ledger"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/ledger"
 )
 
 // Errors of silences.

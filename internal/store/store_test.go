@@ -13,13 +13,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/approval"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/lockout"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -64,7 +64,7 @@ func commitOf(id string) Commit {
 		}},
 		Suspects:  []Suspect{{Key: keyOf("suspect-" + id), Until: now, Alert: "{}"}},
 		Memories:  []Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
-		Offspring: []lockout.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
+		Offspring: []revoke.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // Suspect is an alert about a request with our own token that waits for the id of an answer of ours.

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // transaction is one write under way.

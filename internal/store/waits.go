@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // Wait is an alert that was decided on and may be decided again.

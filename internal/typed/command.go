@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"custom-vault/internal/strictyaml"
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // Suggest has a command, and all below it, say what somebody may have meant who typed an unknown command or flag.

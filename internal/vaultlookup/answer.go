@@ -3,8 +3,8 @@ package vaultlookup
 import (
 	"time"
 
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // tokenOf reads the data of lookup-accessor, and of lookup-self, which has the same fields.

@@ -18,11 +18,11 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/test/vaultfake"
 
 	"github.com/maypok86/otter/v2"

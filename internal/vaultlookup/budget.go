@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // Purpose says what a question to Vault is for. The zero value is for an alert that only informs.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )

@@ -4,8 +4,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
 
 	"github.com/maypok86/otter/v2"
 )

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // MaxAnswer is the size in bytes up to which the list of all aliases is read: about 45,000 of them.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/test/vaultfake"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 
 	"github.com/maypok86/otter/v2"
 )

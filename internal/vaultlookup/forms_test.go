@@ -7,7 +7,7 @@ import (
 	"os"
 	"testing"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // testdata/forms.jsonl.gz are alerts of the pack about records in every form that is understood, whole and cut, and who

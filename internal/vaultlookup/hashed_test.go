@@ -5,9 +5,9 @@ import (
 	"errors"
 	"testing"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // book is an Index that knows some hashes, and finds others for those who wait.

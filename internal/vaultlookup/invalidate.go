@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 )
 
 // ForgetAccessor makes the next Resolve ask anew about an accessor, raw or hashed. Answers about others that are on

@@ -8,7 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"custom-vault/internal/secret"
+	"custom-vault/internal/platform/secret"
 )
 
 // maxKey bounds what is looked up, in bytes: a hashed accessor has 76.

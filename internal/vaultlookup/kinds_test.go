@@ -4,8 +4,8 @@ import (
 	"context"
 	"testing"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
 )
 
 // jwt is an alert about a caller that sends a JWT with each request, and an agent that acts for her.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // Lookup answers for one accessor, hashed accessor or entity id, past the cache. The identity holds what is known even

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // notConfigured is why there is no answer where a token or an entity belongs to a namespace that we may not ask in.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )

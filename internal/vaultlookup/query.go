@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
 )
 
 // query is what a record gives to ask Vault about.

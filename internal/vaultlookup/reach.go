@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // Place is a path whose capabilities give a token power. A policy's wildcard is seen by asking for a name that nobody

@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 
 	"golang.org/x/sync/singleflight"
 )

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 

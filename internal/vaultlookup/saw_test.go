@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/alert"
+	"custom-vault/internal/domain/alert"
 
 	"custom-vault/test/testbed"
 )

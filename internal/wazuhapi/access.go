@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/wait"
+	"custom-vault/internal/platform/wait"
 )
 
 // Right allows an action on a resource, such as active-response:command on agent:id:001.

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"slices"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // ActiveResponse asks the API to have one agent run an order, once. The error is nil when the API answered for this

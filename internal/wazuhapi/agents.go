@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // MaxAgents is how many agents one question may name. The API itself answers with 500 at most.

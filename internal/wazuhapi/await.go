@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"time"
 
-	"custom-vault/internal/wait"
+	"custom-vault/internal/platform/wait"
 )
 
 // AwaitListening reports whether the API accepts a connection before a deadline. wazuh-control restart returns up to 10

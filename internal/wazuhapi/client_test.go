@@ -18,7 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

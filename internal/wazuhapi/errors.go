@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"custom-vault/internal/display"
+	"custom-vault/internal/platform/display"
 )
 
 // maxDetailBytes bounds what is kept of a text that the far side chose.

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
-	"custom-vault/internal/versions"
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/platform/versions"
 )
 
 // AgentStatus is what the manager's database says of an agent. "active" may be up to agents_disconnection_time (15 min)

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // meanings is what each of Wazuh's codes means, written down a second time.

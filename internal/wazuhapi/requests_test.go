@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // written are all requests that a client can make. The lab compares them with a description of the API, by a library

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 // Command is the right to run active responses on an agent.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"custom-vault/internal/wazuh"
+	"custom-vault/internal/domain/wazuh"
 )
 
 func TestRightsAreThoseThatTheAPIHasWorkedOut(t *testing.T) {

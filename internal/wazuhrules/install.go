@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/smallfile"
+	"custom-vault/internal/platform/smallfile"
 )
 
 // record lists what was installed last, below the manager's home, in the form of sha256sum(1). Only root can write it.

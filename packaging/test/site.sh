@@ -16,7 +16,7 @@ done
 mount --bind "$manager" "$node/mnt"
 mount --bind "$node" "$manager/mnt"
 
-cat internal/ossecconf/testdata/manager/stock-two-blocks.conf >"$manager/var/ossec/etc/ossec.conf"
+cat internal/wazuh/ossecconf/testdata/manager/stock-two-blocks.conf >"$manager/var/ossec/etc/ossec.conf"
 rm "$manager"/var/ossec/{queue/sockets/queue,logs/alerts/alerts.json,etc/rules/local_rules.xml}
 must install -d -m 0770 -o wazuh -g wazuh /var/ossec/etc/shared/default
 program /usr/bin/lab 'touch /run/lab-$1; timeout 120 sh -c "while [ -e /run/lab-$1 ]; do sleep 0.1; done"'

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
 )
 
 func TestTheComparerOverlooksNothing(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/test/mutation"
 )
 

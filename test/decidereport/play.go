@@ -11,15 +11,15 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/screen"
-	"custom-vault/internal/sealwatch"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/sealwatch"
 )
 
 // Where the agent of Vault's node reads its logs in all stories (lab/scenario/recorded).

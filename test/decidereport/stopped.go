@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"time"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/observe"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 )
 

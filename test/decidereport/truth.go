@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/declared"
-	"custom-vault/internal/escalation"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/escalation"
 )
 
 // truth is the form of a story's truth.json, as lab/scenario/recorded/README.md describes it.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
 )
 
 // expected is who really acted; nil is nobody who had a token that the log could name.

@@ -13,12 +13,12 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/accessorindex"
-	"custom-vault/internal/alert"
-	"custom-vault/internal/identity"
-	"custom-vault/internal/secret"
-	"custom-vault/internal/vaultclient"
-	"custom-vault/internal/vaultcluster"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/vault/accessorindex"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/vaultlookup"
 	"custom-vault/test/vaultfake"
 )

@@ -12,13 +12,13 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/alert"
 	"custom-vault/internal/config"
-	"custom-vault/internal/declared"
-	"custom-vault/internal/identity"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/pipeline"
-	"custom-vault/internal/rules"
-	"custom-vault/internal/screen"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vaultlookup"
 )

@@ -6,15 +6,15 @@ import (
 	"errors"
 	"time"
 
-	"custom-vault/internal/approval"
-	"custom-vault/internal/escalation"
-	"custom-vault/internal/incident"
-	"custom-vault/internal/ledger"
-	"custom-vault/internal/lockout"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/outbox"
-	"custom-vault/internal/response"
-	"custom-vault/internal/sealwatch"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/sealwatch"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -48,7 +48,7 @@ func fill(ctx context.Context, s *store.Store) error {
 			return s.Commit(ctx, store.Commit{At: now, Events: []outbox.Message{told}})
 		},
 		func() error {
-			return s.KeepDisabled(ctx, lockout.Disabled{Plan: "plan-disabled", Cluster: "prod", Entity: "e-1", Until: now.Add(time.Hour), Changed: "2026-11-24T14:00:00Z"})
+			return s.KeepDisabled(ctx, revoke.Disabled{Plan: "plan-disabled", Cluster: "prod", Entity: "e-1", Until: now.Add(time.Hour), Changed: "2026-11-24T14:00:00Z"})
 		},
 		func() error {
 			return s.KeepSeals(ctx, sealwatch.Seal{Cluster: "prod", Witness: sealwatch.Nodes, At: now})
@@ -77,7 +77,7 @@ func commitOf(id string) store.Commit {
 		Approvals: []approval.Approval{{ID: "apr-" + id, Proposal: response.Proposal{Cluster: "cluster-" + id, Action: escalation.Seal}, State: approval.Waiting, Asked: now, Deadline: now}},
 		Suspects:  []store.Suspect{{Key: sha256.Sum256([]byte("suspect-" + id)), Until: now, Alert: "{}"}},
 		Waits:     []store.Wait{{Key: sha256.Sum256([]byte(id)), Awaits: "proof", Since: now, Detail: "{}"}},
-		Offspring: []lockout.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
+		Offspring: []revoke.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
 		Memories:  []store.Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
 	}
 }

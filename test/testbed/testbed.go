@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/secret"
-	"custom-vault/internal/vaultclient"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/test/vaultfake"
 )
 

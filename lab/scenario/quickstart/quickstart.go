@@ -107,7 +107,7 @@ func fill(ctx context.Context, server *vault.Server) error {
 
 // startWazuh puts what Wazuh's own packages bring where they bring it, and starts the stand-ins for its daemons.
 func (d *day) startWazuh(ctx context.Context) error {
-	conf, err := os.ReadFile(filepath.Join(d.Repository, "internal/ossecconf/testdata/manager/stock-two-blocks.conf"))
+	conf, err := os.ReadFile(filepath.Join(d.Repository, "internal/wazuh/ossecconf/testdata/manager/stock-two-blocks.conf"))
 	if err != nil {
 		return err
 	}
@@ -321,7 +321,7 @@ func (d *day) again(ctx context.Context) error {
 	if err != nil || !strings.Contains(said, "Nothing has to be changed.") {
 		return fmt.Errorf("a second run changes something: %w\n%s", err, said)
 	}
-	before, err := os.ReadFile(filepath.Join(d.Repository, "internal/ossecconf/testdata/manager/stock-two-blocks.conf"))
+	before, err := os.ReadFile(filepath.Join(d.Repository, "internal/wazuh/ossecconf/testdata/manager/stock-two-blocks.conf"))
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 // The product reads ossec.conf by itself, before it changes the file. It must take and refuse what Wazuh's reader does.
 func TestTheProductReadsOssecConfLikeWazuh(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("../../../internal/ossecconf/testdata/manager/*.conf")
+	files, err := filepath.Glob("../../../internal/wazuh/ossecconf/testdata/manager/*.conf")
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}

@@ -40,7 +40,7 @@ func ways() map[string][]change {
 		},
 		// alerts.json is followed for our own events only, and the hook does not close a torn line.
 		"torn": {
-			{"internal/journal/torn.go", `return n == 1 && last[0] != '\n', nil`, `return n == 1 && last[0] == 0, nil`},
+			{"internal/wazuh/journal/torn.go", `return n == 1 && last[0] != '\n', nil`, `return n == 1 && last[0] == 0, nil`},
 			{"internal/daemon/sources.go", `Keep: alert.MayConcern,`, `Keep: func(line []byte) bool {
 				a, err := alert.Parse(line)
 				return err == nil && (source == follow.Journal || a.Kind == alert.KindOwn)

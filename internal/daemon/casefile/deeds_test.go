@@ -1,0 +1,125 @@
+package casefile
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+)
+
+// asked are requests, each a second after the one before: "read secret/data/a", and with a "!" in front, one that
+// failed.
+func asked(from string, texts ...string) []seen {
+	var alerts []seen
+	for i, text := range texts {
+		text, fails := strings.CutPrefix(text, "!")
+		operation, path, _ := strings.Cut(text, " ")
+		mount, _, _ := strings.Cut(path, "/")
+		kind := map[string]string{"secret": "kv", "sys": "system"}[mount]
+		record := &alert.Record{
+			Type: "response", RequestID: fmt.Sprint(from, i), Time: now.Add(time.Duration(i) * time.Second), Operation: operation, Path: path, MountType: kind, MountPoint: mount + "/",
+			RemoteAddress: from, Client: alert.Client{Address: from}, Response: alert.Response{Failed: fails},
+		}
+		alerts = append(alerts, seen{in: escalation.Input{Alert: &alert.Alert{Kind: alert.KindAudit, Record: record}}})
+	}
+	return alerts
+}
+
+func TestTheWorstThatHappenedComesFirst(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		asked []string
+		want  string
+		left  string // a part of the steps for what stays
+	}{
+		{[]string{"read secret/data/a", "read secret/data/a", "read secret/data/b"}, "read 2 secrets", ""},
+		{[]string{"update secret/data/a", "update secret/metadata/a", "update secret/data/b"}, "changed 2 secrets", "See whether 2 secrets"},
+		{[]string{"read secret/data/a", "delete secret/metadata/b", "update secret/destroy/b", "delete secret/metadata/c"}, "destroyed 2 secrets for good; read secret/a", "Restore 2 secrets from a backup"},
+		{[]string{"read secret/data/a", "read sys/storage/raft/snapshot"}, "downloaded a copy of all of Vault; read secret/a", "where the copy of Vault is"},
+		{[]string{"read secret/data/a", "!read sys/storage/raft/snapshot"}, "read secret/a; tried to download a copy of all of Vault", ""},
+		{[]string{"update sys/plugins/catalog/secret/x"}, "registered a plugin (a program that runs on the Vault server)", "vault delete sys/plugins/catalog/secret/x"},
+		{[]string{"update sys/plugins/catalog/secret/x;reboot"}, "registered a plugin (a program that runs on the Vault server)", "1 other path, listed below"},
+		{[]string{"update sys/audit/a", "update sys/audit/b"}, "added 2 audit devices", "vault delete sys/audit/b"},
+		{[]string{"update sys/generate-root/attempt", "delete sys/generate-root/attempt", "!update sys/generate-root/update"}, "tried to make a new root token", ""},
+		{[]string{"update sys/generate-root/attempt", "update sys/generate-root/update"}, "sent unseal keys for a new root token", "whether there is a new root token"},
+		{[]string{"!update sys/audit/a", "update sys/audit/a"}, "added an audit device", "vault delete sys/audit/a"},
+		{[]string{"read secret/data/a", "!read secret/data/b"}, "read secret/a; tried to read secret/b", ""},
+		{[]string{"read auth/token/lookup-self"}, "", ""},
+	} {
+		groups, _ := groupsOf(requestsOf(asked("192.0.2.1", c.asked...)))
+		var texts []string
+		for i := range groups {
+			texts = append(texts, groups[i].text())
+		}
+		if got := strings.Join(texts, "; "); got != c.want {
+			t.Errorf("%q is told as %q, want %q", c.asked, got, c.want)
+		}
+		if left := fmt.Sprint(leftBy(groups)); !strings.Contains(left, c.left) || c.left == "" && left != "[]" || strings.Contains(left, "reboot") {
+			t.Errorf("%q leaves %s", c.asked, left)
+		}
+	}
+}
+
+// The first suspicious request is seldom the first one of the attack. What the same login did long before, or
+// elsewhere, is not part of it.
+func TestWhatLedUpToAnIncidentBelongsToIt(t *testing.T) {
+	t.Parallel()
+	alerts := append(asked("192.0.2.1", "read secret/data/long-ago"), asked("192.0.2.1", "read secret/data/a", "read secret/data/b", "read secret/data/c")...)
+	alerts = append(alerts[:2:2], append(asked("198.51.100.1", "read secret/data/elsewhere"), alerts[2:]...)...)
+	alerts[0].in.Alert.Record.Time = now.Add(-2 * pause)
+	for i := range alerts[:4] {
+		alerts[i].before = true
+	}
+	leadUp(alerts)
+	var own []string
+	for _, s := range alerts {
+		if !s.before {
+			own = append(own, strings.TrimPrefix(s.in.Alert.Record.Path, "secret/data/"))
+		}
+	}
+	if got := strings.Join(own, " "); got != "a b c" {
+		t.Errorf("the incident has %q", got)
+	}
+}
+
+// A login says whose it is, and not who used it.
+func TestWhoProbablyUsedALogin(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		matched    string
+		confidence identity.Confidence
+		want       string
+		misused    bool
+	}{
+		{"notable", identity.Confirmed, "not known who", false},
+		{"machine-by-hand", identity.Confirmed, "a person used it", true},
+		{"token-in-two-networks", identity.Confirmed, "should not have it", true},
+		{"token-in-two-networks", identity.Unconfirmed, "", false},
+	} {
+		alerts := []seen{{}, {decision: escalation.Decision{Matched: []string{c.matched}}}}
+		text, misused := userOf(alerts, Actor{Identity: identity.Identity{Confidence: c.confidence}})
+		if !strings.Contains(text, c.want) || c.want == "" && text != "" || misused != c.misused {
+			t.Errorf("%s, %s: %q, %t", c.matched, c.confidence, text, misused)
+		}
+	}
+}
+
+// Whoever has the token with which another one was made can make the next one.
+func TestTheTokenThatMakesOthersIsRevokedFirst(t *testing.T) {
+	t.Parallel()
+	root := identity.Identity{Policies: identity.Policies{All: []string{"root"}}}
+	n := Incident{Asked: escalation.Revoke, Next: []Step{{Text: "Revoke", Commands: []string{"vault token revoke -accessor child"}}}}
+	n.revokeFirst("x; reboot", root)
+	n.revokeFirst("maker", root)
+	if len(n.Next) != 2 || n.Next[0].Commands[0] != "vault token revoke -accessor maker" || !strings.Contains(n.Next[0].Text, "root token") {
+		t.Errorf("%+v", n.Next)
+	}
+	closed := Incident{Asked: escalation.Revoke}
+	if closed.revokeFirst("maker", root); len(closed.Next) > 0 {
+		t.Errorf("a closed incident has steps: %+v", closed.Next)
+	}
+}

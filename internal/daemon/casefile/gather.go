@@ -1,0 +1,307 @@
+package casefile
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/ledger"
+)
+
+// material is what is kept of an incident.
+type material struct {
+	row     incident.Incident
+	alerts  []seen // by their time
+	entries []ledger.Entry
+
+	certified bool // there is a certificate that the cluster was closed
+}
+
+// gather puts an incident together. It is pure.
+func gather(m material, now time.Time) *Incident {
+	requests := requestsOf(m.alerts)
+	own := slices.DeleteFunc(slices.Clone(requests), func(r request) bool { return r.before })
+	n := &Incident{
+		ID: m.row.ID, Cluster: m.row.Cluster, Subject: m.row.Subject, Asked: m.row.Highest, Begin: m.row.Opened.UTC(), End: m.row.Last.UTC(), Alerts: m.row.Alerts,
+		Actor: Actor{Name: m.row.Name}, Places: placesOf(own), Tokens: familyOf(requests), Timeline: timelineOf(m.alerts, requests, m.entries),
+	}
+	n.Paths, n.Requests = pathsOf(own)
+	n.deeds, n.others = groupsOf(own)
+	_, whole := pathsOf(requests)
+	n.Requests.Earlier = whole.Secrets - n.Requests.Secrets
+	gravest := gravestOf(m.alerts)
+	if gravest != nil {
+		n.Alert, n.Asked = gravest.AlertID, max(n.Asked, gravest.decision.Wanted)
+		n.Actor = actorOf(m.alerts, gravest)
+		n.Why = whyOf(m.alerts, gravest)
+		n.user, n.misused = userOf(m.alerts, n.Actor)
+	}
+	if len(own) > 0 { // by Vault's clock
+		n.Begin, n.End = own[0].at(), own[len(own)-1].at()
+	}
+	n.Sentence = n.sentence(gravest)
+	n.Done = doneOf(m.entries, gravest)
+	if m.certified {
+		n.Done = append(n.Done, Step{Text: "That is certified. This prints the signed proof: enrich incident certificate " + n.ID})
+	}
+	n.Verdict = verdictOf(m)
+	n.Next = n.nextOf(gravest, m.entries, now)
+	return n
+}
+
+// gravestOf is the alert about which a rule asked for most; among equals the last one, which knows most.
+func gravestOf(alerts []seen) (gravest *seen) {
+	for i := range alerts {
+		s := &alerts[i]
+		if gravest == nil || cmp.Or(cmp.Compare(s.decision.Wanted, gravest.decision.Wanted), cmp.Compare(s.decision.Severity, gravest.decision.Severity)) >= 0 {
+			gravest = s
+		}
+	}
+	return gravest
+}
+
+// actorOf is who it was by the gravest alert, or by another one of the same actor about whom more was known.
+func actorOf(alerts []seen, gravest *seen) Actor {
+	who := gravest.in.Identity
+	for i := range alerts {
+		if other := alerts[i].in.Identity; other.Subject() == who.Subject() && other.Better(who) {
+			who = other
+		}
+	}
+	return Actor{Name: who.Name(), Kind: escalation.KindOf(who), Identity: who}
+}
+
+// maxSigns bounds what is told of the other alerts.
+const maxSigns = 5
+
+// meaning is a text without the rule that it comes from: several can say the same.
+func meaning(text string) string {
+	text, _, _ = strings.Cut(text, " (Wazuh rule ")
+	return text
+}
+
+func whyOf(alerts []seen, gravest *seen) Why {
+	d := gravest.decision
+	why := Why{Rule: d.Rule, Decided: d.Action, Because: gravest.because()}
+	asked, listed := make(map[string]bool), map[string]bool{meaning(why.Because): true}
+	for i := range alerts {
+		s := &alerts[i]
+		if by := s.decision.Rule + " " + s.RuleID; s.decision.Wanted >= escalation.Watch && !asked[by] && len(why.Signs) < maxSigns {
+			asked[by] = true
+			if text := s.because(); text != "" && !listed[meaning(text)] {
+				listed[meaning(text)] = true
+				why.Signs, why.at = append(why.Signs, text), append(why.at, s.at())
+			}
+		}
+	}
+	for i := range alerts {
+		if silence := alerts[i].decision.Silence; silence != nil && !slices.Contains(why.Silent, silence.String()) {
+			why.Silent = append(why.Silent, silence.String())
+		}
+	}
+	for _, held := range d.Held {
+		why.Held = append(why.Held, held.Reason)
+		why.unsure = why.unsure || held.Guard == "corroboration"
+	}
+	if why.undone = d.Undone != ""; why.undone {
+		why.Held = append(why.Held, d.Undone)
+	}
+	return why
+}
+
+// sentence says what happened: the worst deeds with their number, else what the gravest alert tells.
+func (n *Incident) sentence(gravest *seen) string {
+	switch {
+	case gravest == nil:
+		return display.Word(n.Actor.Name, maxText) + ": its alerts are not kept"
+	case len(n.deeds) == 0 || gravest.in.Alert.Record == nil:
+		return event.Description(gravest.in)
+	}
+	worst := n.deeds[0]
+	text := n.Actor.begins() + " " + worst.text()
+	if e := gravest.in.Evidence; e != nil && e.Verdict() == escalation.Refuted && n.Asked < escalation.Notify {
+		text = "False alarm. " + text
+	}
+	for _, next := range n.deeds[1:] {
+		if tail := deeds[next.deed].tail; next.happened && (tail == "" || tail != deeds[worst.deed].tail) {
+			text += " and " + next.text()
+			break
+		}
+	}
+	if span := spanText(n.End.Sub(n.Begin)); span != "" && n.Requests.All-n.others > 1 {
+		text += " within " + span
+	}
+	text += n.fromText()
+	if refused := worst.refused(); refused != "" {
+		text += ". " + sentence(refused)
+	}
+	return text
+}
+
+// fromText says where the requests came from.
+func (n *Incident) fromText() string {
+	first, text := n.Places[0], "" // the oddest
+	if len(n.Places) > 1 && !first.Outside || first.Address == "" {
+		return text + " from " + display.Count(len(n.Places), "address")
+	}
+	if len(n.Places) > 1 && first.Secrets < n.Requests.Secrets {
+		text += ", partly"
+	}
+	text += " from " + display.Word(first.Address, maxText)
+	if first.Outside {
+		text += ", which is in none of the declared networks"
+	}
+	return text
+}
+
+// begins names the actor at the beginning of a sentence.
+func (a Actor) begins() string {
+	switch {
+	case a.Identity.Rung == identity.RungNobody:
+		return "Somebody without a valid token"
+	case a.nameless():
+		return "A root token"
+	}
+	return display.Word(a.Name, maxText)
+}
+
+// nameless says whether it is a root token that belongs to nobody.
+func (a Actor) nameless() bool { return a.Kind == "root" && a.Identity.Entity == nil }
+
+// spanText is how long something took; empty: no time at all.
+func spanText(span time.Duration) string {
+	switch {
+	case span < time.Second:
+		return ""
+	case span < 2*time.Minute:
+		return display.Count(int64(span/time.Second), "second")
+	case span < 2*time.Hour:
+		return display.Count(int64(span.Round(time.Minute)/time.Minute), "minute")
+	case span < 48*time.Hour:
+		return display.Count(int64(span.Round(time.Hour)/time.Hour), "hour")
+	}
+	return display.Count(int64(span/(24*time.Hour)), "day")
+}
+
+// doneOf says what custom-vault and people have done. What was only decided stands in Why.
+func doneOf(entries []ledger.Entry, gravest *seen) []Step {
+	var done []Step
+	for _, e := range entries {
+		if e.Kind != ledger.Decided && e.Kind != ledger.Closed {
+			done = append(done, Step{At: e.At.UTC(), Text: e.Text})
+		}
+	}
+	switch {
+	case len(done) > 0:
+		return done
+	case gravest == nil || gravest.decision.Action < escalation.Notify:
+		return []Step{{Text: "Nothing was stopped. custom-vault watches the actor"}}
+	}
+	return []Step{{Text: "Nothing was stopped. custom-vault has only raised an alert in Wazuh"}}
+}
+
+// verdictOf is what a person has said last, and how many alerts have come since.
+func verdictOf(m material) *Verdict {
+	var last *Verdict
+	for _, e := range m.entries {
+		if e.Kind == ledger.Closed {
+			last = &Verdict{Is: e.Outcome, Why: e.Text, By: e.By, At: e.At.UTC()}
+		}
+	}
+	if last == nil {
+		return nil
+	}
+	for i := range m.alerts {
+		if m.alerts[i].in.Now.After(last.At) {
+			last.More++
+		}
+	}
+	return last
+}
+
+var ofRootToken = regexp.MustCompile(` of (?:token|root)([ ,;.]|$)`)
+
+// because is why the alert matters. A root token that belongs to nobody has a name that says nothing.
+func (s *seen) because() string {
+	why := event.Enriched(s.in, s.decision, "").Why
+	who := Actor{Kind: escalation.KindOf(s.in.Identity), Identity: s.in.Identity}
+	if name := who.Identity.Name(); who.nameless() && (name == "token" || name == "root") {
+		why = ofRootToken.ReplaceAllString(why, " of this root token$1")
+		if rest, first := strings.CutPrefix(why, name+" "); first {
+			why = "this root token " + rest
+		}
+	}
+	return why
+}
+
+// sureText says how far the name of the actor can be relied on.
+func sureText(who identity.Identity) string {
+	switch {
+	case who.Rung == identity.RungNobody || who.Rung == identity.RungNone:
+		return "not known: " + string(who.Why)
+	case who.Confidence == identity.Confirmed && who.Token.State == identity.StateGone:
+		return "The login was real, and its token is gone"
+	case who.Confidence == identity.Confirmed && who.Entity == nil:
+		return "The token is real"
+	case who.Confidence == identity.Confirmed:
+		return "The login is real"
+	case who.Why != "":
+		return "not confirmed, only the audit log says so: " + string(who.Why)
+	}
+	return "not confirmed: only the audit log says so"
+}
+
+// Rules that tell who used a login: a person with a machine's, or somebody else than its owner.
+var (
+	byHand    = []string{"machine-by-hand"}
+	byAnother = []string{"token-in-two-networks", "patient-thief", "patient-thief-in-batches", "account-taken-over", "guessed-password", "stolen-credential"}
+)
+
+// userOf says who probably used a login that Vault has confirmed; empty: the login is not certain itself.
+func userOf(alerts []seen, who Actor) (text string, misused bool) {
+	if who.Identity.Confidence != identity.Confirmed {
+		return "", false
+	}
+	found := func(rules []string) bool {
+		return slices.ContainsFunc(alerts, func(s seen) bool {
+			return slices.ContainsFunc(s.decision.Matched, func(rule string) bool { return slices.Contains(rules, rule) })
+		})
+	}
+	switch {
+	case found(byAnother):
+		return ". Probably somebody used it who should not have it", true
+	case found(byHand):
+		return ". Probably a person used it, who typed commands with the login of this machine", true
+	}
+	return ". It is not known who used it", false
+}
+
+// called is what a person is told of a name that the store has. Nobody has none, but an address.
+func called(name, subject string) string {
+	if address, nobody := strings.CutPrefix(subject, "address:"); nobody {
+		return "somebody at " + display.Word(address, maxText)
+	}
+	return display.Word(name, maxText)
+}
+
+// kindText says what the actor is, and how it logs in.
+func (a Actor) kindText() string {
+	method := ""
+	if n := a.Identity.Entity; n != nil && len(n.Aliases) > 0 {
+		method = n.Aliases[0].MountType
+	} else if rest, ok := strings.CutPrefix(a.Identity.Token.Path, "auth/"); ok {
+		method, _, _ = strings.Cut(rest, "/")
+	}
+	text := map[string]string{"root": "a root token, which may do everything", "person": "a person", "machine": "a machine"}[a.Kind]
+	if method != "" && method != "token" {
+		text = strings.TrimPrefix(text+", logs in with "+display.Word(method, maxText), ", ")
+	}
+	return text
+}

@@ -1,0 +1,135 @@
+package casefile
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/platform/display"
+)
+
+// Kinds of items.
+const (
+	ItemToken       = "token"
+	ItemLogin       = "login"
+	ItemKeys        = "keys"
+	ItemLease       = "lease"
+	ItemCertificate = "certificate"
+	ItemSecret      = "secret" // of a KV engine
+	ItemOther       = "other"
+)
+
+// itemOrder puts access first: as long as the attacker has it, he can read each new secret.
+var itemOrder = []string{ItemToken, ItemLogin, ItemKeys, ItemLease, ItemCertificate, ItemSecret, ItemOther}
+
+// Item is something that an attacker may have, and that people must revoke or replace.
+type Item struct {
+	ID    string `json:"id"`
+	Kind  string `json:"kind"`
+	Name  string `json:"name"` // accessor, lease id, path, or mount and serial number
+	Do    string `json:"do"`
+	Done  bool   `json:"done"`
+	Proof string `json:"proof,omitempty"` // why it is done, or what Vault says of an open one
+
+	sum     string    // of kind and name; the id is its beginning
+	taken   time.Time // last, by Vault's clock
+	noticed time.Time // when the daemon learned of that
+	alive   bool      // says Vault, against which a person's word does not count
+}
+
+const (
+	idLength = 10
+	maxItem  = 300 // bytes of a name that are shown
+)
+
+// items collects each item once.
+type items struct {
+	all   []Item
+	place map[string]int
+}
+
+func (l *items) add(r *request, kind, name, do string) {
+	hash := sha256.Sum256([]byte(kind + " " + name))
+	sum := hex.EncodeToString(hash[:])
+	at, known := l.place[sum]
+	if !known {
+		at, l.place[sum] = len(l.all), len(l.all)
+		l.all = append(l.all, Item{ID: sum[:idLength], Kind: kind, Name: name, Do: do, sum: sum})
+	}
+	if item := &l.all[at]; !known || r.outcome != denied {
+		item.taken, item.noticed = latest(item.taken, r.at()), latest(item.noticed, r.in.Now)
+	}
+}
+
+// named adds an item whose name ends the instruction.
+func (l *items) named(r *request, kind, do, name string) {
+	l.add(r, kind, name, do+" "+display.Word(name, maxItem))
+}
+
+// itemsOf lists what the alerts of an incident leave to revoke or replace. It is pure.
+func itemsOf(alerts []seen) []Item {
+	l := items{all: []Item{}, place: make(map[string]int)}
+	// The request of vault-seal belongs to the incident, and is not the attacker's.
+	requests := slices.DeleteFunc(requestsOf(alerts), func(r request) bool { return r.in.Alert.InGroup(alert.GroupSealer) })
+	tokens := newFamily(requests)
+	for i := range requests {
+		r := &requests[i]
+		l.addAccess(r, tokens)
+		if r.outcome == allowed || r.outcome == unknown {
+			l.addTaken(r)
+		}
+	}
+	slices.SortStableFunc(l.all, func(a, b Item) int { return slices.Index(itemOrder, a.Kind) - slices.Index(itemOrder, b.Kind) })
+	return l.all
+}
+
+// addAccess adds the login and the token of a request, and the tokens that it has made.
+func (l *items) addAccess(r *request, tokens *family) {
+	record, who := r.in.Alert.Record, r.in.Identity
+	accessors := []string{record.Actor().Accessor}
+	if !strings.Contains(record.Path, "/renew") {
+		accessors = append(accessors, record.Response.AuthAccessor, record.Response.WrapAccessor, record.Response.WrappedAccessor)
+	}
+	for _, accessor := range accessors {
+		if accessor != "" {
+			l.named(r, ItemToken, "revoke the token with the accessor", tokens.known(accessor))
+		}
+	}
+	name := display.Word(who.Name(), maxText)
+	if accessors[0] == "" && who.Token.Mark != "" {
+		l.add(r, ItemLogin, "batch:"+who.Token.Mark, "keep "+name+" disabled until its batch token has expired: nobody can revoke it")
+	}
+	if who.Entity != nil {
+		l.add(r, ItemLogin, who.Entity.ID, "give "+name+" a new password, secret id or key")
+	}
+}
+
+// leaveNothing are paths at which a write leaves nothing behind but tokens.
+var leaveNothing = []string{"auth/token/create", "auth/token/lookup", "auth/token/renew", "sys/capabilities", "sys/wrapping/", "sys/leases/renew", "sys/seal", "cubbyhole/"}
+
+// addTaken adds what a request has given to the attacker, or has changed.
+func (l *items) addTaken(r *request) {
+	record := r.in.Alert.Record
+	path := record.Namespace + r.path
+	switch {
+	case record.Login(), r.begins(leaveNothing...):
+	case r.write() && r.begins("sys/generate-root/update"), !r.write() && r.begins("sys/storage/raft/snapshot"):
+		l.add(r, ItemKeys, "unseal keys", "replace Vault's keys: vault operator rekey, and vault operator rotate")
+		if !r.write() {
+			l.add(r, ItemOther, path, "replace every secret, unless the attacker surely has no unseal keys for his snapshot")
+		}
+	case record.Serial != "" && r.write() && !record.Replaces():
+		l.named(r, ItemCertificate, "revoke the certificate issued at "+r.at().Format(time.RFC3339)+":", record.Asset())
+	case record.MountType == "kv" && (r.readsSecret() || r.write() && r.begins(record.MountPoint+"data/")):
+		l.named(r, ItemSecret, "replace the secret", record.Asset())
+	case record.Response.LeaseID != "":
+		l.named(r, ItemLease, "revoke the lease", record.Response.LeaseID)
+	case r.readsSecret():
+		l.named(r, ItemOther, "replace what was read at", path)
+	case r.write() || record.Operation == "delete":
+		l.add(r, ItemOther, r.did+" "+path, "check, and undo if needed: the actor "+r.did+" "+display.Word(path, maxItem))
+	}
+}

@@ -1,0 +1,161 @@
+package casefile
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/ledger"
+)
+
+// Kinds of moments.
+const (
+	kindRequest  = "request"
+	kindDecision = "decision"
+	kindResponse = "response"
+	kindPerson   = "person"
+)
+
+const (
+	maxMoments = 2000
+	maxText    = 160 // bytes of a name or a path
+	named      = 3   // paths that are named where there are more
+)
+
+// timelineOf tells what happened, in order. Requests that follow each other and are alike are one moment.
+func timelineOf(alerts []seen, requests []request, entries []ledger.Entry) []Moment {
+	decisions := decisionMoments(alerts)
+	moments := append(requestMoments(requests, decisions), decisions...)
+	for _, e := range entries {
+		if e.Kind == ledger.Decided { // told by the alert
+			continue
+		}
+		kind := kindResponse
+		if e.Kind == ledger.Closed || e.Kind == ledger.Silenced || e.Kind == ledger.Answered {
+			kind = kindPerson
+		}
+		moments = append(moments, Moment{Kind: kind, Begin: e.At.UTC(), End: e.At.UTC(), Text: e.Text, Alert: e.AlertID})
+	}
+	slices.SortStableFunc(moments, func(a, b Moment) int { return a.Begin.Compare(b.Begin) })
+	return moments[:min(len(moments), maxMoments)]
+}
+
+// requestMoments puts requests together that are alike: those that follow each other, and where many kinds take turns,
+// all between two decisions.
+func requestMoments(requests []request, decisions []Moment) []Moment {
+	var groups [][]request
+	for i := range requests {
+		if last := len(groups) - 1; last >= 0 && groups[last][0].alike(&requests[i]) {
+			groups[last] = append(groups[last], requests[i])
+		} else {
+			groups = append(groups, []request{requests[i]})
+		}
+	}
+	if len(groups) > fewMoments {
+		groups = together(groups, decisions)
+	}
+	moments := make([]Moment, len(groups))
+	for i, group := range groups {
+		first, record := &group[0], group[0].in.Alert.Record
+		moments[i] = Moment{
+			Kind: kindRequest, Begin: first.at(), End: group[len(group)-1].at(), Outcome: first.outcome, Times: len(group), Address: record.From(),
+			Token: first.in.Identity.Accessor, Request: record.RequestID, Alert: first.AlertID, Before: first.before, Text: didText(group),
+		}
+	}
+	return moments
+}
+
+func together(groups [][]request, decisions []Moment) [][]request {
+	var fewer [][]request
+	begin := 0 // of those since the last decision
+	for _, group := range groups {
+		at := group[0].at()
+		if len(decisions) > 0 && !at.Before(decisions[0].Begin) {
+			begin = len(fewer)
+			decisions = decisions[1:]
+		}
+		i := slices.IndexFunc(fewer[begin:], func(other []request) bool { return other[0].alike(&group[0]) })
+		if i < 0 {
+			fewer = append(fewer, group)
+			continue
+		}
+		fewer[begin+i] = append(fewer[begin+i], group...)
+	}
+	return fewer
+}
+
+func (r *request) alike(other *request) bool {
+	return r.did == other.did && r.outcome == other.outcome && r.before == other.before && r.in.Alert.Record.From() == other.in.Alert.Record.From() &&
+		r.in.Identity.Accessor == other.in.Identity.Accessor
+}
+
+// didText says what requests did that are alike: the paths, each once.
+func didText(requests []request) string {
+	var paths []string
+	for i := range requests {
+		if !slices.Contains(paths, requests[i].path) {
+			paths = append(paths, requests[i].path)
+		}
+	}
+	text := display.Words(paths[:min(len(paths), named)], maxText)
+	if len(paths) > named+1 {
+		text += fmt.Sprintf(" and %d more", len(paths)-named)
+	} else if len(paths) > named {
+		text = display.Words(paths, maxText)
+	}
+	if len(paths) == 1 && len(requests) > 1 {
+		text += fmt.Sprintf(", %d times", len(requests))
+	}
+	first := &requests[0]
+	switch first.outcome {
+	case allowed:
+		return first.did + " " + text
+	case denied:
+		return "was not allowed to " + first.do + " " + text
+	case failed:
+		return "failed to " + first.do + " " + text
+	}
+	return "tried to " + first.do + " " + text
+}
+
+// decisionMoments are the alerts with which custom-vault came to a graver decision, or a rule asked for a graver act.
+func decisionMoments(alerts []seen) []Moment {
+	var moments []Moment
+	decided, wanted := escalation.Record, escalation.Record
+	for i := range alerts {
+		s := &alerts[i]
+		if s.before || s.decision.Action <= decided && s.decision.Wanted <= wanted {
+			continue
+		}
+		decided, wanted = max(decided, s.decision.Action), max(wanted, s.decision.Wanted)
+		moments = append(moments, Moment{Kind: kindDecision, Begin: s.at(), End: s.at(), Alert: s.AlertID, Text: decidedText(s.decision)})
+	}
+	return moments
+}
+
+// doing says what an action is, for people.
+var doing = map[escalation.Action]string{
+	escalation.Record: "keep a record", escalation.Watch: "watch the actor", escalation.Notify: "raise alerts in Wazuh", escalation.Revoke: "revoke the token",
+	escalation.Disable: "disable the entity", escalation.Seal: "seal Vault",
+}
+
+func decidedText(d escalation.Decision) string {
+	if d.Wanted <= escalation.Notify {
+		return fmt.Sprintf("begins to %s (rule %s)", doing[d.Wanted], d.Rule)
+	}
+	text := fmt.Sprintf("advises to %s (rule %s)", doing[d.Wanted], d.Rule)
+	if d.Action < d.Wanted {
+		text += "; not done (" + strings.Join(guardsOf(d), ", ") + ")"
+	}
+	return text
+}
+
+func guardsOf(d escalation.Decision) []string {
+	var names []string
+	for _, held := range d.Held {
+		names = append(names, held.Guard)
+	}
+	return names
+}

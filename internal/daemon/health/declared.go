@@ -1,0 +1,106 @@
+package health
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/display"
+)
+
+// The codes of declaredKinds.
+const (
+	DeclaredUnknown   Code = "declared-unknown"
+	DeclaredAmbiguous Code = "declared-ambiguous"
+	DeclaredUnchecked Code = "declared-unchecked"
+)
+
+func declaredKinds() []Kind {
+	return []Kind{
+		{
+			Code: DeclaredUnknown, Severity: Warning,
+			What: "a name in the section declared fits no identity that Vault knows",
+			Why:  "the declaration has no effect. For a name in protected, automatic responses are held back against each identity that could be meant",
+			Do:   "correct the name; enrich lookup NAME shows whom a name fits. Vault knows a user of LDAP or OIDC only after a first login",
+			Run:  editConfig,
+		},
+		{
+			Code: DeclaredAmbiguous, Severity: Warning,
+			What: "a name in the section declared fits several identities",
+			Why:  "the declaration holds for all of them",
+			Do:   "write one of the forms that the message lists",
+			Run:  editConfig,
+		},
+		{
+			Code: DeclaredUnchecked, Severity: Info,
+			What: "the daemon's token may not ask Vault whom the declared names fit",
+			Why:  "a mistyped name goes unnoticed, and the role of an AWS IAM login fits nobody",
+			Do:   "write the present policy wazuh-lookup into Vault",
+			Run:  writePolicy,
+		},
+	}
+}
+
+// Resolution is what one cluster has answered about the declared names.
+type Resolution struct {
+	Directory    identity.Directory
+	NotPermitted bool // why names are missing in it
+	NoToken      bool // the cluster is never asked
+}
+
+// mostMatches bounds the identities that one message lists.
+const mostMatches = 8
+
+// AssessNames finds declarations that fit nobody in any cluster, or several identities in one. It needs an entry for
+// each cluster.
+func AssessNames(names []declared.Name, clusters map[string]Resolution) (found []Found) {
+	add := func(code Code, of, format string, args ...any) {
+		found = append(found, Found{Code: code, Of: of, Text: fmt.Sprintf(format, args...)})
+	}
+	sorted := slices.Sorted(maps.Keys(clusters))
+	for _, name := range names {
+		typed, empty := display.Word(string(name.Who), maxName), 0
+		for _, cluster := range sorted {
+			switch matches, answered := name.Matches(clusters[cluster].Directory); {
+			case len(matches) > 1:
+				add(DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s fits %d identities of cluster %s: %s", name.Key, typed, len(matches), cluster, Forms(matches))
+			case answered && len(matches) == 0:
+				empty++
+			case clusters[cluster].NoToken && name.Protected && !name.Who.IsID():
+				add(DeclaredUnknown, cluster+" "+name.Key, "%s: cluster %s has no token_file or approle, so Vault cannot say who %s is, and any entity could be meant. "+
+					"Write the id of the entity", name.Key, cluster, typed)
+			}
+		}
+		switch {
+		case empty == 0 || empty < len(clusters):
+		case name.Role:
+			add(DeclaredUnknown, name.Key, "%s: no auth method of Vault has a role %s", name.Key, typed)
+		default:
+			add(DeclaredUnknown, name.Key, "%s: %s is no login name, role, entity or live accessor in Vault", name.Key, typed)
+		}
+	}
+	for _, cluster := range sorted {
+		if clusters[cluster].NotPermitted {
+			add(DeclaredUnchecked, cluster, "the daemon's token for cluster %s may not read auth methods, roles and aliases, so declared names are not checked", cluster)
+		}
+	}
+	return found
+}
+
+// maxName bounds a name in a message, in bytes.
+const maxName = 200
+
+// Forms lists the forms that tell matches apart.
+func Forms(matches []identity.Match) string {
+	var forms []string
+	for _, match := range matches[:min(len(matches), mostMatches)] {
+		forms = append(forms, display.Line(match.String(), maxName))
+	}
+	if more := len(matches) - len(forms); more > 0 {
+		forms = append(forms, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(forms, ", ")
+}

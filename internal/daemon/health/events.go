@@ -1,0 +1,49 @@
+package health
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/display"
+)
+
+// lasts is how long a fault has to be there before it is an event. A restart of Wazuh or of Vault takes less.
+const lasts = 3 * time.Minute
+
+// hasOwnEvent are the faults that another event has reported already.
+func hasOwnEvent() []Code {
+	return []Code{
+		ResponseIncomplete, SealedByUs, ApprovalWaiting, Intruder, NotifyLost, NotifyAway, DrillFailed, AgentMute, NoSources,
+		OtherManager, StoreReplaced, AlertsLost, Halted,
+	}
+}
+
+// Events are the events about faults: at once for a failed test of the alarm chain, and for each other error or warning
+// that lasts and follows from no other fault.
+func (f Standing) Events(faults []Fault) (events []event.Event) {
+	add := func(kind event.Kind, fault Fault) {
+		about := event.Fault{Code: string(fault.Code), Of: fault.Of, Run: fault.Run}
+		what, _, _ := strings.Cut(fault.Text, "\n") // further lines quote the configuration, and must not leave the machine
+		e := event.Unhealthy(kind, about, fault.Since, display.Line(strings.TrimSuffix(what, ":"), 500), fault.Why, fault.Do)
+		if name, _, _ := strings.Cut(fault.Of, "/"); slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == name }) {
+			e.Cluster = name
+		}
+		events = append(events, e)
+	}
+	for _, fault := range faults {
+		if fault.Code.OfCanary() {
+			add(event.KindSilentLog, fault)
+		}
+	}
+	if f.At.Sub(f.Started) < lasts {
+		return events
+	}
+	for _, c := range Chains(faults) {
+		if f.At.Sub(c.Since) >= lasts && !Healthy([]Fault{c.Fault}) && !c.Code.OfCanary() && !slices.Contains(hasOwnEvent(), c.Code) {
+			add(event.KindFault, c.Fault)
+		}
+	}
+	return events
+}

@@ -1,0 +1,67 @@
+package metrics
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"custom-vault/internal/daemon/health"
+)
+
+// complete are the metrics of a daemon that has one of everything.
+func complete() *Metrics {
+	m := New("", nil)
+	m.Notifies("pager")
+	m.RegisterStanding(func(context.Context) health.Standing {
+		return health.Standing{
+			At: time.Now(), Sources: []health.Source{{Name: "alerts"}}, Clusters: []health.Cluster{{Name: "prod"}},
+			Clocks: []health.Clock{{Cluster: "prod"}}, Receivers: []health.Receiver{{Name: "pager"}},
+		}
+	}, func() []health.Fault { return nil })
+	return m
+}
+
+// table is every metric of the program's own in Markdown, from the metrics themselves.
+func table(t *testing.T) string {
+	t.Helper()
+	families, err := complete().registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	out.WriteString("| metric | type | labels | meaning |\n|---|---|---|---|\n")
+	for _, family := range families {
+		if !strings.HasPrefix(family.GetName(), namespace+"_") {
+			continue
+		}
+		var labels []string
+		for _, metric := range family.GetMetric() {
+			for _, pair := range metric.GetLabel() {
+				if name := "`" + pair.GetName() + "`"; !slices.Contains(labels, name) {
+					labels = append(labels, name)
+				}
+			}
+		}
+		fmt.Fprintf(&out, "| `%s` | %s | %s | %s |\n", family.GetName(), strings.ToLower(family.GetType().String()), strings.Join(labels, " "), family.GetHelp())
+	}
+	return out.String()
+}
+
+// docs/operate.md holds the table between marks.
+func TestTheDocumentationHoldsTheTableOfMetrics(t *testing.T) {
+	t.Parallel()
+	const operate = "../../../docs/operate.md"
+	text, err := os.ReadFile(operate)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(text), "<!-- metrics -->\n")
+	got, _, closed := strings.Cut(rest, "<!-- end of metrics -->\n")
+	if want := table(t); !closed || got != want {
+		t.Errorf("%s does not hold the table of metrics; it should be:\n%s", operate, want)
+	}
+}

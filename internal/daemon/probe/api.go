@@ -1,0 +1,156 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/notify/analysisd"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/platform/versions"
+	"custom-vault/internal/respond/activeresponse"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/orderkey"
+	"custom-vault/internal/wazuhapi"
+)
+
+// api looks at the Wazuh API: the way to it, the login, its clock, its version, and the agents of the Vault nodes.
+func (i *Installation) api(ctx context.Context) (found []health.Found, err error) {
+	api := i.Config.Wazuh.API
+	if len(api.Addresses) == 0 {
+		return nil, nil
+	}
+	ca, err := smallfile.ReadCertificates(api.CAFile)
+	if err != nil {
+		return nil, nil // which is a fault of its own
+	}
+	byAddress := make([][]health.Found, len(api.Addresses))
+	var connecting sync.WaitGroup
+	for at, address := range api.Addresses {
+		connecting.Go(func() { byAddress[at] = server{wazuhAPI, address, api.ServerName, ca.PEM}.connect(ctx) })
+	}
+	defer func() {
+		connecting.Wait()
+		found = append(found, slices.Concat(byAddress...)...)
+	}()
+	client, err := wazuhapi.New(wazuhapi.Config{
+		Addresses: api.Addresses, CAPEM: ca.PEM, ServerName: api.ServerName, User: api.User,
+		RequestTimeout: probeTime / 2, LoginTimeout: probeTime / 2, CallTimeout: probeTime,
+		Password: func() ([]byte, error) {
+			password, err := secret.ReadFile(api.PasswordFile)
+			return password.Reveal(), err
+		},
+	})
+	if err != nil {
+		return found, err
+	}
+	defer client.Close()
+	now := time.Now()
+	standing := health.Standing{At: now, Started: now, Responding: health.Responding{Seal: "armed"}} // or the API would not matter
+	clock, err := client.Clock(ctx)
+	if err == nil {
+		found = i.judgeAPI(clock, time.Now())
+		standing.Responding.Unready, err = Agents(ctx, activeresponse.NewLookout(client, time.Now), i.Config.Clusters)
+		i.agentsSeen.Store(err == nil)
+	}
+	if failed := new(wazuhapi.Error); errors.As(err, &failed) && failed.RefusesLogin() {
+		standing.Responding.NoLogin = firstLine(err)
+	} else if err != nil {
+		standing.Responding.NoAPI = firstLine(err)
+	}
+	return append(found, health.Assess(standing)...), nil
+}
+
+// Agents finds the Vault nodes whose agents would not carry out an order.
+func Agents(ctx context.Context, lookout *activeresponse.Lookout, clusters []config.Cluster) (found []health.Unready, err error) {
+	nodes := make(map[wazuh.AgentID][]health.Unready)
+	var agents []wazuh.AgentID
+	for _, cluster := range clusters {
+		for _, node := range cluster.Nodes {
+			if node.Agent != "" && nodes[node.Agent] == nil {
+				agents = append(agents, node.Agent)
+			}
+			nodes[node.Agent] = append(nodes[node.Agent], health.Unready{Cluster: cluster.Name, Node: node.Name})
+		}
+	}
+	if len(agents) == 0 {
+		return nil, nil
+	}
+	unready, err := lookout.Check(ctx, agents)
+	for _, agent := range unready {
+		for _, node := range nodes[agent.Agent] {
+			node.Unready = agent
+			found = append(found, node)
+		}
+	}
+	return found, err
+}
+
+// apiStartTime is how long after the last of the manager's daemons the API may begin to listen.
+const apiStartTime = 30 * time.Second
+
+// awaitAPI waits for the API of a manager that has just been started.
+func (i *Installation) awaitAPI(ctx context.Context) {
+	pids, _ := filepath.Glob(i.home("var", "run", "wazuh-*.pid")) // then there are none
+	var started time.Time
+	for _, path := range pids {
+		if info, err := os.Stat(path); err == nil && info.ModTime().After(started) && info.ModTime().Before(time.Now()) {
+			started = info.ModTime()
+		}
+	}
+	if addresses := i.Config.Wazuh.API.Addresses; len(addresses) > 0 {
+		wazuhapi.AwaitListening(ctx, addresses[0], started.Add(apiStartTime)) // the probe says what is wrong
+	}
+}
+
+// judgeAPI judges the API's clock, and the version in the manager's files.
+func (i *Installation) judgeAPI(clock, now time.Time) (found []health.Found) {
+	version := i.manager.Version
+	if ahead := clock.Sub(now); !clock.IsZero() && ahead.Abs() > time.Minute {
+		found = fault(health.APIClock, wazuhAPI, nil, "the clock of the Wazuh API differs from this machine's by %s", ahead.Abs().Round(time.Second))
+	}
+	switch {
+	case version == "":
+		return found
+	case !versions.Before(version, "5.0.0"):
+		return append(found, fault(health.WazuhUnsupported, "", nil, "the manager is Wazuh %s", version)...)
+	case analysisd.DialectOf(version) != analysisd.DialectOf(i.Config.Wazuh.Version):
+		with := health.With{"file": i.ConfigPath, "version": versions.Series(version)}
+		found = append(found, fault(health.WazuhVersion, "", with, "the manager is Wazuh %s, and wazuh.version says %s", version, i.Config.Wazuh.Version)...)
+	}
+	bugs := slices.DeleteFunc(managerBugs(), func(b hole) bool { return !versions.Before(version, b.mended) })
+	if len(bugs) > 0 {
+		found = append(found, fault(health.WazuhKnownBugs, "", nil, "Wazuh %s: %s (%s, mended in %s)", version, bugs[0].what, bugs[0].cve, bugs[0].mended)...)
+	}
+	return found
+}
+
+// responding looks at what could keep the daemon from sealing, as the daemon itself does.
+func (i *Installation) responding(context.Context) ([]health.Found, error) {
+	now := time.Now()
+	standing := health.Standing{At: now, Started: now, Responding: health.Responding{Seal: string(i.Config.Decide.Seal), ArmedNode: i.Config.Decide.ArmedNode}}
+	for _, cluster := range i.Config.Clusters {
+		if len(cluster.Sources) == 0 {
+			standing.NoSources = append(standing.NoSources, cluster.Name)
+		}
+	}
+	if i.Config.Decide.ObserveOnly {
+		standing.Responding.Seal = "off"
+	}
+	if len(i.Config.Wazuh.API.Addresses) > 0 {
+		standing.Responding.OrderKey = orderkey.Check(i.Config.Wazuh.API.OrderKeyFile)
+	}
+	halted, err := halt.On(i.Config.HaltFiles()...)
+	if standing.Responding.Halted = halted; err != nil {
+		standing.Responding.HaltUnknown = err.Error()
+	}
+	return health.Assess(standing), nil
+}

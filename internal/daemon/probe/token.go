@@ -1,0 +1,249 @@
+package probe
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/ownrequests"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/versions"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
+)
+
+// session is a cluster that is asked with the daemon's token.
+type session struct {
+	nodes    *vaultcluster.Cluster
+	requests *ownrequests.Writer
+	active   config.Node // writes the audit log
+}
+
+func (s *session) close() {
+	s.nodes.Close()
+	_ = s.requests.Close() // what was asked is on the disk already
+}
+
+// token looks at the daemon's token: whether Vault takes it, what it may do, and what Vault says to it. It adds to
+// standing what the daemon would know. A login by AppRole makes a new token, so it is left to a daemon that runs.
+func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Cluster) ([]health.Found, error) {
+	cluster := v.cluster
+	if cluster.TokenFile == "" && v.statusErr == nil && !v.full {
+		return nil, nil
+	}
+	if found := v.storeAccess(); len(found) > 0 { // the daemon would report an intruder
+		return nil, errors.New("requests with the daemon's token cannot be written down in " + v.Config.Store.Dir)
+	}
+	memory, err := conn.LoadMemory(v.Config.Store.Dir, true, report.Nobody)
+	if err != nil {
+		return nil, err
+	}
+	s := &session{requests: ownrequests.NewWriter(v.Config.Store.Dir, report.Nobody)}
+	var clients []*vaultclient.Client
+	var status vaultclient.SealStatus
+	for _, n := range seen {
+		if n.err != nil || n.status.Sealed {
+			continue
+		}
+		if clients = append(clients, n.client); n.leader.IsSelf || len(clients) == 1 {
+			s.active, status = n.Node, n.status
+		}
+	}
+	s.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: v.namespaces(), Trace: s.requests.Of(cluster.Name)})
+	keeper := conn.New(conn.Options{Vault: s.nodes, Source: sourceOf(cluster), Cluster: cluster.Name, Memory: memory})
+	var self vaultcluster.Fields
+	if err := keeper.Begin(ctx); err == nil && keeper.State().Valid {
+		self, _ = s.nodes.Read(ctx, vaultcluster.LookupSelf)
+	}
+	if standing.Own = keeper.State(); self == nil { // the token's state says why, or the nodes do
+		if silent := s.nodes.Stats().Silent; len(silent) > 0 {
+			standing.Stats.Silent = append(standing.Stats.Silent, slices.Repeat(silent[:1], len(seen)-len(standing.Stats.Silent))...)
+		}
+		s.close()
+		if slices.Contains(standing.Stats.Silent, vaultclient.Throttled) {
+			return fault(health.VaultThrottles, cluster.Name, nil, "cluster %s answers the daemon's requests with status 429", cluster.Name), nil
+		}
+		return nil, nil
+	}
+	v.session.Store(s)
+	if self.Text("type") == "batch" {
+		return fault(health.TokenUnfit, cluster.Name, nil, "the daemon's token for cluster %s is a batch token, which nobody can renew", cluster.Name), nil
+	}
+	return v.withToken(ctx, s, self, status)
+}
+
+// withToken looks at what Vault shows to a token that it has accepted.
+func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fields, status vaultclient.SealStatus) ([]health.Found, error) {
+	cluster := v.cluster
+	found := judgeToken(cluster.Name, self, v.knowsPolicy)
+	rights, failure := s.nodes.Write(ctx, vaultcluster.Capabilities, map[string]any{"accessor": self.Text("accessor"), "paths": pathsToAsk(cluster)})
+	if failure != vaultclient.None && failure != vaultclient.NotPermitted {
+		return found, fmt.Errorf("it does not say what the daemon's token may do: %s", failure)
+	}
+	found = append(found, judgeRights(cluster, rights, status.OpenBao)...)
+	// Before 2.0.0 every Vault allows this, which is one of its known holes. Our token has no right to it.
+	if !status.OpenBao && !versions.Before(status.Version, "2.0.0") && !allows(rights, rekeyStatus, "read") && s.nodes.Knock(ctx, rekeyStatus) == vaultclient.None {
+		found = append(found, fault(health.RekeyOpen, cluster.Name, health.OfNode(s.active), "cluster %s serves %s without checking the token", cluster.Name, rekeyStatus)...)
+	}
+	if len(v.Config.Wazuh.API.Addresses) > 0 && allows(rights, sealPolicy, "read") {
+		policy, failure := s.nodes.Read(ctx, sealPolicy)
+		text, _ := policy["policy"].(string) // Text would shorten it
+		if failure == vaultclient.NotFound || failure == vaultclient.None && !maySeal(text) {
+			found = append(found, fault(health.SealPolicyWeak, cluster.Name, health.With{"policy": "wazuh-seal"}, "cluster %s has no policy wazuh-seal with update and sudo on sys/seal", cluster.Name)...)
+		}
+	}
+	devices, err := auditDevices(ctx, cluster, s.nodes, rights)
+	return append(found, devices...), err
+}
+
+// sealPolicy is the policy of the tokens on the nodes.
+const sealPolicy = "sys/policies/acl/wazuh-seal"
+
+// Parts of a policy, in HCL or JSON.
+var (
+	policyComment = regexp.MustCompile(`(?m)(#|//).*$`)
+	sealBlock     = regexp.MustCompile(`"/?(sys/seal\*?|sys/[*+]|\*)"[^}]*`)
+)
+
+// maySeal reports whether the text of a policy allows a seal. Only a drill proves it.
+func maySeal(policy string) bool {
+	return slices.ContainsFunc(sealBlock.FindAllString(policyComment.ReplaceAllString(policy, ""), -1), func(block string) bool {
+		return strings.Contains(block, `"update"`) && strings.Contains(block, `"sudo"`) && !strings.Contains(block, `"deny"`)
+	})
+}
+
+// rekeyStatus says whether a rekey is under way.
+const rekeyStatus = "sys/rekey/init"
+
+// allows reads the answer of sys/capabilities-accessor.
+func allows(rights vaultcluster.Fields, path, capability string) bool {
+	return slices.Contains(rights.List(path), capability) || slices.Contains(rights.List(path), "root")
+}
+
+func sourceOf(cluster config.Cluster) conn.Source {
+	if cluster.TokenFile != "" {
+		return conn.Source{File: cluster.TokenFile}
+	}
+	role := cluster.AppRole
+	return conn.Source{AppRole: &conn.AppRole{Mount: cmp.Or(role.Mount, "approle"), RoleID: role.RoleID, SecretIDFile: role.SecretIDFile}}
+}
+
+// usual are the policies by which Wazuh's rules know the daemon's requests (vault_rules_own.xml).
+var usual = []string{"default", "wazuh-lookup", "wazuh-lookup-list"}
+
+// knowsPolicy reports whether an operator has renamed the daemon's policy to this one, and has changed the rules for
+// it.
+func (i *Installation) knowsPolicy(name string) bool {
+	text, _ := os.ReadFile(i.home("etc", "rules", "vault_rules_own.xml")) // a missing file is a fault of its own
+	_, first, _ := strings.Cut(string(text), `<field name="auth.policies"`)
+	pattern, _, _ := strings.Cut(first, "</field>")
+	return regexp.MustCompile(`["|:]` + regexp.QuoteMeta(name) + `[\\"|()]`).MatchString(pattern)
+}
+
+// judgeToken judges what Vault says of the token itself.
+func judgeToken(cluster string, self vaultcluster.Fields, renamed func(policy string) bool) (found []health.Found) {
+	var further []string
+	for _, policy := range append(self.List("policies"), self.List("identity_policies")...) {
+		if !slices.Contains(usual, policy) && !renamed(policy) {
+			further = append(further, policy)
+		}
+	}
+	if len(further) > 0 {
+		found = fault(health.TokenTooStrong, cluster, nil, "the daemon's token for cluster %s has these policies besides wazuh-lookup: %s", cluster, strings.Join(further, ", "))
+	}
+	if orphan, present := self["orphan"].(bool); present && !orphan && !slices.Contains(further, "root") {
+		found = append(found, fault(health.TokenNoOrphan, cluster, nil, "the daemon's token for cluster %s is no orphan", cluster)...)
+	}
+	return found
+}
+
+// right is what a token may do at a path.
+type right struct{ path, capability string }
+
+// rightsNeeded are those that the policy wazuh-lookup gives. A name that nobody has stands for all names.
+func rightsNeeded(cluster config.Cluster, openBao bool) []right {
+	needed := []right{
+		{vaultcluster.LookupAccessor, "update"}, {vaultcluster.Capabilities, "update"}, {vaultcluster.LookupSelf, "read"}, {vaultcluster.RenewSelf, "update"},
+		{vaultcluster.EntityByID + "/x", "read"}, {vaultcluster.GroupByID + "/x", "read"},
+	}
+	for _, device := range cluster.AuditDevices {
+		if device.Hashed {
+			needed = append(needed, right{vaultcluster.AuditHash + "/" + strings.Trim(device.Name, "/"), "update"})
+		}
+	}
+	for _, namespace := range cluster.Namespaces {
+		namespace = strings.Trim(namespace, "/") + "/"
+		needed = append(needed, right{namespace + vaultcluster.EntityByID + "/x", "read"})
+		if openBao { // which answers about a token only in its own namespace
+			needed = append(needed, right{namespace + vaultcluster.LookupAccessor, "update"}, right{namespace + vaultcluster.Capabilities, "update"})
+		}
+	}
+	if cluster.HashIndex.Enabled {
+		needed = append(needed, right{vaultcluster.Accessors + "/", "list"}, right{vaultcluster.Accessors + "/", "sudo"})
+	}
+	return needed
+}
+
+// dangerous are paths at which the daemon's token needs nothing.
+var dangerous = []string{"sys/seal", "sys/raw/x", "sys/audit/x", "sys/auth/x", "sys/mounts/x", "auth/token/create", "auth/token/revoke-accessor", "secret/data/x"}
+
+// pathsToAsk are all paths at which the token's rights matter.
+func pathsToAsk(cluster config.Cluster) []string {
+	paths := append(forbidden(cluster), vaultcluster.AuditDevices, rekeyStatus, sealPolicy)
+	for _, r := range slices.Concat(rightsNeeded(cluster, true), changing) {
+		paths = append(paths, r.path)
+	}
+	return paths
+}
+
+// changing are rights at paths that the token may only read.
+var changing = []right{{"sys/policies/acl/x", "update"}, {vaultcluster.EntityByID + "/x", "update"}, {vaultcluster.GroupByID + "/x", "update"}}
+
+// forbidden are the dangerous paths, and the secrets that the configuration names.
+func forbidden(cluster config.Cluster) []string {
+	paths := slices.Clone(dangerous)
+	for _, mount := range cluster.SecretMounts {
+		if path := strings.Trim(mount, "/") + "/data/x"; !slices.Contains(paths, path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// judgeRights compares what the token may do with what it needs.
+func judgeRights(cluster config.Cluster, rights vaultcluster.Fields, openBao bool) (found []health.Found) {
+	if rights == nil { // the token may not even ask
+		return fault(health.TokenTooWeak, cluster.Name, nil, "the daemon's token for cluster %s may not do this: update %s", cluster.Name, vaultcluster.Capabilities)
+	}
+	var missing, more []string
+	for _, r := range rightsNeeded(cluster, openBao) {
+		if !allows(rights, r.path, r.capability) {
+			missing = append(missing, r.capability+" "+r.path)
+		}
+	}
+	for _, r := range changing {
+		if slices.Contains(rights.List(r.path), r.capability) {
+			more = append(more, r.capability+" "+r.path)
+		}
+	}
+	for _, path := range forbidden(cluster) {
+		if has := rights.List(path); len(has) > 0 && !slices.Contains(has, "deny") && !slices.Contains(has, "root") {
+			more = append(more, strings.Join(has, " and ")+" "+path)
+		}
+	}
+	if len(missing) > 0 {
+		found = fault(health.TokenTooWeak, cluster.Name, nil, "the daemon's token for cluster %s may not do this: %s", cluster.Name, strings.Join(missing, ", "))
+	}
+	if len(more) > 0 {
+		found = append(found, fault(health.TokenTooStrong, cluster.Name, nil, "the daemon's token for cluster %s may do this: %s", cluster.Name, strings.Join(more, ", "))...)
+	}
+	return found
+}

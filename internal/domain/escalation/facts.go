@@ -1,0 +1,134 @@
+package escalation
+
+import (
+	"regexp"
+	"strconv"
+	"time"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/observe"
+)
+
+// Facts is what a condition may name: the tag expr is the name, the tag doc stands in docs/rules.md. Its values are
+// texts that attackers have chosen, or counts of them: data to an expression, never part of one.
+type Facts struct {
+	Rule        RuleFacts `expr:"rule" doc:"The Wazuh rule that raised the alert."`
+	Kind        string    `expr:"kind" doc:"audit (a record of the audit log), operational (a line of the server's log), report (of vault-seal), unread (a line of Vault's logs that custom-vault does not understand) or other."`
+	Operation   string    `expr:"operation" doc:"create, read, update, patch, delete, list, scan or help."`
+	Path        string    `expr:"path" doc:"The path without dots and empty parts. Where Vault has two names for one thing, this is the newer one: sys/policies/acl/x, not sys/policy/x."`
+	Unclean     bool      `expr:"unclean" doc:"Vault checked its policies for one path and used another one, because the path had dots, empty parts or a slash at its end."`
+	Outcome     string    `expr:"outcome" doc:"done, denied, failed, or asked: the record is of the request, and another record has the answer."`
+	Cut         bool      `expr:"cut" doc:"A part of the audit record is missing. A value that is empty here may have been in that part."`
+	Login       bool      `expr:"login" doc:"The request is an attempt to log in."`
+	Administers bool      `expr:"administers" doc:"The request changes Vault's own settings, identities, or who may log in. What every user does below sys/, such as renewing a lease or asking for capabilities, does not count."`
+	Created     bool      `expr:"entity_created" doc:"Vault made a new entity for this login."`
+	LogRaw      bool      `expr:"log_raw" doc:"The request adds an audit device that writes secrets in clear."`
+	Unreviewed  bool      `expr:"unreviewed" doc:"The request writes a policy, and its text differs from the one in declared.policies."`
+	Mount       string    `expr:"mount" doc:"Path of the mount, such as secret/ or auth/userpass/."`
+	MountType   string    `expr:"mount_type" doc:"Type of the mount, such as kv, transit, userpass."`
+	Namespace   string    `expr:"namespace" doc:"Path of the namespace; empty for the root namespace."`
+	Address     string    `expr:"address" doc:"Address that the request came from. Behind a load balancer in declared.balancers it is the client's address, or empty if Vault does not log X-Forwarded-For."`
+	UserAgent   string    `expr:"user_agent" doc:"Name that the client gives itself. A client can choose any name."`
+	Message     string    `expr:"message" doc:"Message of a line of the server's log."`
+	Time        TimeFacts `expr:"time" doc:"When it happened, by Vault's clock and in the time zone declared.zone."`
+	Granting    []string  `expr:"granting" doc:"Policies that allowed the request."`
+
+	Network string `expr:"network" doc:"Name of the declared network that the address is in; empty if it is in none."`
+	Outside bool   `expr:"outside" doc:"The configuration declares networks, and the address is in none of them."`
+	AtHome  bool   `expr:"at_home" doc:"The actor is a person or a machine in a usual network, and nobody uses the same token from another one. For a machine the network must be a declared one. The owner shares the entity, and so its signals, with a thief."`
+	Honey   bool   `expr:"honey" doc:"The request is about a secret in declared.honey_paths, through any endpoint of its secrets engine."`
+	Refuted bool   `expr:"refuted" doc:"A frequency rule raised the alert, and the daemon has counted fewer requests than the rule claims."`
+
+	Declared declared.Known  `expr:"declared" doc:"What the section declared of the configuration says about the request."`
+	Actor    ActorFacts      `expr:"actor" doc:"Who acted."`
+	Last1m   observe.Span    `expr:"last_1m" doc:"What the actor did within the last minute."`
+	Last5m   observe.Span    `expr:"last_5m" doc:"The same within 5 minutes."`
+	Last10m  observe.Span    `expr:"last_10m" doc:"The same within 10 minutes."`
+	Last1h   observe.Span    `expr:"last_1h" doc:"The same within an hour."`
+	Usual    observe.Usual   `expr:"usual" doc:"What the actor does on an ordinary day."`
+	New      observe.Novelty `expr:"new" doc:"What the actor did not use within the last 30 days."`
+	Pattern  observe.Pattern `expr:"pattern" doc:"What only several records together can show."`
+
+	Signals  []observe.Signal `expr:"signals" doc:"What rules found about the actor within the last 24 hours, also in the present alert. A rule that names signals, around, weight or families is checked only if the present alert is a signal by itself."`
+	Around   []observe.Signal `expr:"around" doc:"The same about all actors of the cluster, but earlier signals only from severity 8 on."`
+	Weight   int              `expr:"weight" doc:"Sum of the severities in signals."`
+	Families []string         `expr:"families" doc:"Different families in signals. Signals below severity 8 do not count."`
+}
+
+// RuleFacts is the Wazuh rule of the alert.
+type RuleFacts struct {
+	ID     string   `expr:"id" doc:"Id of the rule in docs/detections.md, such as 100617, even if the rules of custom-vault have other ids on your manager."`
+	Level  int      `expr:"level" doc:"Level of the rule, 0 to 15."`
+	Groups []string `expr:"groups" doc:"Groups of the rule."`
+	Rows   []string `expr:"rows" doc:"Rows of the table in docs/detections.md that the rule detects, such as A1."`
+}
+
+// TimeFacts is what people read on a clock and in a calendar.
+type TimeFacts struct {
+	Hour int    `expr:"hour" doc:"The hour, 0 to 23. Outside office hours: time.hour < 8 or time.hour >= 18 or time.day in [\"sat\", \"sun\"]."`
+	Day  string `expr:"day" doc:"The day of the week: mon, tue, wed, thu, fri, sat or sun."`
+}
+
+// ActorFacts is who acted.
+type ActorFacts struct {
+	Name             string        `expr:"name" doc:"The login name. If there is none, the display name of the token: whoever made the token chose it."`
+	Entity           string        `expr:"entity" doc:"Id of the entity; empty if there is none."`
+	Rung             string        `expr:"rung" doc:"How the daemon found out who it was: accessor, hash, entity, record, nobody or none (docs/identity.md)."`
+	Confirmed        bool          `expr:"confirmed" doc:"Vault itself has confirmed who it was."`
+	Anonymous        bool          `expr:"anonymous" doc:"The request had no valid token, or the record was cut before the part that names the token."`
+	Kind             string        `expr:"kind" doc:"root (the token may do everything), person or machine. The auth method tells people from machines; empty if it does not."`
+	Method           string        `expr:"method" doc:"Type of the auth method with which the actor logs in, such as approle."`
+	Policies         []string      `expr:"policies" doc:"All policies of the token and the entity."`
+	TokenPolicies    []string      `expr:"token_policies" doc:"Policies of the token."`
+	IdentityPolicies []string      `expr:"identity_policies" doc:"Policies of the entity and its groups."`
+	Groups           []string      `expr:"groups" doc:"Names of the entity's groups."`
+	Powers           []string      `expr:"powers" doc:"What the token may do, according to Vault: root-equivalent, can seal, and more."`
+	Batch            bool          `expr:"batch" doc:"The token is a batch token. Vault cannot revoke it."`
+	Orphan           bool          `expr:"orphan" doc:"The token is an orphan token."`
+	Age              time.Duration `expr:"age" doc:"Age of the token. Compare it with duration(\"24h\"). 0 if the daemon does not know it."`
+}
+
+func factsOf(in Input) Facts {
+	a := in.Alert
+	facts := Facts{
+		Rule:  RuleFacts{ID: a.Rule.ID, Level: a.Rule.Level, Groups: a.Rule.Groups, Rows: RowsOf(a)},
+		Kind:  string(a.Kind),
+		Actor: actorFacts(in),
+
+		Last1m: in.Seen.Last1m, Last5m: in.Seen.Last5m, Last10m: in.Seen.Last10m, Last1h: in.Seen.Last1h,
+		Usual: in.Seen.Usual, New: in.Seen.New, Pattern: in.Seen.Pattern,
+		Network: in.Place.Network, Outside: in.Place.Outside, Honey: in.Place.Honey, Declared: in.Declared,
+		Refuted: in.Evidence != nil && in.Evidence.Verdict() == Refuted,
+	}
+	facts.Time.Hour, facts.Time.Day = in.Place.Zone.Clock(EvidenceTime(a))
+	if a.Operational != nil {
+		facts.Message = a.Operational.Message
+	}
+	if record := a.Record; record != nil {
+		path, unclean := record.UsedPath()
+		facts.Operation, facts.Path, facts.Unclean, facts.Outcome = record.Operation, alert.CleanPath(path), unclean, string(record.Outcome())
+		facts.Cut, facts.Administers = record.Cut, administers(facts.Operation, facts.Path)
+		settled := facts.Actor.Kind == "person" || facts.Actor.Kind == "machine" && !facts.Outside // people work at home, too
+		facts.AtHome = settled && !facts.New.Lately && !facts.Pattern.TwoNetworks && !in.Declared.Elsewhere
+		facts.Created, facts.Unreviewed = record.Auth.EntityCreated, record.Unreviewed
+		if record.LogRaw != "" {
+			facts.LogRaw, _ = strconv.ParseBool(record.LogRaw) // as Vault does
+		}
+		facts.Login, facts.Mount, facts.MountType, facts.Namespace = record.Login(), record.MountPoint, record.MountType, record.Namespace
+		facts.Address, facts.UserAgent, facts.Granting = record.From(), record.UserAgent, record.Auth.GrantingPolicies
+	}
+	return facts
+}
+
+// Paths of Vault's settings, and those among them to which ordinary users and the web interface write.
+var (
+	settings    = regexp.MustCompile(`^(sys|identity)/|^auth/.+/(role|roles|users|groups|map|certs|config)(/|$)`)
+	selfService = regexp.MustCompile(`^sys/(capabilities(-self)?|wrapping|tools|renew|leases/(renew|lookup|revoke)|mfa/validate|internal/ui|control-group/request)(/|$)|` +
+		`^identity/(lookup/|oidc/(introspect$|provider/[^/]+/))`)
+)
+
+func administers(operation, path string) bool {
+	writes := operation == "create" || operation == "update" || operation == "patch" || operation == "delete"
+	return writes && settings.MatchString(path) && !selfService.MatchString(path)
+}

@@ -1,0 +1,16 @@
+package escalation
+
+import "custom-vault/internal/domain/identity"
+
+// holdNoActor: what anybody can cause without a valid token must never lead to an act. Nor must a line that names
+// nobody.
+func holdNoActor(in Input, _ Action) (string, bool) {
+	switch in.Identity.Rung {
+	case identity.RungNobody:
+		return "nobody with a valid token caused the alert", true
+	case identity.RungNone:
+		return "the log does not say who caused the alert", true
+	default:
+		return "", false
+	}
+}

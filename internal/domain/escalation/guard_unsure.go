@@ -1,0 +1,27 @@
+package escalation
+
+import (
+	"slices"
+
+	"custom-vault/internal/domain/identity"
+)
+
+// holdUnsure: to revoke the wrong token, or to disable the wrong person, is the harm that an attacker wants. So Vault
+// itself has to have confirmed who it was: the token before it is revoked, the entity before it is disabled. A seal
+// does not depend on who it was. No token ever loses the policy root, so a record that Vault contradicts in this is
+// forged.
+func holdUnsure(in Input, action Action) (string, bool) {
+	who := in.Identity
+	confirmed := who.Confidence == identity.Confirmed && (who.Rung == identity.RungAccessor || who.Rung == identity.RungHash)
+	if r := in.Alert.Record; confirmed && r != nil && slices.Contains(r.Auth.Policies, "root") && KindOf(who) != "root" {
+		return "the record shows a root token, and Vault says that this token is none", true
+	}
+	switch action {
+	case Revoke:
+		return "Vault has not confirmed whose token it is", !confirmed
+	case Disable:
+		return "Vault has not confirmed which entity it is", who.Entity == nil || !who.Entity.Confirmed
+	default:
+	}
+	return "", false
+}

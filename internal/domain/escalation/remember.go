@@ -1,0 +1,54 @@
+package escalation
+
+import (
+	"slices"
+
+	"custom-vault/internal/domain/observe"
+)
+
+// Remember keeps what a decision's rules have found and asked for. An alert that is stale or dated ahead leaves no
+// signal.
+func Remember(findings *observe.Findings, in Input, d Decision) {
+	at := EvidenceTime(in.Alert)
+	var asked []observe.Asked
+	for _, rule := range d.Matched {
+		acted := d.Action > Notify && (rule == d.By || d.By == "" && rule == d.Rule)
+		if acted || slices.Contains(d.Cooling, rule) {
+			next := observe.Asked{Rule: rule, At: at, Maker: in.Seen.Maker}
+			if acted {
+				next.Act = d.Action.String()
+				if d.Action == Revoke {
+					next.Token = tokenOf(in)
+				}
+			}
+			asked = append(asked, next)
+		}
+	}
+	if len(d.Found) == 0 {
+		d.Found = announced(in)
+	}
+	if len(d.Found) > 0 && !timely(in) {
+		d.Found = nil
+	}
+	findings.Keep(in.State.Cluster, in.Seen.Subject, at, d.Found, asked)
+}
+
+// announced is the grave work of a declared job or ceremony. It is kept as excused, so that the line of the server's
+// log about it is excused, too.
+func announced(in Input) (work []observe.Signal) {
+	if in.Alert.Record == nil || in.Alert.Rule.Level < corroborates || in.Declared.Job == "" && !in.Declared.Ceremony {
+		return nil
+	}
+	for _, row := range RowsOf(in.Alert) {
+		work = append(work, observe.Signal{
+			Rule: in.Alert.Rule.ID, Row: row, Family: FamilyOf(row), Severity: in.Alert.Rule.Level, Done: happened(in.Alert), Excused: true,
+		})
+	}
+	return work
+}
+
+func timely(in Input) bool {
+	_, stale := holdStale(in, Record)
+	_, ahead := holdClockSkew(in, Record)
+	return !stale && !ahead
+}

@@ -1,0 +1,64 @@
+package escalation
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"custom-vault/internal/domain/observe"
+)
+
+// disabledInstead is how long an entity is disabled whose token cannot be revoked.
+const disabledInstead = 24 * time.Hour
+
+// askingFor is what a rule asks for because of an alert. Where it wants to have a token revoked that nobody can revoke,
+// the entity behind it is disabled.
+func askingFor(rule *compiled, severity int, in Input) asking {
+	a := asking{compiled: rule, Action: rule.Action, For: rule.For, severity: severity}
+	if why := irrevocable(in); rule.Action == Revoke && why != "" {
+		a.Action, a.For, a.instead = Disable, disabledInstead, why+", so the entity is to be disabled"
+	}
+	return a
+}
+
+// irrevocable says why an actor's token cannot be revoked, where its entity is known and can be disabled.
+func irrevocable(in Input) string {
+	who := in.Identity
+	switch {
+	case who.Accessor != "" || who.AccessorHash != "": // a hash is looked up in the index
+		return ""
+	case who.Entity == nil || !who.Entity.Confirmed || who.Entity.Gone:
+		return ""
+	case who.JWT != nil:
+		return "the actor has no token that could be revoked, but a JWT"
+	}
+	return "a batch token cannot be revoked"
+}
+
+// tokenOf names the token of an alert.
+func tokenOf(in Input) string { return cmp.Or(in.Identity.Accessor, in.Identity.AccessorHash) }
+
+// retryRevoke is how soon a token may be revoked once more that could not be.
+const retryRevoke = time.Minute
+
+// sameAgain is how long nothing is done a second time to the same token or entity: the lines about what it did before
+// come for a while.
+const sameAgain = 5 * time.Minute
+
+// repeats says whether a token was revoked, or an entity disabled, just now.
+func (l *review) repeats(action Action, in Input) bool {
+	at := EvidenceTime(in.Alert)
+	return (action == Revoke || action == Disable) && slices.ContainsFunc(l.past.Asked, func(asked observe.Asked) bool {
+		return asked.Act == action.String() && at.Sub(asked.At).Abs() < sameAgain && !otherToken(asked, in) && !in.State.endsCooldown(asked, at)
+	})
+}
+
+// otherToken says whether an act does not keep a rule from acting again, since it was about another token of the same
+// actor: whoever gets a new one, or has several, is not stopped. A token that could not be revoked is none that people
+// had time to look at.
+func otherToken(asked observe.Asked, in Input) bool {
+	if asked.Act != Revoke.String() || asked.Token == "" {
+		return false
+	}
+	return asked.Token != tokenOf(in) || in.Seen.Pattern.Survived && EvidenceTime(in.Alert).Sub(asked.At) >= retryRevoke
+}

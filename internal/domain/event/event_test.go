@@ -1,0 +1,243 @@
+package event
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
+)
+
+func bobsAlert() (escalation.Input, escalation.Decision) {
+	in := escalation.Input{
+		Alert: &alert.Alert{
+			ID: "1.2", Node: "m1", Rule: alert.Rule{ID: "100617", Level: 14, Description: " [Vault audit] Critical: ten reads", Techniques: []string{"T1555"}},
+			Agent: alert.Agent{ID: "001", Name: "vault-1"}, Kind: alert.KindAudit,
+			Record: &alert.Record{
+				Type: "response", RequestID: "r1", Operation: "read", Path: "secret/data/x", RemoteAddress: "10.0.0.7",
+				HasAuth: true, Time: time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC),
+			},
+		},
+		Identity: identity.Identity{
+			Rung: identity.RungAccessor, Confidence: identity.Confirmed, Accessor: "abc",
+			Token:    identity.Token{State: identity.StateLive, Metadata: map[string]string{"username": "bob"}},
+			Entity:   &identity.Entity{ID: "e-1", Name: "bob", Aliases: []identity.Alias{{Name: "bob", MountType: "userpass"}}},
+			Policies: identity.Policies{All: []string{"default", "limited-user"}},
+		},
+		State: escalation.State{Cluster: "prod"},
+	}
+	return in, escalation.Decision{Action: escalation.Notify, Wanted: escalation.Seal, Rule: "article-exfiltration",
+		Held: []escalation.Held{{Guard: "mode", Reason: "seal is not armed"}}}
+}
+
+func TestEnrichedEventSaysWhoDidWhatAndWhatFollows(t *testing.T) {
+	in, decision := bobsAlert()
+	body, err := Enriched(in, decision, "inc-1").Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.HasPrefix(body, []byte(`{"integration":"custom-vault","custom_vault":{"v":1,"event":"enriched","event_id":"`)) {
+		t.Errorf("begins with %.100s", body)
+	}
+	for path, want := range map[string]string{
+		"alert_id": "1.2", "agent.id": "001", "cluster": "prod", "incident": "inc-1",
+		"actor.name": "bob", "actor.entity.id": "e-1", "actor.accessor": "abc", "actor.rung": "accessor",
+		"actor.entity.aliases.0": "bob (userpass)", "actor.policies.all.1": "limited-user",
+		"actor.token.metadata.0": "username=bob", "request.path": "secret/data/x", "request.outcome": "done",
+		"decision.action": "notify", "decision.wanted": "seal", "decision.held.0": "mode: seal is not armed",
+		"level": "14", "mitre.0": "T1555", "do": "if bob does not answer or cannot explain this, revoke the token, as a Vault administrator: `vault token revoke -accessor abc`. To stop everybody, applications too, seal Vault by hand, as a Vault administrator: `vault operator seal`",
+		"sentence": `bob read secret/data/x from 10.0.0.7. Why: Wazuh rule 100617 says "ten reads". custom-vault does not seal Vault cluster prod, though rule article-exfiltration asks for it: seal is not armed. ` +
+			"Next: if bob does not answer or cannot explain this, revoke the token, as a Vault administrator: `vault token revoke -accessor abc`. To stop everybody, applications too, seal Vault by hand, as a Vault administrator: `vault operator seal`.",
+	} {
+		if got := gjson.GetBytes(body, "custom_vault."+path).String(); got != want {
+			t.Errorf("%s = %q, want %q", path, got, want)
+		}
+	}
+}
+
+// The event says what a frequency rule claimed, what was counted, and that this is why nothing is done.
+func TestAnEventAboutAClaimThatIsNotTrueSaysSo(t *testing.T) {
+	for verdict, c := range map[string]struct {
+		missing      int
+		first, words string
+	}{
+		"refuted": {0, "False alarm. ", "show only 3. Next: nothing has to be done."},
+		"incomplete": {7, "", "show only 3, and some records are missing (7), so this is not proved. " +
+			"custom-vault does not seal Vault cluster prod, though rule article-exfiltration asks for it: records are missing that would prove the alert. Next: if bob does not answer or cannot explain this, revoke the token, as a Vault administrator: `vault token revoke -accessor abc`. To stop everybody, applications too, seal Vault by hand, as a Vault administrator: `vault operator seal`."},
+	} {
+		in, decision := bobsAlert()
+		in.Evidence = &escalation.Evidence{Counted: 3, Missing: c.missing, Claim: escalation.Claim{
+			Rule: "100617", Times: 10, Within: time.Minute, What: "requests by one token",
+		}}
+		decision.Held = []escalation.Held{{Guard: verdict}}
+		body, err := Enriched(in, decision, "").Encode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := c.first + "bob read secret/data/x from 10.0.0.7. Why: Wazuh counted 10 requests by one token within 60 seconds (rule 100617), but Vault's own times " + c.words
+		if got := gjson.GetBytes(body, "custom_vault.sentence").String(); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+		claim := fmt.Sprintf(`{"claimed":10,"counted":3,"missing":%d,"within_s":60,"verdict":%q}`, c.missing, verdict)
+		if got := gjson.GetBytes(body, "custom_vault.claim").Raw; got != claim {
+			t.Errorf("%s, want %s", got, claim)
+		}
+	}
+}
+
+func TestTheSentenceOfALoginSaysHowItWent(t *testing.T) {
+	for want, record := range map[string]alert.Record{
+		"bob tried to log in at auth/userpass/login/bob (Vault's answer is not known)": {Type: "request"},
+		"bob logged in at auth/userpass/login/bob":                                     {Type: "response"},
+		"bob failed to log in at auth/userpass/login/bob":                              {Type: "response", Error: "invalid credentials"},
+	} {
+		in, _ := bobsAlert()
+		record.Operation, record.Path = "update", "auth/userpass/login/bob"
+		record.MountClass, record.MountType, record.MountPoint = "auth", "userpass", "auth/userpass/"
+		in.Alert.Record = &record
+		if got := accountOf(in, escalation.Decision{Action: escalation.Record}, 3, ""); got.did != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestTheSentenceOfAnOperationalLineEndsOnce(t *testing.T) {
+	in, _ := bobsAlert()
+	in.Alert.Record, in.Alert.Rule.Description = nil, "[Vault operational] Critical: Vault has been sealed."
+	in.Alert.Operational = &alert.Operational{Message: "vault is sealed"}
+	want := `Vault's server log on vault-1 says "vault is sealed". Why: Wazuh rule 100617 says "Vault has been sealed". Next: find out who sealed Vault`
+	if got := Enriched(in, escalation.Decision{Action: escalation.Notify}, "").Sentence; !strings.HasPrefix(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestTheSameCauseHasTheSameID(t *testing.T) {
+	in, decision := bobsAlert()
+	if Enriched(in, decision, "").ID != Enriched(in, escalation.Decision{}, "other").ID {
+		t.Error("two events about one alert have two ids")
+	}
+	if IDOf(KindEnriched, "a", "b") == IDOf(KindEnriched, "a\x00b") {
+		t.Log("parts are joined by NUL, which no part can hold")
+	}
+	if IDOf(KindEnriched, "a") == IDOf(KindResponse, "a") {
+		t.Error("two kinds have the same id")
+	}
+}
+
+func TestTooLongAnEventIsShortenedByWholeFieldsAndSaysSo(t *testing.T) {
+	in, decision := bobsAlert()
+	long := make([]string, 64)
+	for i := range long {
+		long[i] = fmt.Sprintf("%02d%s", i, strings.Repeat("\x01", 254)) // each byte becomes six in JSON
+	}
+	in.Identity.Policies = identity.Policies{All: long, Token: long, Identity: long}
+	body, err := Enriched(in, decision, "").Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(body) > MaxBody || !json.Valid(body) {
+		t.Fatalf("%d bytes, valid %v", len(body), json.Valid(body))
+	}
+	if got := gjson.GetBytes(body, "custom_vault.shortened").String(); !strings.Contains(got, "actor.policies.token") {
+		t.Errorf("shortened says %s", got)
+	}
+	if gjson.GetBytes(body, "custom_vault.sentence").String() == "" || gjson.GetBytes(body, "custom_vault.actor.accessor").String() != "abc" {
+		t.Error("what matters most was left out")
+	}
+}
+
+// An event has at most 200 leaves, an array being one; analysisd keeps 256.
+func TestAnEventHasFewLeaves(t *testing.T) {
+	e := filled()
+	body, err := e.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := leaves(gjson.ParseBytes(body)); n > 200 {
+		t.Errorf("%d leaves", n)
+	}
+}
+
+// filled has every part of an event.
+func filled() Event {
+	in, decision := bobsAlert()
+	e := Enriched(in, decision, "inc")
+	e.Response = &Response{Plan: "p", Action: "seal", State: "sealed", Nodes: []string{"a: sealed"}}
+	e.Gap = &Gap{Source: "alerts", Reason: "gone"}
+	e.Intruder = &Intruder{Token: DaemonsToken, Requests: 2, Since: "2026-11-24T14:00:00Z"}
+	return e
+}
+
+func TestAValueThatWouldBecomeAnArrayKeepsItsType(t *testing.T) {
+	in, decision := bobsAlert()
+	in.Alert.Record.Path = `["x"]`
+	body, err := Enriched(in, decision, "").Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := gjson.GetBytes(body, "custom_vault.request.path").String(); got != ` ["x"]` {
+		t.Errorf("path %q", got)
+	}
+}
+
+func TestAPathAroundAPolicyIsTold(t *testing.T) {
+	in, decision := bobsAlert()
+	in.Alert.Record.Path, in.Alert.Record.MountType = "secret/metadata/x/../app/key", "kv"
+	e := Enriched(in, decision, "")
+	if e.Request.Path != "secret/metadata/app/key" || e.Request.PathChecked != in.Alert.Record.Path {
+		t.Errorf("%+v", e.Request)
+	}
+	if !strings.Contains(e.Sentence, "read secret/metadata/app/key from") || !strings.Contains(e.Sentence, "checked its policies for another path, secret/metadata/x/../app/key") {
+		t.Error(e.Sentence)
+	}
+}
+
+func TestTheSentenceShowsWhatHidesItself(t *testing.T) {
+	in, decision := bobsAlert()
+	in.Alert.Record.Path = "a\x1b[2Jb\u202ec\nd"
+	got := Enriched(in, decision, "").Sentence
+	if strings.ContainsAny(got, "\x1b\u202e\n") || !strings.Contains(got, `"a\x1b[2Jb\u202ec\nd"`) {
+		t.Errorf("%q", got)
+	}
+}
+
+// Somebody may have given the stolen token more than its own policy. A policy's name may be anything.
+func TestAMisuseNamesThePoliciesOfTheToken(t *testing.T) {
+	in, _ := bobsAlert()
+	in.Alert.Record.Auth.Policies = []string{"default", "x`; reboot", "admin", "wazuh-lookup"}
+	e := Misuse(&incident.Incident{Alerts: 1}, DaemonsToken, in.Alert)
+	if !strings.Contains(e.Do, "See what it allows: `vault policy read admin`, `vault policy read wazuh-lookup`. Then ") {
+		t.Error(e.Do)
+	}
+}
+
+func TestAMisuseSaysWhoseTokenItWasAndWhatToDo(t *testing.T) {
+	in, _ := bobsAlert()
+	opened := time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
+	for _, c := range []struct {
+		token    Credential
+		requests int
+		last     *alert.Alert
+		want     string
+	}{
+		{DaemonsToken, 1, in.Alert, "Somebody at 10.0.0.7 uses the token that belongs to custom-vault, the Wazuh integration for Vault, at Vault cluster prod: 1 request. The last request read secret/data/x from 10.0.0.7. Why: the token is probably stolen; whoever has it can find out who owns which token. Vault allowed the last request, which custom-vault never makes, so the token has too many rights. Next: revoke the token"},
+		{SamePolicyToken, 38, in.Alert, "Somebody at 10.0.0.7 uses a token with the rights of custom-vault, the Wazuh integration for Vault, at Vault cluster prod: 38 requests since 2026-11-24T14:00:00Z. The last request read "},
+		{SealersToken, 2, nil, "Somebody else uses the token that belongs to vault-seal, the sealer of custom-vault (the Wazuh integration for Vault), at Vault cluster prod: 2 requests since 2026-11-24T14:00:00Z. Why: whoever has it can seal Vault"},
+	} {
+		e := Misuse(&incident.Incident{ID: "inc", Cluster: "prod", Alerts: c.requests, Opened: opened}, c.token, c.last)
+		if !strings.HasPrefix(e.Sentence, c.want) || e.Intruder.Token != c.token || e.Intruder.Requests != c.requests {
+			t.Errorf("%s: %+v", e.Sentence, e.Intruder)
+		}
+		if policy := map[Credential]string{DaemonsToken: "wazuh-lookup", SamePolicyToken: "wazuh-lookup", SealersToken: "wazuh-seal"}[c.token]; !strings.Contains(e.Do, ". See what it allows: `vault policy read "+policy+"`") {
+			t.Errorf("does not say how to see what the thief can do: %s", e.Do)
+		}
+	}
+}

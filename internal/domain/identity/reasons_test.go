@@ -1,0 +1,109 @@
+package identity
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// declared are the reasons that stand in the source, which no other way tells.
+func declared(t *testing.T) []Reason {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), "identity.go", nil, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var reasons []Reason
+	ast.Inspect(file, func(n ast.Node) bool {
+		spec, ok := n.(*ast.ValueSpec)
+		if !ok || len(spec.Values) != 1 {
+			return true
+		}
+		if of, ok := spec.Type.(*ast.Ident); ok && of.Name == "Reason" {
+			text, err := strconv.Unquote(spec.Values[0].(*ast.BasicLit).Value)
+			if err != nil {
+				t.Fatal(err)
+			}
+			reasons = append(reasons, Reason(text))
+		}
+		return true
+	})
+	return reasons
+}
+
+func TestEveryReasonIsListedAndDocumented(t *testing.T) {
+	t.Parallel()
+	want := slices.DeleteFunc(declared(t), func(r Reason) bool { return r == ReasonNone })
+	if got := Reasons(); !slices.Equal(got, want) {
+		t.Errorf("listed are %q, declared %q", got, want)
+	}
+	docs, err := os.ReadFile("../../../docs/identity.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, reason := range want {
+		if !strings.Contains(string(docs), "`"+string(reason)+"`") {
+			t.Errorf("docs/identity.md does not say what %q means", reason)
+		}
+	}
+}
+
+// Vault is asked again where that may help, and only there: each time costs it a lookup.
+func TestWhatMayBeKnownLater(t *testing.T) {
+	t.Parallel()
+	later := []Reason{
+		ReasonHashed, ReasonUnreachable, ReasonSealed, ReasonTimeout, ReasonThrottled, ReasonNotAsked, ReasonNotPermitted,
+		ReasonOwnTokenInvalid, ReasonOwnTokenTooLong, ReasonBadAnswer,
+	}
+	for _, reason := range declared(t) {
+		if got, want := (Identity{Why: reason}).MayImprove(), slices.Contains(later, reason); got != want {
+			t.Errorf("%q: may improve %t, want %t", reason, got, want)
+		}
+	}
+}
+
+// Of two answers at most one is better. Otherwise an alert would be decided again and again.
+func TestNoTwoAnswersAreEachBetterThanTheOther(t *testing.T) {
+	t.Parallel()
+	var all []Identity
+	for rung := RungNone; rung <= RungNobody; rung++ {
+		for _, confidence := range []Confidence{Confirmed, Recorded, Unconfirmed} {
+			for _, why := range declared(t) {
+				all = append(all, Identity{Rung: rung, Confidence: confidence, Why: why})
+			}
+		}
+	}
+	for _, a := range all {
+		for _, b := range all {
+			if a.Better(b) && b.Better(a) {
+				t.Fatalf("%+v and %+v are each better than the other", a, b)
+			}
+		}
+	}
+}
+
+func TestARungIsAWordInJSON(t *testing.T) {
+	t.Parallel()
+	for rung, word := range map[Rung]string{RungNone: "none", RungAccessor: "accessor", RungHash: "hash", RungEntity: "entity", RungRecord: "record", RungNobody: "nobody"} {
+		text, err := rung.MarshalText()
+		if err != nil || string(text) != word {
+			t.Errorf("%d is written as %q, want %q: %v", rung, text, word, err)
+		}
+		read := Rung(99)
+		if err := read.UnmarshalText(text); err != nil || read != rung {
+			t.Errorf("%q is read as %s: %v", text, read, err)
+		}
+	}
+	read := RungAccessor
+	if err := read.UnmarshalText([]byte("of a later version")); err != nil || read != RungNone {
+		t.Errorf("a word that nobody knows is read as %s, %v", read, err)
+	}
+	if got := Rung(99).String(); got != "unknown" {
+		t.Errorf("a number that is no rung is %q", got)
+	}
+}

@@ -1,0 +1,210 @@
+package observe
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/alert"
+)
+
+// Bounds of the patterns.
+const (
+	turnsWithin   = 10 * time.Minute
+	clientsTurns  = 2 // with two clients: there and back
+	laptopsTurns  = 5 // with one: a laptop on a train changes between its networks a few times
+	walkLists     = 3
+	walkReads     = 10 // within a quarter of an hour; so few may be one service's own secrets
+	slowWalkReads = 20 // within an hour, in which people may look for something
+	walkMost      = 50 // so many are taken, whatever else is there
+	walkPart      = 60 // per cent of what the lists have shown
+	guessWithin   = 30 * time.Minute
+	guesses       = 5
+	sprayedNames  = 10
+	policyWithin  = 15 * time.Minute
+	accountWithin = time.Hour
+	denialWithin  = time.Hour
+)
+
+// pattern looks for what only several records together show. a is the act of the record, which is among those of s.
+func (w *Windows) pattern(s *subject, d Doing, a act, seen Observations) Pattern {
+	loggedIn := a.Kind == loggingIn && a.Outcome == done
+	revoked, reminted, survived := w.taken(d)
+	found := Pattern{
+		Revoked: revoked, Reminted: reminted, Survived: survived,
+		TwoNetworks: s.byTurns(a),
+		ListThenRead: a.Kind == reading && seen.Last1h.Lists >= walkLists && seen.Last1h.ReadPaths >= walkReads &&
+			(w.walked(s, a, 15*time.Minute, walkReads) || w.walked(s, a, time.Hour, slowWalkReads)),
+		Guessed:     loggedIn && w.guessed(d, a),
+		SelfGranted: a.Novel.is(ofPath) && a.Outcome != denied && w.shared.selfGranted(d, a),
+		TakenOver:   loggedIn && w.shared.takenOver(d, a),
+		Woke:        a.Novel.is(ofToken) && w.shared.woke(d),
+		OtherCase:   w.shared.otherCase(d, a),
+	}
+	w.shared.followWrap(d, s.Origins[a.Origin], &found)
+	w.shared.followJWT(d, a, s.Origins[a.Origin], &found)
+	w.shared.countSeries(d, a, &found)
+	return found
+}
+
+// byTurns reports whether the act's token is used from two networks by turns. A connection that breaks changes the
+// network a few times, with the same client. Two clients at once do not, and neither does anything but two holders go
+// on like that for long. Machines that leave by several declared networks may.
+func (s *state) byTurns(last act) bool {
+	here := s.Origins[last.Origin]
+	if here.Token == 0 || here.Network == 0 || !s.usedElsewhere(here) {
+		return false
+	}
+	turns, away, otherClient, declared := 0, false, false, here.Declared
+	for i := s.until(last.At) - 1; i >= 0 && last.At-s.Acts[i].At < turnsWithin.Microseconds(); i-- {
+		there := s.Origins[s.Acts[i].Origin]
+		if there.Token != here.Token || there.Network == 0 {
+			continue
+		}
+		if elsewhere := there.Network != here.Network; elsewhere != away {
+			turns, away = turns+1, elsewhere
+		}
+		if away {
+			otherClient = otherClient || !s.usedHere(here, there.Client)
+			declared = declared && there.Declared
+		}
+	}
+	return turns >= clientsTurns && otherClient || turns >= laptopsTurns && !declared
+}
+
+// usedHere reports whether the token was used with a client from here, too: people use several on one laptop.
+func (s *state) usedHere(here origin, client uint32) bool {
+	return slices.ContainsFunc(s.Origins, func(o origin) bool {
+		return o.Token == here.Token && o.Network == here.Network && o.Client == client
+	})
+}
+
+func (s *state) usedElsewhere(here origin) bool {
+	for _, there := range s.Origins {
+		if there.Token == here.Token && there.Network != here.Network && there.Network != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// walked reports whether a subject has gone through the folders of the act's mount by lists within a time, and has read
+// so many secrets, and most of what the lists have shown. Their names are hashed, so a folder among them is known only
+// if it was listed, too.
+func (w *Windows) walked(s *subject, last act, within time.Duration, least int) bool {
+	mount := s.Places[last.Place].Mount
+	shown, above := make(map[uint32]int), make(map[uint32]uint32)
+	var reads []act
+	for i := s.until(last.At) - 1; i >= 0 && last.At-s.Acts[i].At < within.Microseconds(); i-- {
+		a := s.Acts[i]
+		p := s.Places[a.Place]
+		switch {
+		case p.Mount != mount || a.Outcome == denied:
+		case a.Kind == listing:
+			shown[p.Folder] = max(shown[p.Folder], unpacked(a.Keys))
+			above[p.Folder] = p.What
+		case a.Kind == reading:
+			reads = append(reads, a)
+		}
+	}
+	secrets, taken := 0, 0
+	for folder, keys := range shown {
+		secrets += keys
+		if _, among := shown[above[folder]]; among {
+			secrets--
+		}
+	}
+	w.round++
+	for _, a := range reads {
+		if _, listed := shown[s.Places[a.Place].Folder]; listed && w.first(w.places, a.Place, readPaths) {
+			taken++
+		}
+	}
+	return len(shown) >= walkLists && taken >= least && (taken >= walkMost || secrets > 0 && taken*100 >= secrets*walkPart)
+}
+
+// guessed reports whether a login succeeded after many had failed for its name, or after one had that came with many
+// other names from an address outside. Behind the address of a declared network many people may have mistyped their
+// passwords.
+//
+// Anybody can fail with the name of somebody else, who would then look like a thief. So a login from where the user
+// always comes from is none, and failures elsewhere count only if the user's network is new, too.
+func (w *Windows) guessed(d Doing, a act) bool {
+	name := nameOf(d.Record)
+	if name == "" {
+		return false
+	}
+	all, here := w.shared.failed(loginKey(d, name), addressOf(d.Record), a.At, guessWithin)
+	switch moved := a.Novel.is(ofNetwork) && a.Novel&newSubject == 0; {
+	case here >= guesses && a.Novel.is(ofAddress), all >= guesses && moved:
+		return true
+	case here == 0 && !a.Novel.is(ofAddress), !d.Outside: // a spray tries each name once, so the right one never fails
+		return false
+	}
+	there := w.subjects[[2]string{d.Cluster, Nobody(d.Record)}]
+	return there != nil && w.count(there, a.At)[len(lengths)-1].Names >= sprayedNames
+}
+
+// selfGranted reports whether a policy allowed the request that the subject itself had written just before, or somebody
+// at the same address.
+func (s *shared) selfGranted(d Doing, a act) bool {
+	if len(s.Policies.Kept) == 0 {
+		return false
+	}
+	for _, policy := range d.Record.Auth.GrantingPolicies {
+		by, written := s.Policies.Kept[sumOf(d.Cluster, d.Record.Namespace, policy)]
+		if written && by.recently(a, policyWithin) && (by.Subject == sumOf(d.Subject) || by.isAt(d.Record)) {
+			return true
+		}
+	}
+	return false
+}
+
+// takenOver reports whether somebody else has set the password or the policies of the user who logs in, and the login
+// comes from that one's address or from a network that is new to the user.
+func (s *shared) takenOver(d Doing, a act) bool {
+	by, set := s.Accounts.Kept[loginKey(d, nameOf(d.Record))]
+	if !set || !by.recently(a, accountWithin) || by.Subject == sumOf(d.Subject) {
+		return false
+	}
+	return by.isAt(d.Record) || a.Novel.is(ofNetwork) && a.Novel&newSubject == 0
+}
+
+func (by author) isAt(record *alert.Record) bool {
+	return by.Address != 0 && by.Address == addressOf(record)
+}
+
+func (by author) recently(a act, within time.Duration) bool {
+	return by.At <= a.At && a.At-by.At < within.Microseconds()
+}
+
+// woke reports whether a token that was not seen for as long as is remembered is older than that, and the cluster has
+// been watched for long enough to tell.
+func (s *shared) woke(d Doing) bool {
+	issued, today := d.Record.Auth.IssueTime, dayOf(d.Record.Time)
+	since, watched := s.Since[d.Cluster]
+	return d.Record.Actor().Acting == alert.ActingToken && !issued.IsZero() && !within(dayOf(issued), today, memoryDays) && watched && !within(since, today, learnDays)
+}
+
+// denial is a path as it was written when Vault denied it.
+type denial struct {
+	Path uint64
+	At   int64
+}
+
+// otherCase remembers denied paths, and reports whether Vault allows one of them with other capitals. Whoever corrects
+// a typing error ends at a path in lower case, or at one that he has used before.
+func (s *shared) otherCase(d Doing, a act) bool {
+	if isNobody(d.Subject) || a.Kind == loggingIn || a.Outcome != denied && (a.Outcome != done || !a.Novel.is(ofPath)) {
+		return false
+	}
+	path, _ := d.Record.UsedPath()
+	lower := strings.ToLower(path)
+	key := sumOf(d.Cluster, d.Subject, d.Record.Namespace, lower)
+	if a.Outcome == denied {
+		s.Denials.put(key, denial{sumOf(path), a.At})
+		return false
+	}
+	before, known := s.Denials.Kept[key]
+	return known && path != lower && before.Path != sumOf(path) && before.At <= a.At && a.At-before.At < denialWithin.Microseconds()
+}

@@ -1,0 +1,86 @@
+package observe
+
+import (
+	"slices"
+	"time"
+
+	"custom-vault/internal/domain/alert"
+)
+
+// Revocation is that custom-vault has taken somebody's token, or has tried to.
+type Revocation struct {
+	Cluster   string
+	Subject   string   // whose it was
+	Accessors []string // of the token, and of those that were made with it; raw, or as the audit log has them
+	From      string   // address that it was used from; empty: it is not known
+	At        time.Time
+	Failed    bool // Vault may take the token still
+}
+
+const (
+	// remintedWithin is how soon after a revocation somebody who gets a new token was not stopped by it.
+	remintedWithin = 10 * time.Minute
+	// RevocationFor is how long a revocation is remembered.
+	RevocationFor = 24 * time.Hour
+	// maxRevocations bounds how many are.
+	maxRevocations = 1000
+)
+
+// Revocations adds one to those that are remembered, in place of an earlier one about the same token, and forgets old
+// ones.
+func Revocations(all []Revocation, next Revocation) []Revocation {
+	kept := make([]Revocation, 0, len(all)+1)
+	for _, r := range all {
+		if next.At.Sub(r.At) < RevocationFor && (r.Cluster != next.Cluster || r.Accessors[0] != next.Accessors[0]) {
+			kept = append(kept, r)
+		}
+	}
+	return append(kept[max(0, len(kept)+1-maxRevocations):], next)
+}
+
+// Know tells the windows which tokens custom-vault has revoked lately. The list must not change any more.
+func (w *Windows) Know(revocations []Revocation) { w.revocations = revocations }
+
+// taken finds the revocation of a record's token, and one after which its actor got the token.
+func (w *Windows) taken(d Doing) (revoked, reminted, survived bool) {
+	if len(w.revocations) == 0 {
+		return false, false, false
+	}
+	record := d.Record
+	actor := record.Actor()
+	token := sumOf(d.Cluster, actor.Accessor)
+	if actor.Acting == alert.ActingInvalidToken && record.ClientToken != "" {
+		token = w.shared.Carriers.Kept[sumOf(d.Cluster, record.ClientToken)]
+	}
+	for _, r := range w.revocations {
+		switch is := slices.ContainsFunc(r.Accessors, func(accessor string) bool { return sumOf(d.Cluster, accessor) == token }); {
+		case r.Cluster != d.Cluster:
+		case is && actor.Acting == alert.ActingInvalidToken:
+			revoked = revoked || !r.Failed
+		case is:
+			survived = survived || r.Failed
+		case actor.Acting == alert.ActingToken || actor.Acting == alert.ActingLoggedIn:
+			reminted = reminted || r.before(d, actor)
+		}
+	}
+	return revoked, reminted, survived
+}
+
+// before says whether the actor of a record got its token within a short time after the revocation.
+func (r Revocation) before(d Doing, actor alert.Actor) bool {
+	issued := d.Record.Auth.IssueTime.Add(time.Second) // it has whole seconds
+	if actor.Acting == alert.ActingLoggedIn {
+		issued = d.Record.Time
+	}
+	same := r.Subject == d.Subject || actor.EntityID == "" && r.From != "" && r.From == d.Record.From()
+	return same && !r.Failed && issued.After(r.At) && issued.Sub(r.At) <= remintedWithin
+}
+
+// keepCarrier remembers which token a client has sent: once that is revoked, the audit log has its hash and no
+// accessor.
+func (s *shared) keepCarrier(d Doing) {
+	record := d.Record
+	if actor := record.Actor(); actor.Acting == alert.ActingToken && actor.Accessor != "" && record.ClientToken != "" {
+		s.Carriers.put(sumOf(d.Cluster, record.ClientToken), sumOf(d.Cluster, actor.Accessor))
+	}
+}

@@ -1,0 +1,267 @@
+package rules
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/observe"
+)
+
+func noFile(path string) ([]byte, error) { return nil, errors.New("no file " + path) }
+
+// A shipped rule is as good as its examples: they come out, and no part of its condition could say the opposite
+// unnoticed.
+func TestTheShippedRulesAreHeldByTheirExamples(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{Default, Article} {
+		set, err := Load(noFile, name)
+		if err != nil {
+			t.Fatalf("%s:\n%v", name, err)
+		}
+		for _, rule := range set.Rules {
+			for _, failure := range rule.Try() {
+				t.Errorf("%s: %s", name, failure)
+			}
+			for _, clause := range rule.Uncovered() {
+				t.Errorf("%s: rule %s: no example looks at %s", name, rule.Name, clause)
+			}
+			if rule.Description == "" || len(rule.Reasons) == 0 {
+				t.Errorf("%s: rule %s does not say what it is about", name, rule.Name)
+			}
+		}
+	}
+}
+
+// Nothing of the default set seals on one signal, and neither does what the article counts.
+func TestNothingOfTheDefaultSetSealsAlone(t *testing.T) {
+	t.Parallel()
+	set, err := Load(noFile, Default)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, rule := range set.Rules {
+		if rule.Alone || strings.Contains(rule.When, "1006") && rule.Action > escalation.Notify {
+			t.Errorf("rule %s: %+v", rule.Name, rule)
+		}
+	}
+}
+
+const own = `rules:
+  - name: notable
+    off: true
+  - name: incident
+    when: rule.level >= 13
+    action: notify
+  - name: mine
+    when: path startsWith "secret/"
+`
+
+func TestARuleOfALaterFileTakesThePlaceOfAnEarlierOne(t *testing.T) {
+	t.Parallel()
+	set, err := Load(func(string) ([]byte, error) { return []byte(own), nil }, Article, "/etc/own.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, rule := range set.RuleSet.Rules() {
+		names = append(names, rule.Name+" "+rule.When)
+	}
+	want := []string{"incident rule.level >= 13", `article-exfiltration rule.id == "100617"`, `article-destruction rule.id == "100618"`, `mine path startsWith "secret/"`}
+	if diff := cmp.Diff(want, names); diff != "" {
+		t.Error(diff)
+	}
+	if _, err := Load(noFile, "defualt"); err == nil || !strings.Contains(err.Error(), `no set of rules is called "defualt"`) {
+		t.Error(err)
+	}
+}
+
+const wrong = `rules:
+  - name: Big Name
+    when: rule.lvl >= 8
+  - name: two
+    when: >
+      rule.level >= 8
+      and aktor.kind == "root"
+    family: Z
+    row: d1
+    action: notfy
+  - name: two
+    severity: 16
+    for: 1h
+    cooldown: 48h
+  - name: three
+    when: any(signals, .famly == "A")
+    reasons: ["{actor.nme} did it"]
+    matches: [{pth: x}]
+`
+
+// Everything is told at once, where it stands, with the nearest right name.
+func TestAllMistakesOfAFileAreTold(t *testing.T) {
+	t.Parallel()
+	_, err := Parse([]byte(wrong))
+	var heads []string
+	for _, line := range strings.Split(err.Error(), "\n") {
+		if line != "" && line[0] >= '0' && line[0] <= '9' {
+			heads = append(heads, line)
+		}
+	}
+	want := []string{
+		`2:11: rules[0].name: "Big Name" is no name of small letters, digits and dashes`,
+		`3:16: rules[0].when: type RuleFacts has no field lvl; did you mean "level"?`,
+		`7:11: rules[1].when: unknown name aktor; did you mean "actor"?`,
+		`8:13: rules[1].family: "Z" is none of A, B, C, D, E, F`,
+		`9:10: rules[1].row: "d1" is no row of docs/detections.md, such as D1`,
+		`10:13: rules[1].action: "notfy" is none of record, watch, notify, revoke, disable, seal; did you mean "notify"?`,
+		`11:5: rules[2].when: is missing`,
+		`11:11: rules[2].name: rule "two" is there twice`,
+		`12:15: rules[2].severity: 16 is not between 1 and 15`,
+		`13:10: rules[2].for: belongs to the action disable, which needs it: for how long`,
+		`14:15: rules[2].cooldown: 48h0m0s is not between 0s and 24h0m0s`,
+		`16:25: rules[3].when: type Signal has no field famly; did you mean "family"?`,
+		`17:23: rules[3].reasons[0]: type ActorFacts has no field nme; did you mean "name"?`,
+		`18:16: rules[3].matches[0]: unknown field "pth"; did you mean "path"?`,
+	}
+	if diff := cmp.Diff(want, heads); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestAllMistakesOfOneTextAreTold(t *testing.T) {
+	t.Parallel()
+	_, err := Parse([]byte(`rules:
+  - name: a
+    when: pth == "a" and cut and (operaton == "read" or any(signals, .famly == "A" and .don)) and path > 3
+    reasons: ["{pth} by {actor.nme} {"]
+`))
+	want := []string{
+		`3:11: rules[0].when: unknown name pth; did you mean "path"?`,
+		`3:35: rules[0].when: unknown name operaton; did you mean "operation"?`,
+		`3:71: rules[0].when: type Signal has no field famly; did you mean "family"?`,
+		`3:89: rules[0].when: type Signal has no field don; did you mean "done"?`,
+		`3:104: rules[0].when: invalid operation: > (mismatched types string and int)`,
+		`4:17: rules[0].reasons[0]: unknown name pth; did you mean "path"?`,
+		`4:32: rules[0].reasons[0]: type ActorFacts has no field nme; did you mean "name"?`,
+		`4:37: rules[0].reasons[0]: this brace is not closed`,
+	}
+	if diff := cmp.Diff(want, regexp.MustCompile(`(?m)^\d.*`).FindAllString(fmt.Sprint(err), -1)); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestAnOperatorOrFunctionThatIsMisspeltIsNamed(t *testing.T) {
+	t.Parallel()
+	for condition, want := range map[string]string{
+		`path startswith "secret/"`: `did you mean "startsWith"?`, `path = "x"`: `did you mean "=="?`, `cut AND login`: `did you mean "and"?`,
+		`lenn(path) > 1`: `did you mean "len"?`,
+	} {
+		if _, err := Parse([]byte("rules: [{name: a, action: notify, when: '" + condition + "'}]")); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", condition, err)
+		}
+	}
+}
+
+func TestAConditionThatCouldNeverMatchIsRefused(t *testing.T) {
+	t.Parallel()
+	for condition, want := range map[string]string{
+		`actor.age > duration("30d")`:            `1:47: rules[0].when: "30d" is not a duration`,
+		`any(signals, .age < duration("15min"))`: `"15min" is not a duration`,
+		`len($env.signals) > 0`:                  "$env is not taken",
+	} {
+		if _, err := Parse([]byte("rules: [{name: a, when: '" + condition + "'}]")); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", condition, err)
+		}
+	}
+}
+
+func TestSwitchingOffWhatNobodyHasIsDoubted(t *testing.T) {
+	t.Parallel()
+	text := "rules: [{name: sweep, off: true}, {name: many-failed-login, off: true}]"
+	set, err := Load(func(string) ([]byte, error) { return []byte(text), nil }, "./own.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	doubts := set.Doubts()
+	if len(doubts) != 1 || !strings.HasSuffix(doubts[0], `did you mean "many-failed-logins"?`) {
+		t.Errorf("%q", doubts)
+	}
+}
+
+// A clause that no example looks at could say the opposite.
+func TestWhatNoExampleLooksAtIsFound(t *testing.T) {
+	t.Parallel()
+	rule := Rule{
+		Name: "r", When: `rule.level > 3 and (operation == "read" or not login) and any(signals, .row == "A1" and .done)`,
+		Matches: []escalation.Facts{{Rule: escalation.RuleFacts{Level: 4}, Operation: "read"}},
+		Ignores: []escalation.Facts{{Operation: "read"}},
+	}
+	rule.Matches[0].Signals = append(rule.Matches[0].Signals, signalOf("A1"))
+	if failures := rule.Try(); len(failures) > 0 {
+		t.Fatal(failures)
+	}
+	if diff := cmp.Diff([]string{`operation == "read"`, "login"}, rule.Uncovered()); diff != "" {
+		t.Error(diff)
+	}
+	rule.Matches, rule.Ignores = rule.Ignores, rule.Matches
+	if failures := rule.Try(); len(failures) != 2 {
+		t.Error(failures)
+	}
+}
+
+func TestClausesWithinOtherPartsAreNegatedToo(t *testing.T) {
+	t.Parallel()
+	example := escalation.Facts{Login: true, Signals: []observe.Signal{signalOf("A1")}}
+	for condition, want := range map[string][]string{
+		`count(signals, .done or .anonymous) >= 1`:         {".anonymous"},
+		`len(filter(signals, .done or .anonymous)) > 0`:    {".anonymous"},
+		`let n = len(signals); n > 0 and (login or honey)`: {"honey"},
+		`let odd = login or honey; odd`:                    {"honey"},
+		`login ? not cut : honey`:                          {"honey"},
+		`(login or honey ? 1 : 2) == 1`:                    {"honey"},
+	} {
+		rule := Rule{Name: "r", When: condition, Matches: []escalation.Facts{example}}
+		if failures := rule.Try(); len(failures) > 0 {
+			t.Fatal(failures)
+		}
+		if diff := cmp.Diff(want, rule.Uncovered()); diff != "" {
+			t.Errorf("%s:\n%s", condition, diff)
+		}
+	}
+}
+
+func signalOf(row string) observe.Signal { return observe.Signal{Row: row, Done: true} }
+
+// Whoever looks for a row of the table finds the rule that detects it.
+func TestEachRuleStandsInItsRowOfTheDocs(t *testing.T) {
+	t.Parallel()
+	docs, err := os.ReadFile("../../../docs/detections.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	set, err := Load(noFile, Default)
+	if err != nil {
+		t.Fatal(err)
+	}
+	told := make(map[string]string) // by rule: its row
+	for line := range strings.Lines(string(docs)) {
+		cells := strings.Split(line, "|")
+		if len(cells) < 7 {
+			continue
+		}
+		for _, name := range regexp.MustCompile("`([a-z0-9-]+)`").FindAllStringSubmatch(cells[3], -1) {
+			told[name[1]] += strings.TrimSpace(cells[1]) + " "
+		}
+	}
+	for _, rule := range set.Rules {
+		if rule.Row != "" && !slices.Contains(strings.Fields(told[rule.Name]), rule.Row) {
+			t.Errorf("row %s of docs/detections.md does not name rule %s", rule.Row, rule.Name)
+		}
+	}
+}

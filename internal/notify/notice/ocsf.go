@@ -1,0 +1,111 @@
+package notice
+
+import (
+	"encoding/json"
+
+	"custom-vault/internal/domain/event"
+)
+
+// ocsfVersion is that of the schema at https://schema.ocsf.io/1.8.0. docs/notify-ocsf.md lists each attribute that is
+// used.
+const ocsfVersion = "1.8.0"
+
+// Classes of the schema, each with its category.
+const (
+	detectionFinding = 2004
+	incidentFinding  = 2005
+	remediation      = 7001
+)
+
+type (
+	ocsfEvent struct {
+		Activity int          `json:"activity_id"`
+		Category int          `json:"category_uid"`
+		Class    int          `json:"class_uid"`
+		Type     int          `json:"type_uid"`
+		Time     int64        `json:"time"`
+		Severity int          `json:"severity_id"`
+		Message  string       `json:"message"`
+		Metadata ocsfMetadata `json:"metadata"`
+
+		Finding  *ocsfFinding  `json:"finding_info,omitempty"`
+		IsAlert  bool          `json:"is_alert,omitempty"`
+		Findings []ocsfFinding `json:"finding_info_list,omitempty"`
+		StatusID int           `json:"status_id,omitempty"`
+		Status   string        `json:"status,omitempty"`
+		Group    *ocsfGroup    `json:"assignee_group,omitempty"`
+		Command  string        `json:"command_uid,omitempty"`
+
+		Unmapped map[string]json.RawMessage `json:"unmapped"`
+	}
+	ocsfMetadata struct {
+		Version     string      `json:"version"`
+		Product     ocsfProduct `json:"product"`
+		UID         string      `json:"uid"`
+		Correlation string      `json:"correlation_uid,omitempty"`
+	}
+	ocsfProduct struct {
+		Name   string `json:"name"`
+		Vendor string `json:"vendor_name"`
+	}
+	ocsfFinding struct {
+		UID     string   `json:"uid"`
+		Title   string   `json:"title"`
+		Text    string   `json:"desc,omitempty"`
+		Created int64    `json:"created_time,omitempty"`
+		Types   []string `json:"types"`
+	}
+	ocsfGroup struct {
+		Name string `json:"name"`
+	}
+)
+
+// OCSF writes an event for systems that know the Open Cybersecurity Schema Framework: as a detection finding, what
+// people answer and find about an incident as an incident finding, and a response as a remediation activity.
+func OCSF(t Item) (Message, error) {
+	s := Notice{t}.story()
+	e := ocsfEvent{
+		Activity: 1, Class: detectionFinding, Time: t.At.UnixMilli(), Severity: grade(s.level, 5, 4, 3, 1), Message: t.Sentence,
+		Metadata: ocsfMetadata{Version: ocsfVersion, Product: ocsfProduct{source, source}, UID: t.ID, Correlation: t.Incident},
+		Unmapped: map[string]json.RawMessage{"custom_vault": t.Body},
+	}
+	finding := ocsfFinding{UID: t.ID, Title: s.title, Text: s.text, Created: e.Time, Types: []string{string(t.Kind)}}
+	switch {
+	case t.Response != nil:
+		e.remediate(t.Response)
+	case t.Approval != nil || t.Kind == event.KindClosed:
+		e.Class, e.Findings, e.Group = incidentFinding, []ocsfFinding{finding}, &ocsfGroup{"responders of " + source}
+		e.Findings[0].UID = Notice{t}.Thread()
+		e.Activity, e.StatusID = 2, 2 // updated, in progress
+		if t.Kind == event.KindClosed {
+			e.Activity, e.StatusID = 3, 5 // closed
+		} else if t.Approval.State == event.ApprovalWaiting {
+			e.StatusID = 3 // on hold, until people have answered
+		}
+	default:
+		e.Finding, e.IsAlert = &finding, s.level >= 12
+	}
+	e.Category, e.Type = e.Class/1000, e.Class*100+e.Activity
+	return jsonMessage(e)
+}
+
+// remediate says what a response does: a seal isolates, and an end of tokens and accounts evicts.
+func (e *ocsfEvent) remediate(r *event.Response) {
+	e.Class, e.Command, e.Activity, e.Status = remediation, r.Plan, 2, r.State
+	if r.Action == "seal" {
+		e.Activity = 1
+	}
+	if e.Command == "" {
+		e.Command = e.Metadata.UID // it was held back before there was a plan
+	}
+	switch r.State {
+	case "sealed", "proved":
+		e.StatusID = 1 // success
+	case "failed":
+		e.StatusID = 2 // failure
+	case "partly":
+		e.StatusID = 4 // partial
+	default:
+		e.StatusID = 99 // status says what
+	}
+}

@@ -1,0 +1,270 @@
+package notice
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incident"
+)
+
+// evil is what somebody may call himself who wants to speak through our messages.
+const evil = "@here @channel <!channel> <@U1> <https://evil.example|click> [click](https://evil.example) ![x](http://evil.example/x.png) www.evil.example " +
+	"`vault operator seal` \"},{\"text\":\"x\" \\ \n# big \u202e {{DATE(2026-11-24T14:00:00Z,SHORT)}} &lt; ~town-square *bold* " +
+	"&commat;here mailto:x tel:+1555"
+
+// hostile is an event that is full of it.
+func hostile(t *testing.T, text string) Notice {
+	t.Helper()
+	e := bob()
+	e.Sentence, e.Cluster, e.Do = "bob read "+text+". Why: "+text+". Next: "+e.Do+".", text, "ask \"x` rm -rf / `\", then: `vault token revoke -accessor abc`"
+	return told(t, e, e)
+}
+
+// leaves calls do with each text in a value.
+func leaves(value any, do func(path, text string)) {
+	var walk func(path string, value any)
+	walk = func(path string, value any) {
+		switch v := value.(type) {
+		case map[string]any:
+			for key, below := range v {
+				walk(path+"."+key, below)
+			}
+		case []any:
+			for i, below := range v {
+				walk(fmt.Sprintf("%s[%d]", path, i), below)
+			}
+		case string:
+			do(path, v)
+		}
+	}
+	walk("", value)
+}
+
+func decoded(t *testing.T, body []byte) (value any) {
+	t.Helper()
+	if err := json.Unmarshal(body, &value); err != nil {
+		t.Fatalf("%v: %s", err, body)
+	}
+	return value
+}
+
+// acts finds what calls somebody or becomes a link, in any of the services.
+var acts = regexp.MustCompile(`@(here|channel|all|everyone|U1)|<[!@#h]|https?://[a-z]|www\.e|evil\.e|[^\\]\]\(|\{\{|&commat;|mailto:x|tel:\\?\+`)
+
+func TestAHostileNameCallsNobodyAndDrawsNoLink(t *testing.T) {
+	t.Parallel()
+	commands := regexp.MustCompile("`([^`]*)`")
+	for kind, body := range messages(t, hostile(t, evil)) {
+		if kind == "webhook" || kind == "ocsf" { // for machines, which get everything as it is
+			continue
+		}
+		seen := 0
+		leaves(decoded(t, body), func(path, text string) {
+			if strings.HasSuffix(path, ".$schema") {
+				return
+			}
+			if found := acts.FindString(text); found != "" {
+				t.Errorf("%s: %s has %q: %s", kind, path, found, text)
+			}
+			for _, command := range commands.FindAllStringSubmatch(text, -1) {
+				if seen++; !strings.HasPrefix(command[1], "vault token revoke ") && !strings.HasPrefix(command[1], "enrich incident show ") {
+					t.Errorf("%s: %s has the command %q", kind, path, command[1])
+				}
+			}
+			if strings.Contains(text, "\u202e") {
+				t.Errorf("%s: %s turns the writing", kind, path)
+			}
+		})
+		if slices.Contains([]string{"slack", "mattermost", "thehive", "mail"}, kind) && seen == 0 {
+			t.Errorf("%s: no command is set off", kind)
+		}
+	}
+}
+
+// places are all places with a text, without the texts.
+func places(t *testing.T, body []byte) (all []string) {
+	t.Helper()
+	leaves(decoded(t, body), func(path, _ string) { all = append(all, path) })
+	slices.Sort(all)
+	return all
+}
+
+func TestAHostileNameDoesNotChangeTheForm(t *testing.T) {
+	t.Parallel()
+	good := messages(t, hostile(t, "secret/data/x"))
+	for kind, body := range messages(t, hostile(t, evil)) {
+		if want, got := places(t, good[kind]), places(t, body); !slices.Equal(want, got) {
+			t.Errorf("%s: texts at %q, want %q", kind, got, want)
+		}
+	}
+}
+
+func TestTheLongestEventFitsIntoEachService(t *testing.T) {
+	t.Parallel()
+	for _, unit := range []string{"&", "x", "é", "[", "x y "} {
+		for kind, body := range messages(t, hostile(t, strings.Repeat(unit, 5000))) {
+			most := map[string]int{ // the services' limits, in characters of one text
+				"slack": 3000, "mattermost": 16_383, "teams": 28_000, "pagerduty": 1024, "opsgenie": 15_000, "thehive": 1 << 20, "webhook": 1 << 20, "mail": 1 << 20, "ocsf": 1 << 20, "template": 1 << 20,
+			}[kind]
+			leaves(decoded(t, body), func(path, text string) {
+				limit := most
+				switch {
+				case kind == "opsgenie" && path == ".message":
+					limit = 130
+				case kind == "thehive" && path == ".title":
+					limit = 512
+				case kind == "pagerduty" && strings.HasPrefix(path, ".payload.custom_details"):
+					limit = 1 << 19
+				}
+				if n := utf8.RuneCountInString(text); n > limit || n == 0 {
+					t.Errorf("%s: %s has %d characters, and may have %d", kind, path, n, limit)
+				}
+			})
+			if kind == "teams" && len(body) > 28_000 || !strings.Contains(string(body), mark) {
+				t.Errorf("%s: %d bytes, or nothing says that something was cut", kind, len(body))
+			}
+		}
+	}
+}
+
+// An incident at the pager follows ours.
+func TestWhatBecomesOfAnIncident(t *testing.T) {
+	t.Parallel()
+	const alertAndNote = " /inc-1/notes?identifierType=alias"
+	n := incident.Incident{ID: "inc-1", Name: "bob", Cluster: "production"}
+	question := func(state string, answers ...string) event.Event {
+		return event.Asked(event.Question{Approval: event.Approval{ID: "apr-1", State: state, Answers: answers}, Incident: "inc-1", Cluster: "production", By: "alice", Until: at})
+	}
+	for name, c := range map[string]struct {
+		e              event.Event
+		pager, opsPath string
+	}{
+		"an alert":       {event.Event{Kind: event.KindEnriched, ID: "e", Incident: "inc-1"}, "trigger", alertAndNote},
+		"a question":     {question(event.ApprovalWaiting), "trigger", alertAndNote},
+		"one yes of two": {question(event.ApprovalWaiting, "alice: yes"), "trigger", alertAndNote},
+		"no answer":      {question(event.ApprovalLapsed), "trigger", alertAndNote},
+		"a failed seal":  {event.Event{Kind: event.KindResponse, ID: "e", Incident: "inc-1", Response: &event.Response{State: "failed"}}, "trigger", alertAndNote},
+		"an answer":      {question(event.ApprovalApproved), "acknowledge", "/inc-1/acknowledge?identifierType=alias"},
+		"the outcome":    {event.Event{Kind: event.KindResponse, ID: "e", Incident: "inc-1"}, "trigger", "/inc-1/notes?identifierType=alias"},
+		"the verdict":    {event.Closed(n, incident.Benign, "alice", "a test", at), "resolve", "/inc-1/close?identifierType=alias"},
+		"of no incident": {event.Lost(event.Gap{Reason: "gone"}, "x"), "trigger", ""},
+	} {
+		told := told(t, c.e)
+		m, err := PagerDuty(told, "key")
+		requests, failed := Opsgenie(told, c.e.Incident != "")
+		if err != nil || failed != nil {
+			t.Fatal(err, failed)
+		}
+		var paths []string
+		for _, r := range requests {
+			paths = append(paths, r.Path)
+		}
+		got, _ := decoded(t, m.Body).(map[string]any)
+		if got["event_action"] != c.pager || got["dedup_key"] != told.Thread() || strings.Join(paths, " ") != c.opsPath {
+			t.Errorf("%s: %v, and %q", name, got, paths)
+		}
+	}
+}
+
+// The message holds the exact command, and nothing that approves by itself.
+func TestAnApprovalIsAskedForWithTheCommand(t *testing.T) {
+	t.Parallel()
+	e := event.Asked(event.Question{Approval: event.Approval{ID: "apr-0123456789ab", State: event.ApprovalWaiting}, Cluster: "production", Rule: "patient-thief", Until: at.Add(time.Hour)})
+	for kind, body := range messages(t, told(t, e)) {
+		text := ""
+		leaves(decoded(t, body), func(_, leaf string) { text += leaf + "\n" })
+		if !strings.Contains(text, "enrich approve apr-0123456789ab") || !strings.Contains(text, "15:00 UTC") || strings.Contains(strings.ReplaceAll(text, "http://adaptivecards.io", ""), "://") {
+			t.Errorf("%s: %s", kind, text)
+		}
+	}
+}
+
+// A burst is one message with a count, and what ends an incident is told behind it.
+func TestABurstIsOneMessage(t *testing.T) {
+	t.Parallel()
+	e := func(id, incident string, level int) event.Event {
+		return event.Event{Kind: event.KindEnriched, ID: id, Incident: incident, Level: level, Sentence: "event " + id}
+	}
+	all := told(t, e("a", "inc-1", 12), e("b", "inc-2", 12), e("c", "inc-1", 14), e("d", "inc-1", 12), event.Event{Kind: event.KindClosed, ID: "e", Incident: "inc-1"}, e("f", "inc-1", 12), e("g", "", 12), e("h", "", 12))
+	var got []string
+	for _, n := range Together(all) {
+		ids := ""
+		for _, told := range n {
+			ids += told.ID
+		}
+		got = append(got, ids)
+	}
+	if want := []string{"a", "b", "cd", "e", "f", "g", "h"}; !slices.Equal(got, want) {
+		t.Errorf("messages about %q, want %q", got, want)
+	}
+	s := Together(all)[2].story()
+	if s.text != "event c" || !strings.Contains(plain.write(1000, s.facts()...), "1 more event") {
+		t.Errorf("%+v", s)
+	}
+}
+
+// The alert that leads to an approval has a higher level than the approval, and a stuck seal has a higher one than its
+// end.
+func TestACountHidesNoApprovalAndNoOutcome(t *testing.T) {
+	t.Parallel()
+	response := func(state string) event.Event {
+		return event.Event{Kind: event.KindResponse, ID: state, Incident: "inc-1", Response: &event.Response{State: state}}
+	}
+	question := event.Asked(event.Question{Approval: event.Approval{ID: "apr-1", State: event.ApprovalWaiting}, Incident: "inc-1"})
+	var inChannel []bool
+	for _, n := range Together(told(t, event.Event{Kind: event.KindEnriched, ID: "e", Incident: "inc-1", Level: 15}, question, response("stuck"), response("sealed"))) {
+		m, err := Slack(n, Place{Channel: "C1", Thread: "1.2"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		inChannel = append(inChannel, strings.Contains(string(m.Body), `"reply_broadcast":true`))
+	}
+	if want := []bool{false, true, true, false}; !slices.Equal(inChannel, want) {
+		t.Errorf("replies that the channel sees, too: %v, want %v", inChannel, want)
+	}
+}
+
+func TestAStrangersCommandIsNone(t *testing.T) {
+	t.Parallel()
+	got := pieces("ask \"a\\\"` evil `\" first: `vault \"x\" y`; then `enrich status`. It's `half")
+	want := []piece{{"ask \"a\\\"` evil `\" first: ", false}, {`vault "x" y`, true}, {"; then ", false}, {"enrich status", true}, {". It's `half", false}}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestATemplateIsTriedWhenItIsRead(t *testing.T) {
+	t.Parallel()
+	for text, says := range map[string]string{
+		`{"text": "{{.Title}}", "all": {{json .Event}}, "n": {{.Level}}}`:                                   "",
+		`{"who": "{{with .Event.actor}}{{.name}}{{end}}{{if .Incident}} in {{.Incident}}{{else}}-{{end}}"}`: "",
+		`{"who": "{{$x := .Cluster}}{{$x}}", "rule": "{{range .Event.mitre}}{{.}} {{end}}"}`:                "",
+		`{"text": {{.Title}}}`:              "does not make JSON",
+		`{"text": "{{.Name}}"}`:             "Name",
+		`{"text": "{{.Event.actor.name}}"}`: "with an event of kind sample",
+		`{"text": "{{.Title}"}`:             "bad character",
+	} {
+		if _, err := NewTemplate(text); says == "" && err != nil || says != "" && (err == nil || !strings.Contains(err.Error(), says)) {
+			t.Errorf("%s: %v, want %q", text, err, says)
+		}
+	}
+}
+
+func TestNoFieldInATemplateCallsAnybody(t *testing.T) {
+	t.Parallel()
+	template, err := NewTemplate(`{"text": "{{.Event.sentence}} {{printf "%v" .Event}}"}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, err := template.Write(hostile(t, evil))
+	if found := acts.Find(m.Body); err != nil || found != nil {
+		t.Errorf("%v: the message has %q", err, found)
+	}
+}

@@ -1,0 +1,244 @@
+package notice
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/display"
+)
+
+// step is what a notice means for the incident that it is about.
+type step int
+
+const (
+	calls    step = iota // a person has to look or to act
+	goesOn               // a response does what it should
+	answered             // people have approved or denied, so they know of the incident
+	over                 // somebody has closed the incident
+)
+
+// troubleLevel is the level of a response that a person has to finish.
+const troubleLevel = 14
+
+func stepOf(e event.Event) step {
+	switch {
+	case e.Kind == event.KindClosed:
+		return over
+	case e.Kind == event.KindResponse && e.WazuhLevel() < troubleLevel:
+		return goesOn
+	case e.Approval != nil && (e.Approval.State == event.ApprovalApproved || e.Approval.State == event.ApprovalDenied):
+		return answered
+	}
+	return calls
+}
+
+// Calls reports whether a person has to look or to act.
+func (n Notice) Calls() bool { return stepOf(n[0].Event) == calls }
+
+// Repeats reports whether an event says no more than an earlier one: both are about alerts of one incident, and the
+// later one has no higher level. An approval, a step of a response and a verdict never repeat anything.
+func (t Item) Repeats(earlier Item) bool {
+	return t.AboutAlerts() && t.Kind == earlier.Kind && t.Incident == earlier.Incident && t.WazuhLevel() <= earlier.WazuhLevel()
+}
+
+// AboutAlerts reports whether the event says what somebody did in an incident. Such events come in bursts.
+func (t Item) AboutAlerts() bool {
+	return t.Incident != "" && (t.Kind == event.KindEnriched || t.Kind == event.KindIntruder)
+}
+
+// Together makes one notice of each burst: an event, and those that repeat it. Events keep their order within an
+// incident.
+func Together(items []Item) []Notice {
+	var notices []Notice
+	last := make(map[string]int) // by incident
+	for _, t := range items {
+		if i, known := last[t.Incident]; known && t.Repeats(notices[i][0]) {
+			notices[i] = append(notices[i], t)
+			continue
+		}
+		last[t.Incident] = len(notices)
+		notices = append(notices, Notice{t})
+	}
+	return notices
+}
+
+// Thread names what belongs together: the incident, or else the event alone.
+func (n Notice) Thread() string {
+	if n[0].Incident != "" {
+		return n[0].Incident
+	}
+	return n[0].ID
+}
+
+// piece is a part of a text: words, or a command that somebody may paste.
+type piece struct {
+	text    string
+	command bool
+}
+
+// story is what people are told, before a service's form is given to it.
+type story struct {
+	step     step
+	level    int
+	title    string  // who did what, in one line
+	text     string  // that and all else that is known
+	next     []piece // what to do
+	besides  int     // events that are items of by their number only
+	cluster  string
+	incident string
+}
+
+func (n Notice) story() story {
+	e := n[0]
+	s := story{step: stepOf(e.Event), level: e.WazuhLevel(), besides: len(n) - 1, cluster: display.Visible(e.Cluster), incident: e.Incident}
+	s.text = display.Visible(e.Sentence)
+	if at := strings.LastIndex(s.text, " Next: "); at > 0 && e.Do != "" {
+		s.text = s.text[:at]
+	}
+	s.title, _, _ = strings.Cut(s.text, " Why: ")
+	s.next = pieces(display.Visible(e.Do))
+	return s
+}
+
+// facts are lines that say what the notice belongs to.
+func (s story) facts() []piece {
+	var facts []piece
+	say := func(text string) {
+		if len(facts) > 0 {
+			text = " · " + text
+		}
+		facts = append(facts, piece{text: text})
+	}
+	if s.besides > 0 {
+		say(display.Count(s.besides, "more event") + " of the same kind")
+	}
+	if s.cluster != "" {
+		say("cluster " + s.cluster)
+	}
+	say(fmt.Sprintf("level %d", s.level))
+	if s.incident != "" {
+		say("all of it, on the Wazuh manager: ")
+		facts = append(facts, piece{"enrich incident show " + s.incident, true})
+	}
+	return facts
+}
+
+// pieces finds the commands in a text: they stand between backticks. Within quotation marks stand a stranger's words,
+// and what looks like a command there is none.
+func pieces(text string) []piece {
+	var found []piece
+	add := func(text string, command bool) {
+		if text != "" {
+			found = append(found, piece{text, command})
+		}
+	}
+	begin, quoted := 0, false
+	for i := 0; i < len(text); i++ {
+		switch {
+		case quoted && text[i] == '\\':
+			i++
+		case text[i] == '"':
+			quoted = !quoted
+		case text[i] == '`' && !quoted:
+			end := strings.IndexByte(text[i+1:], '`')
+			if end < 0 {
+				continue
+			}
+			add(text[begin:i], false)
+			add(text[i+1:i+1+end], true)
+			i += 1 + end
+			begin = i + 1
+		}
+	}
+	add(text[min(begin, len(text)):], false)
+	return found
+}
+
+// gap is a character without a width. It keeps programs from taking a name for a person to call, or for a link.
+const gap = "\u200b"
+
+// inert is text that calls nobody and becomes no link, whatever a stranger has written into it. It looks the same.
+func inert(text string) string {
+	var out strings.Builder
+	for i, r := range text {
+		switch before, _ := utf8.DecodeLastRuneInString(text[:i]); {
+		case r == '`':
+			r = '\'' // or it would begin a command
+		case before == '@', before == '<', before == ']' && r == '(', before == '{' && r == '{',
+			before == '&' && r != ' ',                                      // Markdown makes an @ of &commat;
+			before == ':' && (r == '/' || r == '+' || unicode.IsLetter(r)), // mailto:x, and not 14:39
+			before == '.' && unicode.IsLetter(r):                           // example.com, and not 10.0.0.7
+			out.WriteString(gap)
+		}
+		out.WriteRune(r)
+	}
+	return out.String()
+}
+
+// mark stands where something was cut off.
+const mark = "…"
+
+// form writes words and commands as a service wants them.
+type form struct {
+	words, command func(string) string
+}
+
+// write writes pieces, at most so many bytes. What does not fit is left out behind a mark; no command is cut.
+func (f form) write(most int, all ...piece) string {
+	var out strings.Builder
+	most -= len(mark)
+	for _, p := range all {
+		text := f.command(p.text)
+		if !p.command {
+			text = f.words(p.text)
+		}
+		if out.Len()+len(text) <= most {
+			out.WriteString(text)
+			continue
+		}
+		for part := p.text; !p.command && part != ""; {
+			part = display.Prefix(part, len(part)*3/4)
+			if text = f.words(part); out.Len()+len(text) <= most {
+				out.WriteString(text)
+				break
+			}
+		}
+		return out.String() + mark
+	}
+	return out.String()
+}
+
+// plain is the form of a service that shows text as it is.
+var plain = form{words: inert, command: func(text string) string { return text }}
+
+// escaping escapes characters by a backslash, as Markdown does.
+func escaping(special string) func(string) string {
+	return func(text string) string {
+		var out strings.Builder
+		for _, r := range inert(text) {
+			if strings.ContainsRune(special, r) {
+				out.WriteByte('\\')
+			}
+			out.WriteRune(r)
+		}
+		return out.String()
+	}
+}
+
+// markdown is the form of CommonMark (https://spec.commonmark.org/0.31.2/#backslash-escapes).
+var markdown = form{words: escaping(`\*_{}[]()<>#+!|~`), command: func(text string) string { return "`" + text + "`" }}
+
+// words are pieces without a command.
+func words(text string) piece { return piece{text: text} }
+
+// whatNext is what to do, as a paragraph of its own; nil: nothing is known.
+func (s story) whatNext() []piece {
+	if len(s.next) == 0 {
+		return nil
+	}
+	return slices.Concat([]piece{words("Next: ")}, s.next)
+}

@@ -1,0 +1,274 @@
+// Package replay takes recorded alerts through the pipeline by their own time: what would have been decided then, by
+// these rules. It asks Vault nothing and keeps nothing. It may import the pipeline and what it is made of, and must
+// never reach a network, or write into a store.
+package replay
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline"
+	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/store"
+	"custom-vault/internal/store/grounds"
+	"custom-vault/internal/vaultlookup"
+)
+
+// Who answers who acted, better than the record does; ok is false where it does not know.
+type Who func(a *alert.Alert, recorded identity.Identity) (who identity.Identity, ok bool)
+
+// Replay is a pipeline in another time. It is for one goroutine at a time.
+type Replay struct {
+	cfg      config.Config
+	deps     pipeline.Deps
+	pipeline *pipeline.Pipeline
+	learns   bool // each place that lines come from is a source of the one cluster
+	now      time.Time
+	past     *past
+	foreign  bool // the pipeline has set the last alert apart: it came from no source
+}
+
+// Options is what a replay goes by.
+type Options struct {
+	Config config.Config // without clusters every place counts as a source of one
+	Rules  *escalation.RuleSet
+	Who    Who // nil: only the record tells
+	// Meaning is the id in docs/detections.md of a rule that was moved to another one; nil where none was.
+	Meaning func(rule string) string
+	Explain func(escalation.Input) // as in pipeline.Deps
+	// Recall gives what the daemon went by when it decided about an alert; nil: nobody knows.
+	Recall func(alert.Key) (grounds.Grounds, bool)
+	// Armed: nothing is held back by what is set, today or then.
+	Armed bool
+	// Compared: the rules are compared with others, so they must not know more of the time before than those.
+	Compared bool
+}
+
+// guessed is the cluster of a configuration that has none.
+const guessed = "vault"
+
+// New makes a pipeline that remembers nothing yet.
+func New(opts Options) *Replay {
+	r := &Replay{cfg: opts.Config, past: newPast(), learns: len(opts.Config.Clusters) == 0}
+	if opts.Armed {
+		r.cfg = armed(r.cfg)
+	}
+	if r.learns {
+		r.cfg.Clusters = []config.Cluster{{Name: guessed}}
+	}
+	nobody := func(string) screen.Self { return screen.Self{} }
+	r.deps = pipeline.Deps{
+		Store: r.past, Resolver: resolver{opts.Who}, Screen: screen.New(nobody, screen.NopRequestLog{}), Rules: opts.Rules, Meaning: opts.Meaning,
+		Now: func() time.Time { return r.now }, Memory: pipeline.NewMemory(), Explain: opts.Explain, Report: r.hear,
+	}
+	if opts.Recall != nil {
+		r.deps.Recall = opts.recall
+	}
+	r.pipeline = pipeline.New(r.cfg, r.deps)
+	return r
+}
+
+// hear takes what the pipeline reports.
+func (r *Replay) hear(what any) {
+	if _, ok := what.(pipeline.Foreign); ok {
+		r.foreign = true
+	}
+}
+
+// Next decides about an alert at the time that it has, and after all before it.
+func (r *Replay) Next(ctx context.Context, a *alert.Alert) ([]pipeline.Decided, error) {
+	own := *a // others may have the same alert, and the pipeline writes into it
+	if r.learns {
+		r.learn(a)
+	}
+	r.setClock(a.Timestamp)
+	r.foreign = false
+	result, err := r.pipeline.DryRun(ctx, []pipeline.Line{{Source: "replay", Parsed: &own}})
+	if err != nil {
+		return nil, err
+	}
+	r.past.remember(a.Key)
+	for _, d := range result.Decided {
+		if d.Decision.Action == escalation.Seal {
+			r.past.addSeal(d.Cluster, r.now)
+		}
+	}
+	return result.Decided, nil
+}
+
+// setClock sets the clock. A line that came a little late is decided when it came; where time goes back further, the
+// manager's clock was set back.
+func (r *Replay) setClock(at time.Time) {
+	if at.After(r.now) || !at.IsZero() && r.now.Sub(at) > r.cfg.Decide.StaleAfter {
+		r.now = at
+	}
+}
+
+// maxPlaces bounds the places that are learnt.
+const maxPlaces = 1000
+
+// learn takes the place of an alert for a source. The pipeline goes on under the new configuration, as a daemon does
+// after a reload.
+func (r *Replay) learn(a *alert.Alert) {
+	cluster := r.cfg.Clusters[0]
+	source := sourceOf(a)
+	if slices.Contains(cluster.Sources, source) || len(cluster.Sources) >= maxPlaces {
+		return
+	}
+	cluster.Sources = append(slices.Clone(cluster.Sources), source)
+	if !slices.ContainsFunc(cluster.Nodes, func(n config.Node) bool { return n.Agent == a.Agent.ID }) {
+		cluster.Nodes = append(slices.Clone(cluster.Nodes), config.Node{Name: a.Agent.Name, Agent: a.Agent.ID})
+	}
+	r.cfg.Clusters = []config.Cluster{cluster}
+	r.pipeline = pipeline.New(r.cfg, r.deps)
+}
+
+// sourceOf is the source from which an alert's line would come if it was Vault's.
+func sourceOf(a *alert.Alert) config.Source {
+	kind := config.SourceAudit
+	if a.Kind == alert.KindOperational {
+		kind = config.SourceServer
+	}
+	return config.Source{Agent: a.Agent.ID, Location: a.Location, Kind: kind}
+}
+
+// recall takes what the daemon went by for what is known of the alert. What rules have found before depends on the
+// rules.
+func (o Options) recall(in escalation.Input) escalation.Input {
+	was, ok := o.Recall(in.Alert.Key)
+	if !ok {
+		return in
+	}
+	switch {
+	case was.Rules != o.Rules.Hash() || o.Compared:
+		was.Past = in.Past
+	case o.Armed:
+		was.Past = armedPast{Past: in.Past, then: was.Past}
+	}
+	if o.Armed {
+		was.State = unset(was.State, in.State)
+		if was.Again != nil {
+			again := *was.Again
+			again.Held, again.Between = nil, nil
+			was.Again = &again
+		}
+	}
+	return was.Input
+}
+
+// armedPast has the signals that the daemon had, and the acts of the replay: those begin cooldowns and use up budgets,
+// whether the daemon was armed or not.
+type armedPast struct {
+	escalation.Past
+	then escalation.Past
+}
+
+// Of implements escalation.Past.
+func (p armedPast) Of(cluster, subject string, at time.Time) observe.Past {
+	found := p.then.Of(cluster, subject, at)
+	found.Asked = p.Past.Of(cluster, subject, at).Asked
+	return found
+}
+
+// unset is how things stood with the guards then, but for what is set. Seals count that were made then, or that would
+// have been.
+func unset(then, now escalation.State) escalation.State {
+	then.Armed, then.Approve, then.ArmedNode, then.ObserveOnly, then.NoCarrier = now.Armed, now.Approve, now.ArmedNode, now.ObserveOnly, now.NoCarrier
+	then.Halted, then.HaltUnknown, then.Changed, then.ChangeWait = now.Halted, now.HaltUnknown, now.Changed, now.ChangeWait
+	then.SealBudget, then.SealedLately = min(then.SealBudget, now.SealBudget), then.SealedLately || now.SealedLately
+	return then
+}
+
+// armed is a configuration in which an act is held back by what is known of an alert, and not by what is set.
+func armed(cfg config.Config) config.Config {
+	cfg.Decide.Seal, cfg.Decide.Revoke, cfg.Decide.Disable = config.ModeArmed, config.ModeArmed, config.ModeArmed
+	cfg.Decide.ObserveOnly, cfg.Decide.ArmedNode, cfg.Decide.HaltFile, cfg.Store.Dir = false, "", noFile, ""
+	cfg.Decide.WaitAfterChange, cfg.Changed, cfg.Decide.DrilledWithin = 0, time.Time{}, 0
+	return cfg
+}
+
+// resolver answers from what somebody knows, else from the record.
+type resolver struct{ who Who }
+
+// FromCache answers at once: nobody can be asked.
+func (r resolver) FromCache(_ string, a *alert.Alert, _ bool) (identity.Identity, bool) {
+	recorded := vaultlookup.FromRecord(a)
+	if r.who != nil {
+		if who, ok := r.who(a, recorded); ok {
+			return who, false
+		}
+	}
+	return recorded, false
+}
+
+// Ask is never called, since FromCache has all there is.
+func (r resolver) Ask(_ context.Context, _ string, a *alert.Alert, _ vaultlookup.Purpose) identity.Identity {
+	return vaultlookup.FromRecord(a)
+}
+
+// maxKeys bounds the alerts that are known again. A line that comes twice comes soon after itself.
+const maxKeys = 200_000
+
+// past is the store of a replay.
+type past struct {
+	pipeline.NopStore
+	known map[alert.Key]bool
+	keys  []alert.Key // a ring
+	next  int
+	seals map[string][]time.Time // that were decided, by cluster
+}
+
+func newPast() *past {
+	return &past{known: make(map[alert.Key]bool), seals: make(map[string][]time.Time)}
+}
+
+// addSeal notes a seal for as long as it counts.
+func (p *past) addSeal(cluster string, at time.Time) {
+	p.seals[cluster] = append(slices.DeleteFunc(p.seals[cluster], func(old time.Time) bool { return at.Sub(old) > 24*time.Hour }), at)
+}
+
+func (p *past) remember(key alert.Key) {
+	if len(p.keys) < maxKeys {
+		p.keys = append(p.keys, key)
+	} else {
+		delete(p.known, p.keys[p.next])
+		p.keys[p.next], p.next = key, (p.next+1)%maxKeys
+	}
+	p.known[key] = true
+}
+
+// Known tells which alerts were there before.
+func (p *past) Known(_ context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error) {
+	known := make(map[alert.Key]bool)
+	for _, a := range alerts {
+		if p.known[a.Key] {
+			known[a.Key] = true
+		}
+	}
+	return known, nil
+}
+
+// Questions knows of none: what is replayed asks nobody.
+func (p *past) Questions(context.Context, string, time.Time) ([]escalation.Question, error) {
+	return nil, nil
+}
+
+// Silences knows of none but those that the daemon has noted with an alert.
+func (p *past) Silences(context.Context, time.Time) ([]escalation.Silence, error) { return nil, nil }
+
+// PlanState counts the seals that would have been. What was recorded went on without them.
+func (p *past) PlanState(_ context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error) {
+	var state store.PlanState
+	for _, at := range p.seals[cluster] {
+		if action == escalation.Seal && at.After(since) {
+			state.Used++
+		}
+	}
+	return state, nil
+}

@@ -1,0 +1,55 @@
+package order
+
+import (
+	"fmt"
+	"time"
+
+	"custom-vault/internal/domain/wazuh"
+)
+
+// Mark is how far a host has come with its orders. It never goes back.
+type Mark struct{ Fence, Step int64 }
+
+// Mark is how far a host has come that has had this order.
+func (o Order) Mark() Mark { return Mark{o.Fence, o.Step} }
+
+// Host is what a host knows when an order reaches it.
+type Host struct {
+	Cluster string // that its Vault nodes belong to; empty where nobody has said it
+	Agent   wazuh.AgentID
+	Now     time.Time
+	Last    Mark
+}
+
+// longestLife is more than the manager gives any order.
+const longestLife = 2 * time.Minute
+
+// Repeated is why a host refuses the second copy of an order. It may still be at work on the first.
+const Repeated = "this host has had it before: somebody has sent it again"
+
+// Refusal says why a host does not obey an order with a good signature. It is empty where the host is to obey.
+func (o Order) Refusal(h Host) string {
+	switch {
+	case o.Action != Seal && o.Action != Drill:
+		return fmt.Sprintf("it is to %s, which this release cannot", o.Action)
+	case o.Agent != h.Agent:
+		return fmt.Sprintf("it is for agent %s, and this is agent %s", o.Agent, h.Agent)
+	case h.Cluster != "" && o.Cluster != h.Cluster:
+		return fmt.Sprintf("it is for cluster %s, and this host belongs to cluster %s", o.Cluster, h.Cluster)
+	case !h.Now.Before(o.Expires):
+		return fmt.Sprintf("it expired %s ago by the clock of this host: it was held up, somebody has sent it again, or the clocks differ",
+			h.Now.Sub(o.Expires).Round(time.Second))
+	case o.Action == Drill && o.Expires.Sub(h.Now) > longestLife:
+		return fmt.Sprintf("the clock of this host is about %s behind the manager's, so it would obey orders that have expired: set it",
+			o.Expires.Sub(h.Now).Round(time.Minute))
+	case o.Fence < h.Last.Fence:
+		return "a later plan has reached this host before: it was held up, or somebody has sent it again"
+	case o.Fence == h.Last.Fence && o.Step <= h.Last.Step:
+		return Repeated
+	}
+	return ""
+}
+
+// NextFence is the fencing number of a new plan: greater than the last one, and no less than the clock, so that it goes
+// on rising where the last one was forgotten with the store, or another manager goes on.
+func NextFence(last int64, now time.Time) int64 { return max(last+1, now.UnixMilli()) }

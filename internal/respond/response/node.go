@@ -1,0 +1,189 @@
+package response
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/order"
+	"custom-vault/internal/vault/sealwatch"
+)
+
+// NodeState is what is known of a node.
+type NodeState string
+
+// The states of a node. Nobody gets a secret from one that is sealed or stopped; all others leave something to do.
+const (
+	NodeSealed   NodeState = "sealed"
+	NodeStopped  NodeState = "stopped"   // its agent says that no Vault runs there
+	NodeNoQuorum NodeState = "no quorum" // not sealed, and too few nodes of its raft cluster are open for any of them to lead
+	NodeServing  NodeState = "serving"   // its own seal-status says that it is not sealed
+	NodeUnknown  NodeState = "unknown"   // nobody could ask it
+
+	// In a drill.
+	NodeReady   NodeState = "would have sealed"
+	NodeUnready NodeState = "would not have sealed"
+)
+
+// Node is one Vault node in a plan.
+type Node struct {
+	Name         string        `json:"name"`
+	Agent        wazuh.AgentID `json:"agent,omitempty"`
+	State        NodeState     `json:"state"`
+	Since        time.Time     `json:"since,omitzero"`   // when its state was first known
+	Detail       string        `json:"detail,omitempty"` // why the state is not known
+	Proved       time.Time     `json:"proved,omitzero"`  // when it was last known to be sealed or stopped
+	By           wazuh.AgentID `json:"by,omitempty"`     // who says so; empty: the node itself, to the manager
+	Served       time.Time     `json:"served,omitzero"`  // when it was last asked, and said that it is not sealed
+	Raft         bool          `json:"raft,omitempty"`
+	StandbyReads bool          `json:"standby_reads,omitempty"` // it may serve reads without quorum
+	Leads        bool          `json:"leads,omitempty"`         // or nobody has asked whether it does
+	KeyServer    bool          `json:"auto_unseal,omitempty"`   // a key service unseals it whenever it is started
+	Unlisted     bool          `json:"unlisted,omitempty"`      // the cluster has it, and the configuration does not
+
+	Delivery  Delivery  `json:"delivery,omitempty"` // of the last order
+	Reason    string    `json:"reason,omitempty"`   // why it did not go out
+	Retry     bool      `json:"retry,omitempty"`
+	Reached   bool      `json:"reached,omitempty"` // some order may have arrived
+	OrderedAt time.Time `json:"told,omitzero"`     // when the agent last had an order
+	Said      *Report   `json:"said,omitempty"`    // what its agent last reported about the plan
+}
+
+// Report is what vault-seal has reported about a plan.
+type Report struct {
+	Plan  string        `json:"-"`
+	Node  string        `json:"-"` // empty: it is about all nodes of the agent
+	Agent wazuh.AgentID `json:"-"`
+	Level string        `json:"level"` // one of package alert
+	Text  string        `json:"text"`
+	At    time.Time     `json:"at"` // when it was heard
+	// Doubted: a refusal does not end the plan. Anybody who may use the Wazuh API can send a bad order in its name.
+	Doubted bool `json:"doubted,omitempty"`
+}
+
+// failed reports whether the agent could not do what it was told.
+func (r *Report) failed() bool {
+	return r != nil && (r.Level == alert.ReportError || r.Level == alert.ReportRefused || r.Level == alert.ReportUnready)
+}
+
+// isOutcome tells the result of an order from a line about its progress, which must not replace that result.
+func (r *Report) isOutcome() bool {
+	if strings.HasSuffix(r.Text, order.Repeated) { // somebody has replayed the order
+		return false
+	}
+	return r.failed() || r.Level == alert.ReportSuccess || r.Level == alert.ReportStopped || r.Level == alert.ReportDrill || strings.HasPrefix(r.Text, sealedBefore)
+}
+
+// closed reports whether nobody gets a secret from the node.
+func (n *Node) closed() bool { return n.State == NodeSealed || n.State == NodeStopped }
+
+// answered enters a node's own word. A sealed node that cannot be asked any more counts as sealed, since only somebody
+// with the keys can change that. With auto-unseal it may be starting again, and is unknown.
+func (n *Node) answered(status sealwatch.NodeStatus, leads bool, err error, at time.Time) {
+	switch {
+	case err != nil && n.closed() && (!n.KeyServer || n.By != ""):
+	case err != nil:
+		n.State, n.Detail = NodeUnknown, err.Error()
+		n.believeAgent()
+	default:
+		n.Raft, n.KeyServer, n.Leads, n.Detail, n.By = status.Raft, status.AutoUnseal, leads, "", ""
+		n.StandbyReads = status.StandbyReads
+		if status.Sealed {
+			n.State, n.Proved = NodeSealed, at
+		} else {
+			n.State, n.Served = NodeServing, at
+		}
+	}
+}
+
+// reported enters what the node's agent says.
+func (n *Node) reported(r Report) {
+	if !r.isOutcome() || r.Doubted && n.Said != nil {
+		return
+	}
+	n.Said = &r
+	switch {
+	case r.Level == alert.ReportDrill:
+		n.State, n.Proved, n.By = NodeReady, r.At, r.Agent
+	case r.Level == alert.ReportUnready:
+		n.State = NodeUnready
+	case n.State == NodeUnknown:
+		n.believeAgent()
+	}
+}
+
+// believeAgent takes the agent's word for a node that the manager cannot ask, unless the node has said something else
+// since.
+func (n *Node) believeAgent() {
+	if n.Said == nil || !n.Said.At.After(n.Served) || !n.Said.At.After(n.Proved) {
+		return
+	}
+	switch {
+	case n.Said.Level == alert.ReportSuccess, strings.HasPrefix(n.Said.Text, sealedBefore):
+		n.State = NodeSealed
+	case n.Said.Level == alert.ReportStopped:
+		n.State = NodeStopped
+	default:
+		return
+	}
+	n.Detail, n.Proved, n.By = "", n.Said.At, n.Said.Agent
+}
+
+// sealedBefore is how vault-seal begins to say, for information, that somebody else was faster.
+const sealedBefore = "already sealed"
+
+// needsQuorum reports whether the node serves nothing without a leader. OpenBao does serve, unless it has refused its
+// agent's seal as a standby: it refuses only with disable_standby_reads, and vault-seal then reports "no quorum".
+func (n *Node) needsQuorum() bool {
+	return n.Raft && (!n.StandbyReads || n.Said.failed() && strings.Contains(n.Said.Text, "no quorum: "))
+}
+
+// stuck reports whether no further order closes the node.
+func (n *Node) stuck() bool {
+	return n.Agent == "" || n.Delivery == Refused && !n.Retry ||
+		n.Said.failed() && !n.Said.Doubted && (n.State == NodeNoQuorum || n.State == NodeUnready || n.Said.Level == alert.ReportRefused)
+}
+
+// inTrouble reports whether a person should know of the node before the plan's time is over.
+func (n *Node) inTrouble() bool {
+	return n.stuck() || n.Said.failed() || n.Delivery == Refused || n.State == NodeUnknown
+}
+
+// maxReported is how much of an agent's report is shown, in bytes.
+const maxReported = 300
+
+// detail says who has proved that a node is closed, or why it is not, as far as that is known.
+func (n *Node) detail() string {
+	var why []string
+	add := func(format string, args ...any) { why = append(why, fmt.Sprintf(format, args...)) }
+	if n.closed() || n.State == NodeReady {
+		if n.By != "" && n.State != NodeReady {
+			add("says agent %s", n.By)
+		}
+		if n.KeyServer {
+			add("a key service unseals it when it is started again")
+		}
+		return strings.Join(why, ", ")
+	}
+	switch {
+	case n.Unlisted:
+		add("belongs to the cluster and is missing in clusters[].nodes")
+	case n.Agent == "":
+		add("has no agent")
+	case n.Delivery != "" && n.Delivery != Sent:
+		add("order to agent %s %s (%s)", n.Agent, n.Delivery, n.Reason)
+	}
+	if n.State == NodeNoQuorum {
+		add("serves nobody until another node is unsealed, so restart or stop it")
+	}
+	if n.Detail != "" {
+		add("%s", n.Detail)
+	}
+	if n.Said.failed() && n.State != NodeNoQuorum { // which is what it says
+		add("agent %s reports: %s", n.Agent, display.Line(n.Said.Text, maxReported))
+	}
+	return strings.Join(why, ", ")
+}

@@ -1,0 +1,190 @@
+package response
+
+import (
+	"fmt"
+	"strings"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/outbox"
+	"custom-vault/internal/platform/display"
+)
+
+// States of a response as events tell them; rules 100640 and following go by them.
+const (
+	stateDispatched = "dispatched"
+	stateSealed     = "sealed"
+	statePartly     = "partly"
+	stateFailed     = "failed"
+	stateHeld       = "held"
+	stateCancelled  = "cancelled"
+	stateStuck      = "stuck"    // nodes are still open, and something is in the way; the plan goes on
+	stateReopened   = "reopened" // a node serves again that was sealed
+	stateReleased   = "released" // a person has ended the watch, and key holders may unseal
+	stateProved     = "proved"   // an act that is no seal is done, and Vault says so
+
+	// The ends of a drill.
+	stateDrilled = "drilled"
+	stateUnready = "unready"
+)
+
+// eventState is how an event tells the end of the plan.
+func (p *activePlan) eventState(outcome string) string {
+	switch {
+	case p.Action == escalation.Drill && outcome == PlanClosed:
+		return stateDrilled
+	case p.Action == escalation.Drill && outcome != PlanCancelled:
+		return stateUnready
+	case p.Action == escalation.Follow && outcome != PlanClosed:
+		return statePartly
+	case takesAccess(p.Action) && outcome == PlanClosed:
+		return stateProved
+	}
+	return map[string]string{PlanClosed: stateSealed, PlanPartly: statePartly, PlanFailed: stateFailed, PlanCancelled: stateCancelled}[outcome]
+}
+
+// planEvent makes the event that says how a plan stands. Its id depends on plan and state alone, so a repeated step
+// repeats the same event.
+func (r *Responder) planEvent(plan *activePlan, state, reason string) (outbox.Message, error) {
+	say := actSentence
+	switch plan.Action {
+	case escalation.Seal:
+		say = sentence
+	case escalation.Drill:
+		say = drillSentence
+	case escalation.Follow:
+		say = followSentence
+	default:
+	}
+	said, do := say(plan, state, reason)
+	return r.eventOf(plan, state, plan.nodeStates(), reason, said, do)
+}
+
+// eventOf makes an event about a plan. Its id depends on plan and state, and on what else is given.
+func (r *Responder) eventOf(plan *activePlan, state string, nodes []string, reason, said, do string, about ...string) (outbox.Message, error) {
+	trigger := plan.Work.Trigger
+	return outbox.For(outbox.Analysisd, event.Event{
+		V: event.Version, Kind: event.KindResponse, ID: event.IDOf(event.KindResponse, append([]string{plan.ID, state}, about...)...),
+		AlertID: trigger.AlertID, Agent: trigger.Agent, Cluster: plan.Cluster, Incident: trigger.Incident,
+		Sentence: display.Clip(display.Visible(said+" Next: "+do+"."), maxSentence), Do: do,
+		Response: &event.Response{
+			Plan: plan.ID, Action: plan.Action.String(), State: state, Nodes: nodes, Detail: reason,
+			TookMS: r.Now().Sub(plan.Started).Milliseconds(), Ordered: plan.Work.OrderedBy,
+		},
+	})
+}
+
+// maxSentence is that of Wazuh's descriptions, less what stands around one.
+const maxSentence = 1000
+
+// sealByHand is for whoever has to do what custom-vault could not.
+const sealByHand = "log in to each Vault server that is still open, and run there, as a Vault administrator: `vault operator seal`"
+
+// closeByHand names no command that the open nodes would refuse: Vault seals only a node that leads.
+func (p *activePlan) closeByHand() string {
+	switch {
+	case p.servesNobody():
+		return "restart or stop Vault on each of these nodes, since Vault refuses to seal them"
+	case len(p.Work.Nodes) > 1:
+		return "on the active Vault node, as a Vault administrator: `vault operator seal`. Restart or stop Vault on each standby, since Vault refuses to seal those"
+	}
+	return sealByHand
+}
+
+// checkByHand is for whoever has to find out why a node would not be sealed.
+const checkByHand = "run `vault-seal check` on each of the others, which says what to do, and then the drill again"
+
+// ByHand says how people do what a response could not.
+func ByHand(action escalation.Action) string {
+	switch action {
+	case escalation.Seal:
+		return sealByHand
+	case escalation.Drill:
+		return checkByHand
+	default:
+	}
+	return finishByHand
+}
+
+// sentence says how a plan stands, and what to do next.
+func sentence(plan *activePlan, state, reason string) (said, do string) {
+	trigger, cause := plan.Work.Trigger, plan.Work.Trigger.cause()
+	confirmed := fmt.Sprintf("confirmed by %s", display.Count(len(plan.Work.Nodes), "node"))
+	const we = "custom-vault, the Wazuh integration for Vault,"
+	switch state {
+	case stateDispatched:
+		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).", plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the event that says how it ended; that takes about a minute at most"
+	case stateSealed:
+		if !plan.ordered() {
+			return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. Somebody else sealed it. %s was about to do so %s.", plan.Cluster, confirmed, we, cause), event.BeforeUnsealing(trigger.From)
+		}
+		return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. %s sealed it %s (%s).", plan.Cluster, confirmed, we, cause, plan.Work.OrderedBy), event.BeforeUnsealing(trigger.From)
+	case stateStuck:
+		return fmt.Sprintf("Vault cluster %s is NOT sealed yet, and the attacker may still get secrets. custom-vault goes on trying until %s. Seal by hand: %s.",
+			plan.Cluster, plan.Deadline.UTC().Format("15:04:05 UTC"), remaining(plan)), plan.closeByHand()
+	case statePartly:
+		if plan.servesNobody() {
+			return fmt.Sprintf("Vault cluster %s serves nobody now, and is not closed: with the next node that is unsealed it serves again. Left to do: %s.", plan.Cluster, remaining(plan)),
+				plan.closeByHand()
+		}
+		return fmt.Sprintf("Vault cluster %s may still be open%s, and the attacker may still get secrets. Seal by hand: %s.", plan.Cluster, because(reason), remaining(plan)), plan.closeByHand()
+	case stateCancelled:
+		return fmt.Sprintf("custom-vault did not seal Vault cluster %s%s: no order had left.", plan.Cluster, because(reason)),
+			"if the attack goes on, seal Vault by hand, as a Vault administrator: `vault operator seal`"
+	case stateFailed:
+		return fmt.Sprintf("Vault cluster %s was NOT sealed%s: no order could be sent, and the attacker may still get secrets. Seal by hand: %s.", plan.Cluster, because(reason), remaining(plan)), sealByHand
+	}
+	asked := "though a rule asks for it "
+	if trigger.Command != nil {
+		asked = "though it was told to, "
+	}
+	return fmt.Sprintf("custom-vault does not seal Vault cluster %s, %s%s. The reason: %s.", plan.Cluster, asked, cause, reason),
+		"if the attack goes on, seal Vault by hand, as a Vault administrator: `vault operator seal`"
+}
+
+// drillSentence is sentence for a drill, in which nothing is sealed.
+func drillSentence(plan *activePlan, state, reason string) (said, do string) {
+	ready := len(plan.Work.Nodes) - len(plan.open())
+	about := fmt.Sprintf("A drill at Vault cluster %s, %s", plan.Cluster, plan.Work.Trigger.cause())
+	switch state {
+	case stateDrilled:
+		return fmt.Sprintf("%s: %d of %s would have sealed.", about, ready, display.Count(len(plan.Work.Nodes), "node")), "nothing is left to do"
+	case stateUnready:
+		return fmt.Sprintf("%s: only %d of %s would have sealed%s. The others: %s.", about, ready, display.Count(len(plan.Work.Nodes), "node"), because(reason), remaining(plan)), checkByHand
+	}
+	return fmt.Sprintf("%s did not begin. The reason: %s.", about, reason), "run it again when that has changed"
+}
+
+// cause says because of whom there is a response, or by whose order.
+func (t Trigger) cause() string {
+	switch {
+	case t.Command != nil:
+		return "because " + display.Clip(display.Visible(t.Command.By+" has ordered it: "+t.Command.Why), 300)
+	case t.Deed != "":
+		return "because " + t.Deed
+	case t.Name != "":
+		return "because of " + display.Word(t.Name, 120)
+	}
+	return "because of somebody whose name is not known"
+}
+
+func because(reason string) string {
+	if reason == "" {
+		return ""
+	}
+	return " (" + reason + ")"
+}
+
+// remaining says what is left to do, node by node.
+func remaining(plan *activePlan) string {
+	if len(plan.Work.Nodes) == 0 {
+		return "look at each of its nodes"
+	}
+	var lines []string
+	for i, line := range plan.nodeStates() {
+		if i >= len(plan.Work.Nodes) || !plan.done(&plan.Work.Nodes[i]) {
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, "; ")
+}
