@@ -70,8 +70,8 @@ linters:
             - "**/internal/domain/incident/*.go"
             - "**/internal/domain/escalation/*.go"
             - "**/internal/domain/event/*.go"
-            - "**/internal/outbox/*.go"
-            - "**/internal/foreign/*.go"
+            - "**/internal/domain/event/*.go"
+            - "**/internal/pipeline/screen/*.go"
             - "**/internal/platform/display/*.go"
             - "**/internal/platform/report/*.go"
             - "**/internal/domain/wazuh/*.go"
@@ -131,7 +131,7 @@ linters:
           deny:
             - {pkg: custom-vault/internal/daemon, desc: "only commands import daemon"}
         pipeline-is-for-the-daemon:
-          files: ["**/internal/**/*.go", "!**/internal/pipeline/*.go", "!**/internal/daemon/*.go", "!**/internal/pipeline/replay/*.go", "!**/internal/explain/*.go", "!**/internal/daemon/metrics/*.go"]
+          files: ["**/internal/**/*.go", "!**/internal/pipeline/*.go", "!**/internal/daemon/*.go", "!**/internal/pipeline/replay/*.go", "!**/internal/pipeline/replay/*.go", "!**/internal/daemon/metrics/*.go"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal/pipeline, desc: "only daemon, replay, explain and metrics, which counts its reports, import pipeline"}
@@ -158,13 +158,13 @@ linters:
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal, desc: "a publisher knows no destination: that is the sender's part"}
-          allow: [custom-vault/internal/outbox$, custom-vault/internal/platform/report$, custom-vault/internal/platform/wait$]
+          allow: [custom-vault/internal/domain/event$, custom-vault/internal/platform/report$, custom-vault/internal/platform/wait$]
         queuesocket:
           files: ["**/internal/notify/analysisd/*.go", "!$test"]
           list-mode: lax
           deny:
             - {pkg: custom-vault/internal, desc: "a sender knows its destination, and not what an event tells"}
-          allow: [custom-vault/internal/outbox$, custom-vault/internal/platform/versions$, custom-vault/internal/domain/wazuh$, custom-vault/internal/platform/display$]
+          allow: [custom-vault/internal/domain/event$, custom-vault/internal/platform/versions$, custom-vault/internal/domain/wazuh$, custom-vault/internal/platform/display$]
         # From the bottom to the top: a package may import what is named, and none that stands above it.
         vaultcluster:
           files: ["**/internal/vault/vaultcluster/*.go", "!$test"]
@@ -199,7 +199,7 @@ linters:
           deny:
             - {pkg: github.com/goccy/go-yaml, desc: "strictyaml reads what people write, and tells all their mistakes"}
         wazuhrules:
-          files: ["**/internal/wazuhrules/*.go", "!$test"]
+          files: ["**/internal/wazuh/manager/*.go", "!$test"]
           list-mode: strict
           allow: [$gostd, custom-vault/ossec-snippets$, custom-vault/internal/platform/smallfile$]
         ossecconf:

@@ -24,8 +24,8 @@ import (
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/unixhttp"
-	"custom-vault/internal/systemd"
 	"custom-vault/test/vaultfake"
 )
 
@@ -187,7 +187,7 @@ func (m *machine) start(change ...func(*daemon.Options)) {
 	m.stop = stop
 	o := daemon.Options{
 		Load:       func() (config.Config, error) { return config.Load(m.path("config.yml")) },
-		ConfigPath: m.path("config.yml"), Manager: systemd.At(m.path("notify")), Stderr: m.said,
+		ConfigPath: m.path("config.yml"), Manager: process.SystemdAt(m.path("notify")), Stderr: m.said,
 	}
 	for _, c := range change {
 		c(&o)

@@ -13,7 +13,6 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/explain"
 	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/wazuh/recorded"
 )
@@ -35,7 +34,7 @@ func newExplain(opts *cli.Options) *cobra.Command {
 			if flags.whyNot != "" && (!ok || action < escalation.Notify) {
 				return cli.Usage(fmt.Errorf("--why-not %q is none of notify, revoke, disable, seal", flags.whyNot))
 			}
-			if _, err := os.Stat(args[0]); err != nil && explain.IsID(args[0]) {
+			if _, err := os.Stat(args[0]); err != nil && replay.IsAlertID(args[0]) {
 				if flags.rules != "" {
 					return cli.Usage(errors.New("--rules is for alerts in a file: what the daemon has decided is explained with its rules of that time"))
 				}
@@ -68,13 +67,13 @@ func explainFile(cmd *cobra.Command, opts *cli.Options, flags explainOptions, pa
 		return cli.Failed(err)
 	}
 	if why == nil {
-		return cli.Coded(fmt.Errorf("%s: %w", path, explain.ErrNoAlert))
+		return cli.Coded(fmt.Errorf("%s: %w", path, replay.ErrNoAlert))
 	}
-	return cli.Show(cmd, flags.asJSON, explain.Replayed(why), func(w io.Writer) error {
+	return cli.Show(cmd, flags.asJSON, replay.ExplainReplayed(why), func(w io.Writer) error {
 		if flags.whyNot != "" {
 			return why.WriteWhyNot(w, action)
 		}
-		return errors.Join(explain.WriteSteps(w, why.Decided), why.WriteRules(w))
+		return errors.Join(replay.WriteSteps(w, why.Decided), why.WriteRules(w))
 	})
 }
 
@@ -84,11 +83,11 @@ func explainKept(cmd *cobra.Command, opts *cli.Options, flags explainOptions, id
 	if err != nil {
 		return err
 	}
-	kept, err := explain.FromStore(cmd.Context(), cfg, id)
+	kept, err := replay.ExplainStored(cmd.Context(), cfg, id)
 	if err != nil {
 		return cli.Coded(err)
 	}
-	return cli.Show(cmd, flags.asJSON, kept.Alert, func(w io.Writer) error {
+	return cli.Show(cmd, flags.asJSON, kept.ExplainedAlert, func(w io.Writer) error {
 		if flags.whyNot != "" {
 			return kept.WriteWhyNot(w, action)
 		}
@@ -136,11 +135,11 @@ func runAlert(cmd *cobra.Command, opts *cli.Options, path string, asJSON bool) e
 		_, err := fmt.Fprintln(cmd.ErrOrStderr(), "enrich: nothing follows: the alert is about custom-vault itself")
 		return cli.Failed(err)
 	}
-	out, err := explain.Published(result.Decided[0])
+	out, err := replay.ExplainDecided(result.Decided[0])
 	if err != nil {
 		return cli.Failed(err)
 	}
-	return cli.Show(cmd, asJSON, out, func(w io.Writer) error { return explain.WriteSteps(w, result.Decided[0]) })
+	return cli.Show(cmd, asJSON, out, func(w io.Writer) error { return replay.WriteSteps(w, result.Decided[0]) })
 }
 
 func newReplay(opts *cli.Options) *cobra.Command {

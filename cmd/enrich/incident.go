@@ -10,8 +10,8 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/platform/terminal"
 	"custom-vault/internal/store"
-	"custom-vault/internal/typed"
 )
 
 func newIncident(opts *cli.Options) *cobra.Command {
@@ -42,7 +42,7 @@ func newShow(opts *cli.Options) *cobra.Command {
 func newReport(opts *cli.Options) *cobra.Command {
 	var month, html string
 	command := cli.Reading(opts, "report", "Show how long incidents of a month took, and what they were", cobra.NoArgs, func(ctx context.Context, from *store.Reader, _ []string) (cli.Said, error) {
-		begin, err := typed.Month(month, time.Now())
+		begin, err := terminal.ParseMonth(month, time.Now())
 		if err != nil {
 			return nil, cli.Usage(err)
 		}

@@ -17,8 +17,8 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -53,8 +53,8 @@ func interrupt(t *testing.T, dir string) {
 	now := time.Now()
 	const decision = `{"action":"seal","wanted":"seal","rule":"article-exfiltration","severity":14}`
 	const ground = `{"decision":` + decision + `,"alert_id":"1.1","agent":{"id":"001","name":"vault-1"}}`
-	commit := store.Commit{At: now, Alerts: []store.Alert{{Key: alert.KeyOf([]byte("kept")), AlertID: "1.5", Outcome: "decided", Decision: decision, Identity: "{}"}}, Incidents: []incident.Incident{{ID: "inc-1", Cluster: "prod", Subject: "entity:e", Opened: now, Last: now}}, Events: []outbox.Message{{
-		Destination: outbox.Analysisd, EventID: "waits", Body: []byte(`{"integration":"custom-vault","custom_vault":{"agent":{"id":"001","name":"vault-1"}}}`),
+	commit := store.Commit{At: now, Alerts: []store.Alert{{Key: alert.KeyOf([]byte("kept")), AlertID: "1.5", Outcome: "decided", Decision: decision, Identity: "{}"}}, Incidents: []incident.Incident{{ID: "inc-1", Cluster: "prod", Subject: "entity:e", Opened: now, Last: now}}, Events: []event.Message{{
+		Destination: event.Analysisd, EventID: "waits", Body: []byte(`{"integration":"custom-vault","custom_vault":{"agent":{"id":"001","name":"vault-1"}}}`),
 	}}}
 	for _, id := range []string{"int-1", "int-2"} {
 		commit.Intents = append(commit.Intents, response.Intent{ID: id, Cluster: "prod", Action: escalation.Seal, Severity: 14, Created: now, Detail: ground}.Summed())

@@ -20,7 +20,6 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/platform/versions"
-	"custom-vault/internal/typed"
 )
 
 func main() {
@@ -60,8 +59,8 @@ func newRoot() *cobra.Command {
 	root.AddCommand(newVersion(), newManual())
 	root.Version = versionText()
 	root.SetVersionTemplate("{{.Version}}\n")
-	typed.Suggest(root)
-	typed.Describe(root, helpTexts)
+	cli.Suggest(root)
+	cli.Describe(root, helpTexts)
 	return root
 }
 

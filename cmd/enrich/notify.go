@@ -10,7 +10,7 @@ import (
 	"custom-vault/internal/cli/tail"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/typed"
+	"custom-vault/internal/platform/terminal"
 )
 
 func newNotify(opts *cli.Options) *cobra.Command {
@@ -30,7 +30,7 @@ func newTail(opts *cli.Options) *cobra.Command {
 	var since string
 	command := &cobra.Command{Use: "tail", Short: "Show events as they come", Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) (err error) {
 		if since != "" {
-			if what.Since, err = typed.Since(since, time.Now()); err != nil {
+			if what.Since, err = terminal.ParseSince(since, time.Now()); err != nil {
 				return cli.Usage(err)
 			}
 		}
@@ -70,7 +70,7 @@ func newSilenceAdd(opts *cli.Options) *cobra.Command {
 	var s escalation.Silence
 	var until string
 	command := cli.Asking(opts, "add", "Make events about an actor or of a rule quiet for a while", cobra.NoArgs, func(ctx context.Context, daemon *api.Finder, _ []string) (_ cli.Said, err error) {
-		if s.Until, err = typed.Until(until, time.Now()); err != nil {
+		if s.Until, err = terminal.ParseUntil(until, time.Now()); err != nil {
 			return nil, cli.Usage(err)
 		}
 		return daemon.Silence(ctx, s)

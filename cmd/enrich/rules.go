@@ -11,9 +11,9 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/platform/exit"
-	"custom-vault/internal/ruletest"
-	"custom-vault/internal/wazuhrules"
+	"custom-vault/internal/wazuh/manager"
 )
 
 func newRules() *cobra.Command {
@@ -42,7 +42,7 @@ func newRulesLint() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var wrong []error
 			for _, name := range args {
-				holds, doubts, err := ruletest.Lint(name)
+				holds, doubts, err := replay.LintRules(name)
 				if err != nil {
 					wrong = append(wrong, err)
 					continue
@@ -72,7 +72,7 @@ func newRulesTest() *cobra.Command {
 			if err != nil {
 				return cli.Usage(fmt.Errorf("--run: %w", err))
 			}
-			tested, err := ruletest.Run(cmd.Context(), cmd.OutOrStdout(), only, args)
+			tested, err := replay.RunTests(cmd.Context(), cmd.OutOrStdout(), only, args)
 			if err != nil {
 				return cli.Usage(err)
 			}
@@ -95,19 +95,19 @@ func newRulesTest() *cobra.Command {
 func newRuleset(opts *cli.Options) *cobra.Command {
 	return cli.Group("ruleset", "Install the decoders and rules that Wazuh loads, or write them into a folder",
 		newRulesetPlacing("install", "Install the decoders and rules on this manager, and keep files that somebody has changed", cobra.NoArgs,
-			func(home string, base int, levels string, _ []string) (wazuhrules.Placed, error) {
-				return wazuhrules.Install(home, base, levels)
+			func(home string, base int, levels string, _ []string) (manager.Placed, error) {
+				return manager.InstallRules(home, base, levels)
 			}),
 		newRulesetPlacing("write DIR", "Write the decoders and rules into a folder, for a manager", cobra.ExactArgs(1),
-			func(home string, base int, levels string, args []string) (wazuhrules.Placed, error) {
-				at, err := wazuhrules.WriteFor(home, args[0], base, levels)
-				return wazuhrules.Placed{Base: at}, err
+			func(home string, base int, levels string, args []string) (manager.Placed, error) {
+				at, err := manager.WriteRules(home, args[0], base, levels)
+				return manager.Placed{Base: at}, err
 			}),
 		newRulesetList(opts))
 }
 
 // newRulesetPlacing makes a command that puts our files somewhere, with the ids and levels that they are to have.
-func newRulesetPlacing(use, short string, args cobra.PositionalArgs, place func(home string, base int, levels string, args []string) (wazuhrules.Placed, error)) *cobra.Command {
+func newRulesetPlacing(use, short string, args cobra.PositionalArgs, place func(home string, base int, levels string, args []string) (manager.Placed, error)) *cobra.Command {
 	command := &cobra.Command{Use: use, Short: short, Args: args}
 	home := command.Flags().String("home", "/var/ossec", "home of the manager that the rules are for")
 	base := command.Flags().Int("base", 0, "first `id` of the rules of custom-vault")

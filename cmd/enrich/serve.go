@@ -12,7 +12,7 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/systemd"
+	"custom-vault/internal/platform/process"
 )
 
 func newServe(opts *cli.Options) *cobra.Command {
@@ -23,12 +23,12 @@ func newServe(opts *cli.Options) *cobra.Command {
 			reload := make(chan os.Signal, 1)
 			signal.Notify(reload, syscall.SIGHUP)
 			defer signal.Stop(reload)
-			feed, err := systemd.FeedEvery(os.Getenv("WATCHDOG_USEC"), os.Getenv("WATCHDOG_PID"), os.Getpid())
+			feed, err := process.WatchdogInterval(os.Getenv("WATCHDOG_USEC"), os.Getenv("WATCHDOG_PID"), os.Getpid())
 			if err != nil {
 				return cli.Usage(err)
 			}
 			o := daemonOptions(opts, cmd.ErrOrStderr())
-			o.Since, o.Manager, o.FeedEvery = since, systemd.At(os.Getenv("NOTIFY_SOCKET")), feed
+			o.Since, o.Manager, o.FeedEvery = since, process.SystemdAt(os.Getenv("NOTIFY_SOCKET")), feed
 			return cli.Failed(daemon.Serve(cmd.Context(), reload, o))
 		},
 	}

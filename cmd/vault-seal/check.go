@@ -9,12 +9,11 @@ import (
 
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/exit"
-	"custom-vault/internal/readiness"
 	"custom-vault/internal/respond/sealer"
 )
 
 // marks stand before the findings of each verdict.
-var marks = map[readiness.Verdict]string{readiness.Good: "ok   ", readiness.Doubtful: "look ", readiness.Bad: "FAULT"}
+var marks = map[sealer.Verdict]string{sealer.Good: "ok   ", sealer.Doubtful: "look ", sealer.Bad: "FAULT"}
 
 // check tells a person whether an order would be carried out. It seals nothing, and reports nothing to the manager.
 func check(ctx context.Context, configFile string, stdout, stderr io.Writer) int {
@@ -45,19 +44,19 @@ func (h *host) drill(ctx context.Context) int {
 	cfg.Timeout = min(cfg.Timeout, drillTime)
 	found := findings(ctx, cfg)
 	for _, node := range cfg.Nodes {
-		level, text := readiness.Report(node.Name, found)
+		level, text := sealer.ReadinessReport(node.Name, found)
 		h.report(level, node.Name, text)
 	}
 	return codeOf(countReady(cfg, found), len(cfg.Nodes))
 }
 
-func findings(ctx context.Context, cfg sealer.Config) []readiness.Finding {
-	return slices.Concat(readiness.Host(cfg), readiness.Nodes(ctx, cfg), readiness.Peers(ctx, cfg))
+func findings(ctx context.Context, cfg sealer.Config) []sealer.Finding {
+	return slices.Concat(sealer.CheckHost(cfg), sealer.CheckNodes(ctx, cfg), sealer.CheckPeers(ctx, cfg))
 }
 
-func countReady(cfg sealer.Config, found []readiness.Finding) (ready int) {
+func countReady(cfg sealer.Config, found []sealer.Finding) (ready int) {
 	for _, node := range cfg.Nodes {
-		if readiness.WouldSeal(node.Name, found) {
+		if sealer.WouldSeal(node.Name, found) {
 			ready++
 		}
 	}

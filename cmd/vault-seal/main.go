@@ -20,8 +20,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/manual"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/terminal"
 	"custom-vault/internal/platform/versions"
 	"custom-vault/internal/respond/sealer"
 )
@@ -81,7 +81,7 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 		fmt.Fprintln(stdout, "vault-seal", version)
 		return exit.Done
 	case command == "manual":
-		fmt.Fprint(stdout, manual.Page("vault-seal", version, "seals the Vault nodes of this host", []manual.Section{{Title: "DESCRIPTION", Text: usage}}))
+		fmt.Fprint(stdout, terminal.ManPage("vault-seal", version, "seals the Vault nodes of this host", []terminal.ManSection{{Title: "DESCRIPTION", Text: usage}}))
 		return exit.Done
 	case (command == "" || command == "drill") && isTerminal(stdin):
 		err = errors.New("an order is read from stdin, where wazuh-execd writes it: did you mean vault-seal check?")

@@ -9,7 +9,6 @@ import (
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/halt"
@@ -71,7 +70,7 @@ func (d *Daemon) Halt(ctx context.Context, who unixhttp.Peer, halted bool, why s
 // publishHalt writes down who has stopped responses, or lets them go out again, and puts the event into the outbox.
 func (inst *instance) publishHalt(ctx context.Context, halted bool, by, why string, at time.Time) error {
 	e := event.Halted(halted, by, why, at)
-	message, err := outbox.For(outbox.Analysisd, e)
+	message, err := event.MessageFor(event.Analysisd, e)
 	if err != nil {
 		return err
 	}
@@ -79,7 +78,7 @@ func (inst *instance) publishHalt(ctx context.Context, halted bool, by, why stri
 	if halted {
 		entry.Kind = ledger.Halted
 	}
-	if err := inst.store.Commit(ctx, store.Commit{At: at, Events: []outbox.Message{message}, Entries: []ledger.Entry{entry}}); err != nil {
+	if err := inst.store.Commit(ctx, store.Commit{At: at, Events: []event.Message{message}, Entries: []ledger.Entry{entry}}); err != nil {
 		return err
 	}
 	inst.stepWritten()

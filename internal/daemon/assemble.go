@@ -14,7 +14,6 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/rules"
-	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/wait"
@@ -35,7 +34,7 @@ type resolvers struct {
 	retry    wait.Signal         // lookups that gave too little may give more now
 }
 
-func newResolvers(cfg config.Config, cas authorities, requests *ownrequests.Writer, own *conn.Memory, log logrus.FieldLogger) (*resolvers, error) {
+func newResolvers(cfg config.Config, cas authorities, requests *conn.RequestWriter, own *conn.Memory, log logrus.FieldLogger) (*resolvers, error) {
 	record, err := vaultlookup.New(vaultlookup.Options{})
 	if err != nil {
 		return nil, err

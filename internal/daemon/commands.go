@@ -13,7 +13,6 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/identity"
-	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
@@ -84,7 +83,7 @@ func lookup(ctx context.Context, cfg config.Config, cluster config.Cluster, key 
 	if err != nil {
 		return identity.Identity{}, &ConfigError{fmt.Errorf("cluster %s: %w", cluster.Name, err)}
 	}
-	requests := ownrequests.NewWriter(cfg.Store.Dir, new(sharedState).reporter(log))
+	requests := conn.NewRequestWriter(cfg.Store.Dir, new(sharedState).reporter(log))
 	defer func() { _ = requests.Close() }() // what was asked is on the disk already
 	own, err := conn.LoadMemory(cfg.Store.Dir, true, new(sharedState).reporter(log))
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
-	"custom-vault/internal/systemd"
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/wazuh/follow"
 )
 
@@ -32,7 +32,7 @@ type Options struct {
 	// with new ones, or where the lost store had come to.
 	Since time.Duration
 	// Manager is told when the daemon is ready, reloads and ends. The zero value is none.
-	Manager systemd.Manager
+	Manager process.Systemd
 	// FeedEvery is how often the manager's watchdog is fed. Zero is never.
 	FeedEvery time.Duration
 	// Stderr takes the log, beside the file that the configuration names.

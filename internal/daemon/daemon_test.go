@@ -14,9 +14,9 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
-	"custom-vault/internal/systemd"
 )
 
 // patience bounds what a test waits for; a busy machine takes long.
@@ -107,7 +107,7 @@ func (m *manager) hears(conn *net.UnixConn, text string) {
 func TestTheDaemonIsALibrary(t *testing.T) {
 	m := newManager(t)
 	m.configure("publish: {what: all}")
-	d, err := New(t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: t.Output()})
+	d, err := New(t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: t.Output()})
 	must(t, err)
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -136,7 +136,7 @@ func TestTheLastFaultsAreKept(t *testing.T) {
 	t.Parallel()
 	m := newManager(t)
 	m.configure("")
-	d, err := New(t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: t.Output()})
+	d, err := New(t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: t.Output()})
 	must(t, err)
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -161,7 +161,7 @@ func TestASourceThatCannotBeReadFromTheStartIsAFault(t *testing.T) {
 	m.configure("")
 	must(t, os.RemoveAll(m.path("ossec/logs/alerts")))
 	must(t, os.WriteFile(m.path("ossec/logs/alerts"), nil, 0o600)) // in the place of the folder
-	d, err := New(t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: t.Output()})
+	d, err := New(t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: t.Output()})
 	must(t, err)
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -197,7 +197,7 @@ func TestTheStoreForgetsByAgeAndBySize(t *testing.T) {
 	t.Cleanup(func() { s.close() })
 	now := time.Now()
 	must(t, s.store.Commit(t.Context(), store.Commit{
-		At: now, Alerts: []store.Alert{{Key: alert.Key{1}, At: now}}, Events: []outbox.Message{{EventID: "waits", Body: []byte("{}")}},
+		At: now, Alerts: []store.Alert{{Key: alert.Key{1}, At: now}}, Events: []event.Message{{EventID: "waits", Body: []byte("{}")}},
 	}))
 	inst := &instance{sharedState: s, cfg: cfg}
 	s.monitor = newMonitor("test", "config.yml")

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
-	"custom-vault/internal/systemd"
 )
 
 // webhook is a destination beside analysisd. It hands on what it gets.
@@ -19,7 +19,7 @@ type webhook chan string
 
 func (w webhook) Ready() error { return nil }
 
-func (w webhook) Bundle(rows []outbox.Row) []publish.Bundle {
+func (w webhook) Bundle(rows []event.Row) []publish.Bundle {
 	var bundles []publish.Bundle
 	for i, row := range rows {
 		bundles = append(bundles, publish.Bundle{Rows: rows[i : i+1], Send: func(ctx context.Context) error {
@@ -51,10 +51,10 @@ func (w webhook) gets(t *testing.T, want string) {
 // A second destination is run, woken, watched and counted, and not mixed up with the first.
 func TestASecondDestination(t *testing.T) {
 	t.Parallel()
-	const there outbox.Destination = "webhook"
+	const there event.Destination = "webhook"
 	m := newManager(t)
 	m.configure("")
-	d, err := New(t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: t.Output()})
+	d, err := New(t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: t.Output()})
 	must(t, err)
 	inst, hook := d.first, make(webhook)
 	publisher, err := publish.NewAcknowledged(publish.Config{To: there, Poll: 24 * time.Hour, Report: inst.report}, d.store.Outbox(there), hook) // only Wake is heard
@@ -62,7 +62,7 @@ func TestASecondDestination(t *testing.T) {
 	inst.publishers[there] = publisher
 	put := func(id string) {
 		t.Helper()
-		must(t, d.store.Commit(t.Context(), store.Commit{At: time.Now(), Events: []outbox.Message{{EventID: id, Destination: there, Body: []byte(id)}}}))
+		must(t, d.store.Commit(t.Context(), store.Commit{At: time.Now(), Events: []event.Message{{EventID: id, Destination: there, Body: []byte(id)}}}))
 	}
 	put("{1}")
 	ctx, end := context.WithCancel(t.Context())
@@ -84,7 +84,7 @@ func TestASecondDestination(t *testing.T) {
 		return found
 	}
 	before := worker()
-	d.monitor.Report(publish.Heartbeat{To: outbox.Analysisd})
+	d.monitor.Report(publish.Heartbeat{To: event.Analysisd})
 	if before.Last.IsZero() || worker() != before {
 		t.Errorf("analysisd's publisher goes on, and the other: %+v, before %+v", worker(), before)
 	}

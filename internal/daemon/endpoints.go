@@ -13,7 +13,6 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
-	"custom-vault/internal/localhttp"
 	"custom-vault/internal/platform/unixhttp"
 )
 
@@ -23,7 +22,7 @@ type endpoint struct {
 	place   func(config.Config) place // the zero place: none is wanted
 	listen  func(context.Context, config.Config) (net.Listener, error)
 	handler http.Handler
-	known   func(unixhttp.Peer) bool // see localhttp.Options
+	known   func(unixhttp.Peer) bool // see unixhttp.Options
 
 	wanted place  // of the configuration that serves
 	stop   func() // ends the listening and waits for it; nil: nobody listens
@@ -104,8 +103,8 @@ func (e *endpoint) serve(ctx context.Context, listener net.Listener, log logrus.
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		options := localhttp.Options{Known: e.known, Report: func(what any) { logTo(log.WithField("endpoint", e.name), what) }}
-		if err := localhttp.Serve(ctx, listener, e.handler, options); err != nil {
+		options := unixhttp.Options{Known: e.known, Report: func(what any) { logTo(log.WithField("endpoint", e.name), what) }}
+		if err := unixhttp.Serve(ctx, listener, e.handler, options); err != nil {
 			log.WithError(err).Errorf("serve: the %s does not answer any more", e.name)
 		}
 	}()

@@ -11,7 +11,6 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/probe"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/store"
 )
 
@@ -56,9 +55,9 @@ func (i *inspection) last() []health.Found {
 func (inst *instance) announce(ctx context.Context, events []event.Event, known []string) (ids []string) {
 	for _, e := range events {
 		if !slices.Contains(known, e.ID) {
-			message, err := outbox.For(outbox.Analysisd, inst.weighSilence(ctx, e, time.Now()))
+			message, err := event.MessageFor(event.Analysisd, inst.weighSilence(ctx, e, time.Now()))
 			if err == nil {
-				err = inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []outbox.Message{message}})
+				err = inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []event.Message{message}})
 			}
 			if err != nil {
 				inst.log.WithError(err).Error("fault event: it could not be stored; the daemon tries again")

@@ -15,8 +15,8 @@ import (
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuhapi"
-	"custom-vault/internal/wazuhrules"
 )
 
 // authorities are the certificates that a configuration names. They are read once, so that what is believed is what was
@@ -55,7 +55,7 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 			warn("enrich serve would not start here: " + err.Error())
 		}
 	}
-	installed, err := wazuhrules.At(cfg.Wazuh.Home)
+	installed, err := manager.RulesAt(cfg.Wazuh.Home)
 	if err != nil {
 		warn(err.Error())
 	}

@@ -10,7 +10,6 @@ import (
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/respond/ledger"
@@ -36,7 +35,7 @@ func (d *Daemon) CloseIncident(ctx context.Context, who unixhttp.Peer, id string
 	}
 	by, now := nameOf(access.PersonOf(who).UID), time.Now()
 	e := event.Closed(n, c.Verdict, by, why, now)
-	message, err := outbox.For(outbox.Analysisd, e)
+	message, err := event.MessageFor(event.Analysisd, e)
 	if err != nil {
 		return said, err
 	}
@@ -47,7 +46,7 @@ func (d *Daemon) CloseIncident(ctx context.Context, who unixhttp.Peer, id string
 	if n.Alerts > 0 { // else the store has forgotten when it began
 		entry.Happened = n.Opened
 	}
-	if err := inst.store.Commit(ctx, store.Commit{At: now, Events: []outbox.Message{message}, Entries: []ledger.Entry{entry}}); err != nil {
+	if err := inst.store.Commit(ctx, store.Commit{At: now, Events: []event.Message{message}, Entries: []ledger.Entry{entry}}); err != nil {
 		return said, err
 	}
 	inst.stepWritten()

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/wazuhrules"
+	"custom-vault/internal/wazuh/manager"
 )
 
 // checkRulesEvery is how often the manager's rules are read again: somebody may install others while the daemon runs.
@@ -17,7 +17,7 @@ const checkRulesEvery = time.Minute
 type installedRules struct {
 	mu      sync.Mutex
 	checked time.Time
-	found   wazuhrules.Installed
+	found   manager.InstalledRules
 }
 
 // refresh reads the manager's rules, unless that was done lately.
@@ -26,7 +26,7 @@ func (r *installedRules) refresh(cfg config.Config, now time.Time) (clashes []st
 	defer r.mu.Unlock()
 	if r.checked.IsZero() || now.Sub(r.checked) >= checkRulesEvery {
 		r.checked = now
-		if found, err := wazuhrules.At(cfg.Wazuh.Home); err == nil || found.There {
+		if found, err := manager.RulesAt(cfg.Wazuh.Home); err == nil || found.There {
 			r.found = found // else what was known before is still the best guess
 		}
 	}
@@ -48,20 +48,20 @@ func (r *installedRules) tuned(rule string) bool {
 
 // DeclaredJobs is the list of declared jobs for Wazuh, and the names of those that Wazuh cannot know.
 func DeclaredJobs(cfg config.Config) (list string, unknown []string) {
-	jobs := make([]wazuhrules.Job, len(cfg.Declared.Jobs))
+	jobs := make([]manager.Job, len(cfg.Declared.Jobs))
 	for i, job := range cfg.Declared.Jobs {
-		jobs[i] = wazuhrules.Job{Name: job.Name, Entity: string(job.Entity)}
+		jobs[i] = manager.Job{Name: job.Name, Entity: string(job.Entity)}
 	}
-	return wazuhrules.ListOf(jobs)
+	return manager.JobListOf(jobs)
 }
 
 // checkList warns where the manager has another list of declared jobs than the configuration.
 func checkList(cfg config.Config, warn func(string)) {
 	conf, err := os.ReadFile(filepath.Join(cfg.Wazuh.Home, "etc", "ossec.conf"))
-	if err != nil || !wazuhrules.Declares(conf) {
+	if err != nil || !manager.DeclaresJobList(conf) {
 		return // which is as good
 	}
-	path := filepath.Join(cfg.Wazuh.Home, wazuhrules.List)
+	path := filepath.Join(cfg.Wazuh.Home, manager.JobList)
 	there, err := os.ReadFile(path)
 	if list, _ := DeclaredJobs(cfg); err != nil || string(there) != list {
 		warn(path + " is not what declared.jobs says: write it again with enrich ruleset list, then restart the manager")
@@ -69,7 +69,7 @@ func checkList(cfg config.Config, warn func(string)) {
 }
 
 // clashesOf says who else has ids of ours. Where our rules are not installed nobody is in their way.
-func clashesOf(found wazuhrules.Installed) (clashes []string) {
+func clashesOf(found manager.InstalledRules) (clashes []string) {
 	if !found.There {
 		return nil
 	}

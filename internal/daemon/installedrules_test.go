@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/wazuhrules"
+	"custom-vault/internal/wazuh/manager"
 )
 
 // Rules of others may come while the daemon runs, and ours may be moved out of their way.
@@ -16,13 +16,13 @@ func TestRulesAreLookedAtAgain(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
 	rules := filepath.Join(home, "etc", "rules")
-	install := func(base wazuhrules.Base) {
+	install := func(base manager.RuleBase) {
 		t.Helper()
-		if err := base.Write(filepath.Join(home, "etc"), wazuhrules.Quiet, false); err != nil {
+		if err := base.Write(filepath.Join(home, "etc"), manager.QuietLevels, false); err != nil {
 			t.Fatal(err)
 		}
 	}
-	install(wazuhrules.Published)
+	install(manager.PublishedBase)
 	cfg, now, r := config.Config{Wazuh: config.Wazuh{Home: home}}, time.Now(), new(installedRules)
 	if clashes := r.refresh(cfg, now); len(clashes) > 0 || r.meaning("100621") != "100621" {
 		t.Fatalf("%q; 100621 means %s", clashes, r.meaning("100621"))

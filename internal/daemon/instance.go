@@ -13,10 +13,10 @@ import (
 	"custom-vault/internal/daemon/canary"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/approval"
@@ -36,7 +36,7 @@ type instance struct {
 	log        logrus.FieldLogger
 	resolvers  *resolvers
 	pipeline   *pipeline.Pipeline
-	publishers map[outbox.Destination]*publish.Publisher
+	publishers map[event.Destination]*publish.Publisher
 	responder  *response.Responder
 	trial      *trial           // of the rules; nil in a dry run
 	seals      *sealwatch.Watch // nil in a dry run
@@ -61,7 +61,7 @@ type instance struct {
 
 // newInstance puts the parts together on what lasts. It starts nothing.
 func newInstance(s *sharedState, cfg config.Config, cas authorities, log logrus.FieldLogger) (*instance, error) {
-	inst := &instance{sharedState: s, cfg: cfg, cas: cas, log: log, heads: wait.NewSignal(), publishers: make(map[outbox.Destination]*publish.Publisher)}
+	inst := &instance{sharedState: s, cfg: cfg, cas: cas, log: log, heads: wait.NewSignal(), publishers: make(map[event.Destination]*publish.Publisher)}
 	if err := inst.assemble(); err != nil {
 		return nil, errors.Join(err, inst.close())
 	}
@@ -126,7 +126,7 @@ func (inst *instance) workers() error {
 	socket := analysisd.New(inst.cfg.Wazuh.QueueSocket(), analysisd.DialectOf(inst.cfg.Wazuh.Version), 0)
 	inst.closers = append(inst.closers, socket.Close)
 	err = inst.publishTo(socket, publish.Config{
-		To: outbox.Analysisd, PerSecond: float64(inst.cfg.Publish.Pace), SeenWithin: inst.cfg.Publish.SeenWithin,
+		To: event.Analysisd, PerSecond: float64(inst.cfg.Publish.Pace), SeenWithin: inst.cfg.Publish.SeenWithin,
 		ReadUntil: inst.progress.alertsReadUntil,
 	})
 	if err != nil {

@@ -3,17 +3,17 @@ package daemon
 import (
 	"sync"
 
-	"custom-vault/internal/closure"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/respond/ledger"
 )
 
 // lastReads holds the newest read of a secret at each cluster, for certificates of closure.
 type lastReads struct {
 	mu        sync.Mutex
-	byCluster map[string]closure.Read
+	byCluster map[string]ledger.CertifiedRead
 }
 
 func (l *lastReads) note(d *pipeline.Decided) {
@@ -23,14 +23,14 @@ func (l *lastReads) note(d *pipeline.Decided) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.byCluster == nil {
-		l.byCluster = make(map[string]closure.Read)
+		l.byCluster = make(map[string]ledger.CertifiedRead)
 	}
 	if at := escalation.EvidenceTime(d.Alert); at.After(l.byCluster[d.Cluster].At) {
-		l.byCluster[d.Cluster] = closure.Read{At: at.UTC(), Alert: d.Alert.Key.String()}
+		l.byCluster[d.Cluster] = ledger.CertifiedRead{At: at.UTC(), Alert: d.Alert.Key.String()}
 	}
 }
 
-func (l *lastReads) of(cluster string) closure.Read {
+func (l *lastReads) of(cluster string) ledger.CertifiedRead {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.byCluster[cluster]

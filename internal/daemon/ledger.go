@@ -14,10 +14,8 @@ import (
 
 	"github.com/sirupsen/logrus"
 
-	"custom-vault/internal/closure"
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/respond/halt"
@@ -167,11 +165,11 @@ func (inst *instance) publishHead(ctx context.Context) error {
 	if err != nil || head.Size == inst.headSize {
 		return err
 	}
-	message, err := outbox.For(outbox.Analysisd, event.LedgerHead(event.Ledger{Name: head.Name, Size: head.Size, Root: head.Root.String(), Signature: head.Signature}))
+	message, err := event.MessageFor(event.Analysisd, event.LedgerHead(event.Ledger{Name: head.Name, Size: head.Size, Root: head.Root.String(), Signature: head.Signature}))
 	if err != nil {
 		return err
 	}
-	if err := inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []outbox.Message{message}}); err != nil {
+	if err := inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []event.Message{message}}); err != nil {
 		return err
 	}
 	inst.headSize = head.Size
@@ -205,7 +203,7 @@ func (inst *instance) certify(ctx context.Context) error {
 		}
 		certificate.Incomplete = inst.memory.Losses.Between(plan.Cluster, plan.Started.Add(-certifiedLookBack), plan.Ended)
 		text, err := certificate.Sign(inst.ledgerKey)
-		if errors.Is(err, closure.ErrOpen) { // an earlier release has not kept when each node was proved
+		if errors.Is(err, ledger.ErrOpen) { // an earlier release has not kept when each node was proved
 			continue
 		}
 		if err == nil {

@@ -15,7 +15,6 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
-	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/wait"
@@ -35,7 +34,7 @@ type stopper struct {
 }
 
 // newStopper makes one beside the way in which the cluster is asked otherwise; nil where the configuration has none.
-func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *conn.Memory, lookups *vault, log logrus.FieldLogger) (*stopper, error) {
+func newStopper(cfg config.Config, cluster config.Cluster, ca []byte, requests *conn.RequestWriter, own *conn.Memory, lookups *vault, log logrus.FieldLogger) (*stopper, error) {
 	file := cfg.ResponderToken(cluster)
 	if file == "" {
 		return nil, nil

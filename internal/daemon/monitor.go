@@ -13,12 +13,11 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/metrics"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/wazuh"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
-	"custom-vault/internal/systemd"
 	"custom-vault/internal/wazuh/follow"
 )
 
@@ -33,7 +32,7 @@ type monitor struct {
 
 	mu           sync.Mutex
 	instance     *instance // the one that runs
-	publishers   map[outbox.Destination]*heartbeat
+	publishers   map[event.Destination]*heartbeat
 	sourceErrors map[follow.Source]sourceError
 	undated      map[[2]string]health.Dating // by cluster and agent
 	recordsAhead map[[2]string]health.Dating // by cluster and agent
@@ -59,7 +58,7 @@ func newMonitor(version, configFile string) *monitor {
 		Metrics: metrics.New(version, nil), configFile: configFile, board: health.NewBoard(), started: time.Now(), sourceErrors: make(map[follow.Source]sourceError), closed: make(map[string]string),
 		undated:      make(map[[2]string]health.Dating),
 		recordsAhead: make(map[[2]string]health.Dating), sealers: make(map[wazuh.AgentID]tokenReport),
-		pipeline: newHeartbeat("line of stages"), publishers: map[outbox.Destination]*heartbeat{outbox.Analysisd: newPublisherHeartbeat(outbox.Analysisd)},
+		pipeline: newHeartbeat("line of stages"), publishers: map[event.Destination]*heartbeat{event.Analysisd: newPublisherHeartbeat(event.Analysisd)},
 	}
 	m.RegisterStanding(m.standing, m.board.Faults)
 	return m
@@ -73,7 +72,7 @@ func (m *monitor) setCurrent(inst *instance) {
 	for _, receiver := range inst.receivers {
 		m.Notifies(receiver.Name())
 	}
-	m.publishers = make(map[outbox.Destination]*heartbeat)
+	m.publishers = make(map[event.Destination]*heartbeat)
 	for to := range inst.publishers {
 		m.publishers[to] = newPublisherHeartbeat(to)
 	}
@@ -84,14 +83,14 @@ func (m *monitor) setCurrent(inst *instance) {
 }
 
 // newPublisherHeartbeat is that of the publisher to a destination.
-func newPublisherHeartbeat(to outbox.Destination) *heartbeat {
-	if to == outbox.Analysisd {
+func newPublisherHeartbeat(to event.Destination) *heartbeat {
+	if to == event.Analysisd {
 		return newHeartbeat("publisher")
 	}
 	return newHeartbeat("publisher to " + string(to))
 }
 
-func (m *monitor) publisherGoesOn(to outbox.Destination) {
+func (m *monitor) publisherGoesOn(to event.Destination) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if h := m.publishers[to]; h != nil {
@@ -100,9 +99,9 @@ func (m *monitor) publisherGoesOn(to outbox.Destination) {
 }
 
 // noteContact notes that a publisher has reached its destination, and whether an event has left.
-func (m *monitor) noteContact(to outbox.Destination, sent bool) {
+func (m *monitor) noteContact(to event.Destination, sent bool) {
 	m.publisherGoesOn(to)
-	if to == outbox.Analysisd {
+	if to == event.Analysisd {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		m.analysisd = health.Contact{Connected: true, Sent: sent || m.analysisd.Sent}
@@ -214,7 +213,7 @@ const refreshEvery = 5 * time.Second
 
 // run keeps the board of faults, logs what changes on it, and feeds the service manager's watchdog until ctx ends. An
 // update that takes long keeps nobody from feeding.
-func (m *monitor) run(ctx context.Context, manager systemd.Manager, feed time.Duration, log logrus.FieldLogger) {
+func (m *monitor) run(ctx context.Context, manager process.Systemd, feed time.Duration, log logrus.FieldLogger) {
 	var feeding sync.WaitGroup
 	if feed > 0 {
 		feeding.Go(func() { every(ctx, feed, func(now time.Time) { m.feed(now, manager, log) }) })
@@ -246,7 +245,7 @@ func every(ctx context.Context, period time.Duration, do func(now time.Time)) {
 }
 
 // feed feeds the watchdog, unless a worker hangs: then the service manager restarts the daemon.
-func (m *monitor) feed(now time.Time, manager systemd.Manager, log logrus.FieldLogger) {
+func (m *monitor) feed(now time.Time, manager process.Systemd, log logrus.FieldLogger) {
 	for _, worker := range m.workers() {
 		if worker.Stuck(now) {
 			log.WithField("worker", worker.Name).Error("serve: a worker hangs; systemd restarts the daemon if WatchdogSec is set")

@@ -13,9 +13,9 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/systemd"
 )
 
 // stuckLog takes no line, as a full pipe does that nobody reads, until it is released.
@@ -42,7 +42,7 @@ func TestALookThatHangsDoesNotStarveTheWatchdog(t *testing.T) {
 		ctx, end := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() {
-			m.run(ctx, systemd.At(socket), refreshEvery, log)
+			m.run(ctx, process.SystemdAt(socket), refreshEvery, log)
 			close(ended)
 		}()
 		<-out.reached
@@ -51,7 +51,7 @@ func TestALookThatHangsDoesNotStarveTheWatchdog(t *testing.T) {
 		close(out.release)
 		<-ended
 	})
-	must(t, systemd.At(socket).Stopping()) // it has all that was sent before this
+	must(t, process.SystemdAt(socket).Stopping()) // it has all that was sent before this
 	must(t, manager.SetReadDeadline(time.Now().Add(patience)))
 	fed := 0
 	for b := make([]byte, 100); ; fed++ {
@@ -87,17 +87,17 @@ func TestAWorkerThatHangsStarvesTheWatchdog(t *testing.T) {
 	m := newManager(t)
 	w := newMonitor("test", "config.yml")
 	log, _ := newLog(config.Config{Log: config.Log{Level: "info", Format: "text"}}, io.Discard)
-	manager := systemd.At(m.path("notify"))
-	for _, h := range []*heartbeat{w.pipeline, w.publishers[outbox.Analysisd]} {
+	manager := process.SystemdAt(m.path("notify"))
+	for _, h := range []*heartbeat{w.pipeline, w.publishers[event.Analysisd]} {
 		w.feed(time.Now().Add(2*time.Minute), manager, log)
-		for _, q := range []*heartbeat{w.pipeline, w.publishers[outbox.Analysisd]} {
+		for _, q := range []*heartbeat{w.pipeline, w.publishers[event.Analysisd]} {
 			q.within.Store(int64(time.Hour))
 		}
 		h.within.Store(int64(time.Minute))
 		w.feed(time.Now().Add(2*time.Minute), manager, log) // this one alone hangs
 		h.within.Store(int64(time.Minute))
 	}
-	for _, h := range []*heartbeat{w.pipeline, w.publishers[outbox.Analysisd]} {
+	for _, h := range []*heartbeat{w.pipeline, w.publishers[event.Analysisd]} {
 		h.within.Store(int64(time.Hour))
 	}
 	release := make(chan struct{})

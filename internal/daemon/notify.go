@@ -14,7 +14,6 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/store"
@@ -23,7 +22,7 @@ import (
 // notifyPeople makes the destinations besides Wazuh. Each has a publisher of its own, so that none waits for another.
 func (inst *instance) notifyPeople() error {
 	for _, to := range inst.cfg.Destinations() {
-		name := outbox.Destination(to.Name)
+		name := event.Destination(to.Name)
 		receiver, err := notify.New(to, inst.cas.notify[to.Name], inst.store.Outbox(name), inst.report)
 		if err != nil {
 			return err
@@ -42,10 +41,10 @@ func (inst *instance) notifyPeople() error {
 }
 
 // routesOf says which events go to which destination.
-func routesOf(cfg config.Config) []outbox.Route {
-	var routes []outbox.Route
+func routesOf(cfg config.Config) []event.Route {
+	var routes []event.Route
 	for _, to := range cfg.Destinations() {
-		route := outbox.Route{To: outbox.Destination(to.Name), Level: to.Level, Clusters: to.Clusters, Actions: to.Actions}
+		route := event.Route{To: event.Destination(to.Name), Level: to.Level, Clusters: to.Clusters, Actions: to.Actions}
 		for _, kind := range to.Events {
 			route.Kinds = append(route.Kinds, event.Kind(kind))
 		}
@@ -78,7 +77,7 @@ func (d *Daemon) Destinations(ctx context.Context) (api.Destinations, error) {
 	}
 	all := api.Destinations{} // in JSON, too
 	for _, receiver := range inst.receivers {
-		state, events := receiver.State(), backlog.Events[outbox.Destination(receiver.Name())]
+		state, events := receiver.State(), backlog.Events[event.Destination(receiver.Name())]
 		to := api.Destination{
 			Name: receiver.Name(), Kind: receiver.Kind(), Away: state.Failure != nil, Waiting: events.Pending + events.Sent, Oldest: events.OldestPending, GivenUp: events.Faults,
 			LastSuccess: state.LastSuccess, LastFailure: state.LastFailure,
@@ -151,7 +150,7 @@ func (t watchedOutbox) GiveUp(ctx context.Context, before time.Time, most int) (
 }
 
 // MarkLost implements publish.Outbox.
-func (t watchedOutbox) MarkLost(ctx context.Context, id string, loss outbox.Loss) error {
+func (t watchedOutbox) MarkLost(ctx context.Context, id string, loss event.Loss) error {
 	err := t.Outbox.MarkLost(ctx, id, loss)
 	if err == nil {
 		t.lost(ctx)
@@ -165,9 +164,9 @@ func (t watchedOutbox) lost(ctx context.Context) {
 
 // publish is not tried again where it fails: the fault stays in any case.
 func (t watchedOutbox) publish(ctx context.Context, e event.Event) {
-	message, err := outbox.For(outbox.Analysisd, e)
+	message, err := event.MessageFor(event.Analysisd, e)
 	if err == nil {
-		err = t.inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []outbox.Message{message}})
+		err = t.inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []event.Message{message}})
 	}
 	if err != nil {
 		t.inst.log.WithError(err).Error("notify: the event about notifications that do not arrive is missing")

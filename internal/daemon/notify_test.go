@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
-	"custom-vault/internal/systemd"
 )
 
 // receiver makes an HTTPS server, and writes its certificate where a configuration can name it.
@@ -40,7 +40,7 @@ func TestADestinationThatHangsDelaysNoOther(t *testing.T) {
 	t.Cleanup(func() { close(over) })
 	m.configure(fmt.Sprintf("publish: {what: all}\nnotify:\n- {name: siem, kind: webhook, url: %q, ca_file: %s}\n- {name: dead, kind: webhook, url: %q, ca_file: %s, timeout: 30s}",
 		siem.URL, m.path("siem.pem"), dead.URL, m.path("dead.pem")))
-	d, err := New(t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: t.Output()})
+	d, err := New(t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: t.Output()})
 	must(t, err)
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/rules"
-	"custom-vault/internal/systemd"
+	"custom-vault/internal/platform/process"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )
@@ -162,7 +162,7 @@ clusters:
     sources: [{agent: "001", location: /var/log/vault_audit.log, kind: audit}]
 decide: {%[4]s rules: [%[1]s/rules.yml], halt_file: %[1]s/halt}
 `, m.dir, api.URL, vault.URL, c.decide))
-			d, err := New(t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: t.Output()})
+			d, err := New(t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: t.Output()})
 			must(t, err)
 			ctx, end := context.WithCancel(t.Context())
 			defer end()

@@ -14,7 +14,6 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/observe"
-	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/ledger"
@@ -29,7 +28,7 @@ type sharedState struct {
 	store            *store.Store // nil in a dry run
 	screen           *screen.Screen
 	ownTokens        *conn.Memory
-	requestLog       *ownrequests.Writer // what is asked of Vault
+	requestLog       *conn.RequestWriter // what is asked of Vault
 	memory           *pipeline.Memory
 	progress         readProgress
 	currentResolvers atomic.Pointer[resolvers] // they know how our own token shows now
@@ -74,7 +73,7 @@ func openSharedState(ctx context.Context, cfg config.Config, since time.Duration
 // not take that for an intruder's.
 func newDryRunState(cfg config.Config, log logrus.FieldLogger) (_ *sharedState, err error) {
 	s := &sharedState{memory: pipeline.NewMemory()}
-	s.requestLog = ownrequests.NewWriter(cfg.Store.Dir, s.reporter(log))
+	s.requestLog = conn.NewRequestWriter(cfg.Store.Dir, s.reporter(log))
 	if s.ownTokens, err = conn.LoadMemory(cfg.Store.Dir, true, s.reporter(log)); err != nil {
 		return nil, err
 	}
@@ -93,11 +92,11 @@ func (s *sharedState) self(cluster string) screen.Self {
 // restoreRequests takes up what is known about requests with our token.
 func (s *sharedState) restoreRequests(ctx context.Context, cfg config.Config, log logrus.FieldLogger) error {
 	now := time.Now()
-	requests, err := ownrequests.Open(cfg.Store.Dir, now, s.reporter(log))
+	requests, err := conn.OpenRequestLog(cfg.Store.Dir, now, s.reporter(log))
 	if err != nil {
 		return err
 	}
-	s.screen, s.requestLog = screen.New(s.self, requests), requests.Writer
+	s.screen, s.requestLog = screen.New(s.self, requests), requests.RequestWriter
 	return s.restoreSuspects(ctx, cfg, now, log)
 }
 

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/health"
-	"custom-vault/internal/systemd"
+	"custom-vault/internal/platform/process"
 	"custom-vault/test/vaultfake"
 )
 
@@ -95,7 +95,7 @@ func TestKeptFaultsEndOnAQuietSystem(t *testing.T) {
 // serve runs a daemon for as long as a function takes.
 func (m *manager) serve(meanwhile func(*Daemon)) {
 	m.t.Helper()
-	d, err := New(m.t.Context(), Options{Load: m.load, Manager: systemd.At(m.path("notify")), Stderr: io.Discard})
+	d, err := New(m.t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: io.Discard})
 	must(m.t, err)
 	ctx, end := context.WithCancel(m.t.Context())
 	ended := make(chan error, 1)

@@ -10,10 +10,9 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
-	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/storemark"
+	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/wazuh/follow"
 )
 
@@ -46,7 +45,7 @@ func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since t
 		if b.Events, err = storeEvent(text, b); err != nil {
 			return err
 		}
-		if err := ownrequests.MarkIncomplete(cfg.Store.Dir); err != nil {
+		if err := conn.MarkIncomplete(cfg.Store.Dir); err != nil {
 			return err
 		}
 	}
@@ -107,9 +106,9 @@ func findingText(finding storemark.Finding) string {
 	return ""
 }
 
-func storeEvent(text string, b store.Beginning) ([]outbox.Message, error) {
-	message, err := outbox.For(outbox.Analysisd, event.StoreBegins(text, b.Store, b.Writes, b.Began))
-	return []outbox.Message{message}, err
+func storeEvent(text string, b store.Beginning) ([]event.Message, error) {
+	message, err := event.MessageFor(event.Analysisd, event.StoreBegins(text, b.Store, b.Writes, b.Began))
+	return []event.Message{message}, err
 }
 
 // markEvery is how often the store mark is brought up to date, as long as something is written.

@@ -11,7 +11,6 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
-	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/vault/accessorindex"
@@ -34,7 +33,7 @@ type vault struct {
 	retry wait.Signal
 }
 
-func newVault(cfg config.Config, cluster config.Cluster, ca []byte, requests *ownrequests.Writer, own *conn.Memory, log logrus.FieldLogger) (*vault, error) {
+func newVault(cfg config.Config, cluster config.Cluster, ca []byte, requests *conn.RequestWriter, own *conn.Memory, log logrus.FieldLogger) (*vault, error) {
 	clients, err := clientsOf(cfg, cluster, ca, func(c vaultclient.Config) (*vaultclient.Client, error) {
 		c.MaxAnswer = vaultlookup.MaxAnswer
 		return vaultclient.New(c)

@@ -13,7 +13,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
-	"custom-vault/internal/ownrequests"
+	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vaultlookup"
 	"custom-vault/test/vaultfake"
 )
@@ -35,7 +35,7 @@ func TestHashesAreLearnedAnewWhenAnAuditDeviceChanges(t *testing.T) {
 	}
 	cfg := config.Config{Store: config.Store{Dir: dir}, Lookup: config.Lookup{Timeout: patience}}
 	log, _ := test.NewNullLogger()
-	requests := ownrequests.NewWriter(dir, func(what any) { t.Error(what) })
+	requests := conn.NewRequestWriter(dir, func(what any) { t.Error(what) })
 	t.Cleanup(func() { must(t, requests.Close()) })
 	v, err := newVault(cfg, cluster, fake.CAPEM, requests, nil, log)
 	must(t, err)

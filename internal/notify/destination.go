@@ -15,13 +15,12 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify/notice"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/report"
 )
 
 // Attempt is a message that was sent to a destination, or was to be.
 type Attempt struct {
-	To      outbox.Destination
+	To      event.Destination
 	Outcome Outcome
 	Took    time.Duration
 }
@@ -121,15 +120,15 @@ func (d *Destination) Close() error {
 }
 
 // Bundle implements publish.Bundler.
-func (d *Destination) Bundle(rows []outbox.Row) []publish.Bundle {
+func (d *Destination) Bundle(rows []event.Row) []publish.Bundle {
 	var bundles []publish.Bundle
 	var all []notice.Item
-	byID := make(map[string]outbox.Row)
+	byID := make(map[string]event.Row)
 	for _, row := range rows {
 		item, err := notice.Of(row)
 		if err != nil {
-			never := &outbox.LossError{Loss: outbox.LossBody, Err: err}
-			bundles = append(bundles, publish.Bundle{Rows: []outbox.Row{row}, Send: func(context.Context) error { return never }})
+			never := &event.LossError{Loss: event.LossBody, Err: err}
+			bundles = append(bundles, publish.Bundle{Rows: []event.Row{row}, Send: func(context.Context) error { return never }})
 			continue
 		}
 		item.ID = row.EventID
@@ -137,7 +136,7 @@ func (d *Destination) Bundle(rows []outbox.Row) []publish.Bundle {
 	}
 	notices, now := d.kind.notices(all), time.Now()
 	for at, n := range notices {
-		group := make([]outbox.Row, len(n))
+		group := make([]event.Row, len(n))
 		for i, t := range n {
 			group[i] = byID[t.ID]
 		}
@@ -173,7 +172,7 @@ func (d *Destination) Try(ctx context.Context, sample event.Event) (Answer, erro
 	if err != nil {
 		return Answer{}, err
 	}
-	item, err := notice.Of(outbox.Row{EventID: sample.ID, Body: body, Created: time.Now()})
+	item, err := notice.Of(event.Row{EventID: sample.ID, Body: body, Created: time.Now()})
 	if err != nil {
 		return Answer{}, err
 	}
@@ -193,7 +192,7 @@ func (d *Destination) judge(f *Failure, took time.Duration) error {
 	if f != nil {
 		outcome = f.Outcome
 	}
-	d.report(Attempt{outbox.Destination(d.cfg.Name), outcome, took})
+	d.report(Attempt{event.Destination(d.cfg.Name), outcome, took})
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if f == nil {
@@ -202,7 +201,7 @@ func (d *Destination) judge(f *Failure, took time.Duration) error {
 	}
 	d.state.LastFailure, d.state.LastError = now, f
 	if f.Outcome == Rejected { // it may well take others
-		return &outbox.LossError{Loss: outbox.LossRefused, Err: f}
+		return &event.LossError{Loss: event.LossRefused, Err: f}
 	}
 	if d.state.Failure == nil {
 		d.state.Since = now

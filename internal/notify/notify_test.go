@@ -25,7 +25,6 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 )
 
 // planted is in every secret of a destination. It must come out nowhere.
@@ -118,20 +117,20 @@ func to(t *testing.T, s *service, change func(*config.Notify)) (*Destination, *[
 	return d, &attempts
 }
 
-func row(t *testing.T, e event.Event) outbox.Row {
+func row(t *testing.T, e event.Event) event.Row {
 	t.Helper()
-	m, err := outbox.For(outbox.Analysisd, e)
+	m, err := event.MessageFor(event.Analysisd, e)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return outbox.Row{EventID: e.ID, Body: m.Body, Created: time.Date(2026, 12, 18, 3, 4, 5, 0, time.UTC)}
+	return event.Row{EventID: e.ID, Body: m.Body, Created: time.Date(2026, 12, 18, 3, 4, 5, 0, time.UTC)}
 }
 
 var sample = event.Event{V: 1, Kind: event.KindIntruder, ID: "0123456789abcdef", Cluster: "prod", Incident: "inc-1", Sentence: "Somebody uses our token."}
 
 func send(t *testing.T, d *Destination, events ...event.Event) error {
 	t.Helper()
-	var rows []outbox.Row
+	var rows []event.Row
 	for _, e := range events {
 		rows = append(rows, row(t, e))
 	}
@@ -225,7 +224,7 @@ func TestReceiversThatMisbehave(t *testing.T) {
 			d.paused.until, d.paused.next = time.Time{}, longestPause // so that the next pause outlasts the test
 			err := send(t, d, sample)
 			then := ""
-			var lost *outbox.LossError
+			var lost *event.LossError
 			switch {
 			case errors.As(err, &lost):
 				then = never
@@ -326,7 +325,7 @@ func TestWhenTheDaemonEndsTheDestinationIsNotBlamed(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	s := serve(t, func(_ http.ResponseWriter, r *http.Request) { cancel(); <-r.Context().Done() })
 	d, attempts := to(t, s, nil)
-	if err := d.Bundle([]outbox.Row{row(t, sample)})[0].Send(ctx); !errors.Is(err, context.Canceled) || len(*attempts) > 0 || d.Ready() != nil {
+	if err := d.Bundle([]event.Row{row(t, sample)})[0].Send(ctx); !errors.Is(err, context.Canceled) || len(*attempts) > 0 || d.Ready() != nil {
 		t.Errorf("%v: %v", err, *attempts)
 	}
 }
@@ -440,7 +439,7 @@ func TestAConnectionThatGaveNoAnswerIsNotUsedAgain(t *testing.T) {
 	s.StartTLS()
 	t.Cleanup(s.Close)
 	d, _ := to(t, s, nil)
-	if err := d.Bundle([]outbox.Row{row(t, sample)})[0].Send(ctx); err == nil {
+	if err := d.Bundle([]event.Row{row(t, sample)})[0].Send(ctx); err == nil {
 		t.Fatal("the first attempt got an answer")
 	}
 	if err := send(t, d, sample); err != nil {

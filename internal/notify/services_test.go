@@ -12,7 +12,6 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify/notice"
-	"custom-vault/internal/outbox"
 )
 
 // fixture is an answer as the documentation of a service shows it.
@@ -92,7 +91,7 @@ func TestWhatTheServicesAnswer(t *testing.T) {
 				if len(*attempts) != 1 || (*attempts)[0].Outcome != c.outcome || (err == nil) != (c.outcome == Delivered) {
 					t.Errorf("%v (%v), want %s; see %s", *attempts, err, c.outcome, about.page)
 				}
-				var lost *outbox.LossError
+				var lost *event.LossError
 				if errors.As(err, &lost) != (c.outcome == Rejected) {
 					t.Errorf("given up: %v", err)
 				}
@@ -200,10 +199,10 @@ func TestABurstIsGathered(t *testing.T) {
 		t.Fatal(err)
 	}
 	same, verdict := row(t, alert("inc-1", 12)), row(t, event.Event{V: 1, Kind: event.KindClosed, ID: "v", Incident: "inc-1"})
-	if !d.Bundle([]outbox.Row{same})[0].Gathers {
+	if !d.Bundle([]event.Row{same})[0].Gathers {
 		t.Error("more of the same is sent at once")
 	}
-	for name, rows := range map[string][]outbox.Row{
+	for name, rows := range map[string][]event.Row{
 		"a higher level": {row(t, alert("inc-1", 14))}, "another incident": {row(t, alert("inc-2", 12))}, "an event before the verdict": {same, verdict},
 	} {
 		if d.Bundle(rows)[0].Gathers {

@@ -12,7 +12,6 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/respond/approval"
 )
@@ -119,7 +118,7 @@ func TestWhatElseHoldsBackAsksNobody(t *testing.T) {
 			if got := len(w.questions(t)); got != c.asks {
 				t.Errorf("%d questions, want %d", got, c.asks)
 			}
-			rows, err := w.store.Outbox(outbox.Analysisd).Due(t.Context(), w.clock.now(), 10)
+			rows, err := w.store.Outbox(event.Analysisd).Due(t.Context(), w.clock.now(), 10)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,7 +10,6 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/store"
@@ -236,7 +235,7 @@ func (p *Pipeline) addIntent(j *job, d *Decided, snap *snapshot) {
 // publish gathers an event, and says which alert it is about; nil: none. An event about an alert that an earlier daemon
 // may have handled may have been published: it has the same id then, and stands further on in alerts.json.
 func (p *Pipeline) publish(j *job, e event.Event, about *alert.Alert) {
-	message, err := outbox.For(outbox.Analysisd, e)
+	message, err := event.MessageFor(event.Analysisd, e)
 	if err != nil {
 		p.report(report.Failure("keep: an event could not be encoded; Wazuh does not get it", err, report.Fields{"event_id": e.ID}))
 		return

@@ -6,7 +6,7 @@ import (
 
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/domain/observe"
-	"custom-vault/internal/foreign"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
 )
 
@@ -29,7 +29,7 @@ type Memory struct {
 	unexplained   []unexplained        // seals that vault-seal has not reported yet; a restart forgets them
 	reportedSeals map[string]time.Time // by cluster: when vault-seal last reported one without a plan
 
-	foreign *foreign.Lines
+	foreign *screen.ForeignLines
 
 	newcomers map[string]*newcomers // by cluster
 	held      held
@@ -57,6 +57,6 @@ func (m *Memory) Load(from io.Reader, whole bool, now time.Time) error {
 func NewMemory() *Memory {
 	return &Memory{
 		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
-		misuses: make(map[[2]string]*misuse), reportedSeals: make(map[string]time.Time), foreign: foreign.New(), newcomers: make(map[string]*newcomers),
+		misuses: make(map[[2]string]*misuse), reportedSeals: make(map[string]time.Time), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
 	}
 }

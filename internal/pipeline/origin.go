@@ -7,7 +7,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/foreign"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
 )
 
@@ -44,7 +44,7 @@ func (p *Pipeline) addForeign(j *job, now time.Time) {
 
 // decideForeign says what would follow if the line were Vault's. Who acted is not asked: whoever wrote it has chosen
 // the name.
-func (p *Pipeline) decideForeign(s foreign.Sighting, now time.Time) Decided {
+func (p *Pipeline) decideForeign(s screen.Sighting, now time.Time) Decided {
 	var d Decided
 	d.Alert, d.Origin = s.First, p.originOf(s.First)
 	state := p.settings(d.Origin)

@@ -13,7 +13,6 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/foreign"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
 )
@@ -68,7 +67,7 @@ func TestLinesFromElsewhereAreToldOnceAndCountForNothing(t *testing.T) {
 			if real.Seen.Requests != 1 || !real.Seen.FirstToday || real.Incident != nil {
 				t.Errorf("they were counted for bob: %+v, %+v", real.Seen, real.Incident)
 			}
-			w.clock.pass(foreign.Quiet)
+			w.clock.pass(screen.ForeignQuiet)
 			w.handle(t)
 			if got := w.kinds(t)["foreign-source"]; got != 2 {
 				t.Errorf("%d events after a while", got)

@@ -7,7 +7,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/foreign"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
 )
 
@@ -61,7 +61,7 @@ func (p *Pipeline) findForeignPlan(ctx context.Context, snap *snapshot, batch []
 
 // reportOtherManager reports that another manager acts, at most once in a while.
 func (p *Pipeline) reportOtherManager(j *job, snap *snapshot) {
-	if snap.foreignPlan == nil || snap.now.Sub(p.otherManagerReported).Abs() < foreign.Quiet {
+	if snap.foreignPlan == nil || snap.now.Sub(p.otherManagerReported).Abs() < screen.ForeignQuiet {
 		return
 	}
 	p.otherManagerReported = snap.now

@@ -17,10 +17,9 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wazuhrules"
+	"custom-vault/internal/wazuh/manager"
 )
 
 func TestBobsStoryLeadsToOneSealAndOneIncident(t *testing.T) {
@@ -60,7 +59,7 @@ func TestBobsStoryLeadsToOneSealAndOneIncident(t *testing.T) {
 func TestRulesThatWereMovedDecideAsBefore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.deps.Meaning = wazuhrules.Base(110600).Meaning
+	w.deps.Meaning = manager.RuleBase(110600).Meaning
 	d := w.handle(t, strings.Replace(lineOf("1", "100617", 14, "bob"), "100617", "110617", 1)).Decided[0]
 	if d.Decision.Rule != "article-exfiltration" || d.Input.Evidence == nil {
 		t.Errorf("decided %+v, with the evidence %v", d.Decision, d.Input.Evidence)
@@ -155,7 +154,7 @@ func TestOurOwnEventsAreMarkedAsSeenAndNotEnriched(t *testing.T) {
 	w.handle(t, lineOf("1", "100611", 7, "bob"))
 	var id string
 	for id = range w.outbox(t) {
-		if err := w.store.Outbox(outbox.Analysisd).MarkSent(t.Context(), []string{id}, w.clock.now(), w.clock.now().Add(time.Minute)); err != nil {
+		if err := w.store.Outbox(event.Analysisd).MarkSent(t.Context(), []string{id}, w.clock.now(), w.clock.now().Add(time.Minute)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -173,7 +172,7 @@ func TestAnImitatedEventIsNoEcho(t *testing.T) {
 	w.handle(t, lineOf("1", "100611", 7, "bob"))
 	var id string
 	for id = range w.outbox(t) {
-		if err := w.store.Outbox(outbox.Analysisd).MarkSent(t.Context(), []string{id}, w.clock.now(), w.clock.now().Add(time.Minute)); err != nil {
+		if err := w.store.Outbox(event.Analysisd).MarkSent(t.Context(), []string{id}, w.clock.now(), w.clock.now().Add(time.Minute)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -16,10 +16,10 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/rules"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -290,7 +290,7 @@ func (w *world) handle(t testing.TB, texts ...string) Result {
 // outbox tells the events that are due, kind by kind.
 func (w *world) outbox(t testing.TB) map[string]string {
 	t.Helper()
-	rows, err := w.store.Outbox(outbox.Analysisd).Due(t.Context(), w.clock.now(), 1_000_000)
+	rows, err := w.store.Outbox(event.Analysisd).Due(t.Context(), w.clock.now(), 1_000_000)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // Backlog is what waits in the store, and since when; a time is zero where nothing waits.
 type Backlog struct {
-	Events        map[outbox.Destination]Events // without destinations that nothing waits for
-	Waiting       int                           // intents
+	Events        map[event.Destination]Events // without destinations that nothing waits for
+	Waiting       int                          // intents
 	OldestWaiting time.Time
 	Asked         int // approvals that wait for people
 	OldestAsked   time.Time
@@ -36,7 +36,7 @@ const (
 )
 
 // events counts what waits for each destination.
-func (s *Store) events(ctx context.Context) (map[outbox.Destination]Events, error) {
+func (s *Store) events(ctx context.Context) (map[event.Destination]Events, error) {
 	type row struct {
 		to string
 		Events
@@ -53,14 +53,14 @@ func (s *Store) events(ctx context.Context) (map[outbox.Destination]Events, erro
 	if err != nil || len(all)+len(givenUp) == 0 {
 		return nil, err
 	}
-	found := make(map[outbox.Destination]Events)
+	found := make(map[event.Destination]Events)
 	for _, r := range all {
-		found[outbox.Destination(r.to)] = r.Events
+		found[event.Destination(r.to)] = r.Events
 	}
 	for _, r := range givenUp {
-		events := found[outbox.Destination(r.to)]
+		events := found[event.Destination(r.to)]
 		events.Faults, events.NewestFault = r.Faults, r.NewestFault
-		found[outbox.Destination(r.to)] = events
+		found[event.Destination(r.to)] = events
 	}
 	return found, nil
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -54,7 +54,7 @@ type Commit struct {
 	Alerts    []Alert
 	Late      []LateDecision // alerts of before, decided again with a better identity
 	Incidents []incident.Incident
-	Events    []outbox.Message
+	Events    []event.Message
 	Intents   []response.Intent
 	Approvals []approval.Approval // that people are asked for
 	Seen      []string            // ids of our events that were met again in alerts.json: analysisd has them
@@ -180,7 +180,7 @@ func (w *transaction) incidents(incidents []incident.Incident) error {
 	return nil
 }
 
-func (w *transaction) events(events []outbox.Message, at time.Time) error {
+func (w *transaction) events(events []event.Message, at time.Time) error {
 	for i := range events {
 		e, state := &events[i], "pending"
 		if w.before[e.Alert] {
@@ -215,7 +215,7 @@ func (w *transaction) intents(intents []response.Intent) error {
 
 func (w *transaction) marks(c Commit) error {
 	for _, id := range c.Seen {
-		if err := w.exec(markSeen, id, string(outbox.Analysisd), millis(c.At)); err != nil {
+		if err := w.exec(markSeen, id, string(event.Analysisd), millis(c.At)); err != nil {
 			return fmt.Errorf("mark event %s as seen: %w", id, err)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/response"
 )
 
@@ -30,16 +30,16 @@ func TestFaultsAreReplacedAsAWhole(t *testing.T) {
 func TestTheLastOfEachKindIsKnown(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, folder(t))
-	for i, e := range []outbox.Message{
-		{Destination: outbox.Analysisd, EventID: "1", Kind: "intruder", Cluster: "prod"}, {Destination: outbox.Analysisd, EventID: "2", Kind: "intruder", Cluster: "prod"}, {Destination: outbox.Analysisd, EventID: "3", Kind: "intruder", Cluster: "staging"},
-		{Destination: outbox.Analysisd, EventID: "4", Kind: "gap"}, {Destination: outbox.Analysisd, EventID: "5"},
+	for i, e := range []event.Message{
+		{Destination: event.Analysisd, EventID: "1", Kind: "intruder", Cluster: "prod"}, {Destination: event.Analysisd, EventID: "2", Kind: "intruder", Cluster: "prod"}, {Destination: event.Analysisd, EventID: "3", Kind: "intruder", Cluster: "staging"},
+		{Destination: event.Analysisd, EventID: "4", Kind: "gap"}, {Destination: event.Analysisd, EventID: "5"},
 	} {
 		e.Body = []byte("{}")
-		if err := s.Commit(t.Context(), Commit{At: now.Add(time.Duration(i) * time.Hour), Events: []outbox.Message{e}}); err != nil {
+		if err := s.Commit(t.Context(), Commit{At: now.Add(time.Duration(i) * time.Hour), Events: []event.Message{e}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := s.Outbox(outbox.Analysisd).MarkSent(t.Context(), []string{"2"}, now, now); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkSent(t.Context(), []string{"2"}, now, now); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Commit(t.Context(), Commit{At: now, Seen: []string{"2"}}); err != nil {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // History is what the store knows of itself.
@@ -42,10 +42,10 @@ func (s *Store) Writes() int64 { return s.writes.Load() }
 // Beginning is where a store begins that is new, or that does not know what was done lately.
 type Beginning struct {
 	At      time.Time
-	History                  // its Place is taken only where Instead is set
-	Instead bool             // the places of this store are too old; those of alerts.json are replaced by Place
-	Doubt   bool             // events that wait may have been published
-	Events  []outbox.Message // that tell it
+	History                 // its Place is taken only where Instead is set
+	Instead bool            // the places of this store are too old; those of alerts.json are replaced by Place
+	Doubt   bool            // events that wait may have been published
+	Events  []event.Message // that tell it
 }
 
 // Begin writes down that the store begins anew. Events that an old copy has still to publish were published by the

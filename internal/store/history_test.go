@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 func historyOf(t *testing.T, s *Store) History {
@@ -59,7 +59,7 @@ func TestAStoreBeginsAnew(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.begin.At, c.begin.Began, c.begin.Forgotten = now, now, now
-			c.begin.Events = []outbox.Message{{Destination: outbox.Analysisd, EventID: "told", Kind: "store", Body: []byte("{}")}}
+			c.begin.Events = []event.Message{{Destination: event.Analysisd, EventID: "told", Kind: "store", Body: []byte("{}")}}
 			if err := s.Begin(t.Context(), c.begin); err != nil {
 				t.Fatal(err)
 			}
@@ -78,7 +78,7 @@ func TestAStoreBeginsAnew(t *testing.T) {
 func TestAnEventThatMayHaveBeenPublishedIsAwaited(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, folder(t))
-	events := []outbox.Message{{Destination: outbox.Analysisd, EventID: "met", Await: now, Body: []byte("{}")}, {Destination: outbox.Analysisd, EventID: "not", Await: now, Body: []byte("{}")}, {Destination: outbox.Analysisd, EventID: "new", Body: []byte("{}")}}
+	events := []event.Message{{Destination: event.Analysisd, EventID: "met", Await: now, Body: []byte("{}")}, {Destination: event.Analysisd, EventID: "not", Await: now, Body: []byte("{}")}, {Destination: event.Analysisd, EventID: "new", Body: []byte("{}")}}
 	if err := s.Commit(t.Context(), Commit{At: now, Events: events}); err != nil {
 		t.Fatal(err)
 	}

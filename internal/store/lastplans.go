@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
 )
@@ -50,7 +50,7 @@ func (s *Store) ClosedPlans(ctx context.Context, since time.Time) ([]response.Pl
 }
 
 // Reopen keeps that the cluster of a plan serves again, and the intents that follow from that.
-func (s *Store) Reopen(ctx context.Context, plan string, at time.Time, entry ledger.Entry, again []response.Intent, events ...outbox.Message) error {
+func (s *Store) Reopen(ctx context.Context, plan string, at time.Time, entry ledger.Entry, again []response.Intent, events ...event.Message) error {
 	return s.write(ctx, func(w *transaction) error {
 		if err := w.exec(noteReopened, plan, millis(at)); err != nil {
 			return fmt.Errorf("note that a node of plan %s serves again: %w", plan, err)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
@@ -61,7 +61,7 @@ func (w *transaction) keepDisabled(d revoke.Disabled) error {
 }
 
 // EndDisabled keeps what became of an entity that was disabled, with the event and the entry that tell it.
-func (s *Store) EndDisabled(ctx context.Context, d revoke.Disabled, at time.Time, entry ledger.Entry, events ...outbox.Message) error {
+func (s *Store) EndDisabled(ctx context.Context, d revoke.Disabled, at time.Time, entry ledger.Entry, events ...event.Message) error {
 	return s.write(ctx, func(w *transaction) error {
 		if err := w.keepDisabled(d); err != nil {
 			return err

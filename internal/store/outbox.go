@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // An event in the outbox is pending, sent, seen or fault. Only pending and sent rows are ever due: pending ones always
@@ -34,16 +34,16 @@ const (
 // Outbox is what goes to one destination.
 type Outbox struct {
 	store *Store
-	to    outbox.Destination
+	to    event.Destination
 }
 
 // Outbox gives the part of the outbox that goes to a destination.
-func (s *Store) Outbox(to outbox.Destination) Outbox { return Outbox{store: s, to: to} }
+func (s *Store) Outbox(to event.Destination) Outbox { return Outbox{store: s, to: to} }
 
 // Due returns the events that are to be sent now: those that were not sent yet in the order in which they were put into
 // the outbox, and after them those to be sent again, the longest overdue first.
-func (o Outbox) Due(ctx context.Context, now time.Time, limit int) ([]outbox.Row, error) {
-	return list(ctx, o.store, "the outbox", func(r *outbox.Row) []any { return []any{&r.EventID, &r.Body, &r.Attempts, (*unixMillis)(&r.Created)} },
+func (o Outbox) Due(ctx context.Context, now time.Time, limit int) ([]event.Row, error) {
+	return list(ctx, o.store, "the outbox", func(r *event.Row) []any { return []any{&r.EventID, &r.Body, &r.Attempts, (*unixMillis)(&r.Created)} },
 		selectDue, string(o.to), millis(now), limit)
 }
 
@@ -76,11 +76,11 @@ func (o Outbox) GiveUp(ctx context.Context, before time.Time, most int) (late, o
 		return 0, 0, err
 	}
 	err = o.store.writeRoutine(ctx, func(w *transaction) error {
-		lost, err := w.changed(giveUp+`created<$3`, string(o.to), string(outbox.LossLate), millis(before))
+		lost, err := w.changed(giveUp+`created<$3`, string(o.to), string(event.LossLate), millis(before))
 		if late = int(lost); err != nil || !full {
 			return err
 		}
-		lost, err = w.changed(giveUp+`seq<=$3`, string(o.to), string(outbox.LossFull), first)
+		lost, err = w.changed(giveUp+`seq<=$3`, string(o.to), string(event.LossFull), first)
 		over = int(lost)
 		return err
 	})
@@ -88,7 +88,7 @@ func (o Outbox) GiveUp(ctx context.Context, before time.Time, most int) (late, o
 }
 
 // MarkLost gives an event up; its body stays, for whoever looks into it.
-func (o Outbox) MarkLost(ctx context.Context, id string, loss outbox.Loss) error {
+func (o Outbox) MarkLost(ctx context.Context, id string, loss event.Loss) error {
 	return o.mark(ctx, []string{id}, markFault, string(loss))
 }
 

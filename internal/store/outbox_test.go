@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 )
 
 var _ publish.Outbox = Outbox{}
@@ -19,7 +19,7 @@ func keepEvents(t testing.TB, s *Store, at time.Time, ids ...string) {
 	t.Helper()
 	c := Commit{At: at}
 	for _, id := range ids {
-		c.Events = append(c.Events, outbox.Message{Destination: outbox.Analysisd, EventID: id, Body: []byte("{" + id + "}")})
+		c.Events = append(c.Events, event.Message{Destination: event.Analysisd, EventID: id, Body: []byte("{" + id + "}")})
 	}
 	if err := s.Commit(t.Context(), c); err != nil {
 		t.Fatal(err)
@@ -28,7 +28,7 @@ func keepEvents(t testing.TB, s *Store, at time.Time, ids ...string) {
 
 func dueIDs(t *testing.T, s *Store, at time.Time, limit int) string {
 	t.Helper()
-	rows, err := s.Outbox(outbox.Analysisd).Due(t.Context(), at, limit)
+	rows, err := s.Outbox(event.Analysisd).Due(t.Context(), at, limit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func dueIDs(t *testing.T, s *Store, at time.Time, limit int) string {
 
 func sent(t *testing.T, s *Store, at time.Time, ids ...string) {
 	t.Helper()
-	if err := s.Outbox(outbox.Analysisd).MarkSent(t.Context(), ids, at, at.Add(time.Minute)); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkSent(t.Context(), ids, at, at.Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -76,7 +76,7 @@ func TestEventsAreDueInTheOrderInWhichTheyWereKept(t *testing.T) {
 	if got := dueIDs(t, s, now.Add(-2*time.Hour), 2); got != "z y" {
 		t.Errorf("with the clock set back further, at most two: %s", got)
 	}
-	rows, err := s.Outbox(outbox.Analysisd).Due(t.Context(), now, 1)
+	rows, err := s.Outbox(event.Analysisd).Due(t.Context(), now, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +122,7 @@ func TestAnEventThatSurelyDidNotLeaveKeepsItsPlace(t *testing.T) {
 	s := openIn(t, folder(t))
 	keepEvents(t, s, now, "a", "b", "c")
 	sent(t, s, now, "a", "b")
-	if err := s.Outbox(outbox.Analysisd).MarkUnsent(t.Context(), []string{"a", "b"}); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkUnsent(t.Context(), []string{"a", "b"}); err != nil {
 		t.Fatal(err)
 	}
 	if got := dueIDs(t, s, now, 10); got != "a b c" {
@@ -142,10 +142,10 @@ func TestASeenEventStaysSeen(t *testing.T) {
 	seen(t, s, "a", "not one of ours")
 	// What the publisher, which did not know it yet, still says about the event:
 	sent(t, s, now, "a")
-	if err := s.Outbox(outbox.Analysisd).MarkUnsent(ctx, []string{"a"}); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkUnsent(ctx, []string{"a"}); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Outbox(outbox.Analysisd).MarkLost(ctx, "a", outbox.LossUnseen); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkLost(ctx, "a", event.LossUnseen); err != nil {
 		t.Fatal(err)
 	}
 	keepEvents(t, s, now, "a") // and its alert, handled again
@@ -176,7 +176,7 @@ func TestAFaultEndsAnEventUntilItIsSeenAfterAll(t *testing.T) {
 	s := openIn(t, folder(t))
 	keepEvents(t, s, now, "a")
 	sent(t, s, now, "a")
-	if err := s.Outbox(outbox.Analysisd).MarkLost(t.Context(), "a", outbox.LossUnseen); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkLost(t.Context(), "a", event.LossUnseen); err != nil {
 		t.Fatal(err)
 	}
 	if got := dueIDs(t, s, now.Add(24*time.Hour), 10); got != "" {
@@ -213,23 +213,23 @@ func TestDestinationsDoNotWaitForEachOther(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, folder(t))
 	ctx := t.Context()
-	const other outbox.Destination = "other"
-	events := []outbox.Message{
-		{Destination: outbox.Analysisd, EventID: "a", Body: []byte("for analysisd")},
+	const other event.Destination = "other"
+	events := []event.Message{
+		{Destination: event.Analysisd, EventID: "a", Body: []byte("for analysisd")},
 		{Destination: other, EventID: "a", Body: []byte("for the other")},
 	}
 	if err := s.Commit(ctx, Commit{At: now, Events: events}); err != nil {
 		t.Fatal(err)
 	}
 	sent(t, s, now, "a")
-	if err := s.Outbox(outbox.Analysisd).MarkArrived(ctx, []string{"a"}, now); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkArrived(ctx, []string{"a"}, now); err != nil {
 		t.Fatal(err)
 	}
 	if rows, err := s.Prune(ctx, "outbox", now.Add(time.Hour)); rows != 1 || err != nil {
 		t.Errorf("forgotten: %d rows, %v", rows, err)
 	}
 	rows, err := s.Outbox(other).Due(ctx, now, 10)
-	if diff := cmp.Diff([]outbox.Row{{EventID: "a", Body: []byte("for the other"), Created: now}}, rows); diff != "" || err != nil {
+	if diff := cmp.Diff([]event.Row{{EventID: "a", Body: []byte("for the other"), Created: now}}, rows); diff != "" || err != nil {
 		t.Errorf("%v\n%s", err, diff)
 	}
 }

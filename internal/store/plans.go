@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/order"
 	"custom-vault/internal/respond/response"
 )
@@ -39,7 +39,7 @@ func intentFields(i *response.Intent) []any {
 }
 
 // DropIntent ends an intent without a plan, and keeps the event that says why.
-func (s *Store) DropIntent(ctx context.Context, id, reason string, at time.Time, events ...outbox.Message) error {
+func (s *Store) DropIntent(ctx context.Context, id, reason string, at time.Time, events ...event.Message) error {
 	return s.write(ctx, func(w *transaction) error {
 		var intent response.Intent
 		err := w.row(`SELECT `+intentColumns+` FROM intents WHERE state='waiting' AND id=$1`, id).Scan(intentFields(&intent)...)
@@ -69,7 +69,7 @@ const counts = `commanded=0 AND state NOT IN ('failed','found','cancelled')`
 // BeginPlan writes the plan, takes it off the budget and marks its intent as planned, in one transaction. Where the
 // plan may not begin, refusal says why and nothing was written. An intent that is not waiting is an error: it has its
 // plan, or was dropped.
-func (s *Store) BeginPlan(ctx context.Context, plan response.Plan, budget escalation.Budget, events ...outbox.Message) (refusal string, err error) {
+func (s *Store) BeginPlan(ctx context.Context, plan response.Plan, budget escalation.Budget, events ...event.Message) (refusal string, err error) {
 	err = s.write(ctx, func(w *transaction) error {
 		var running, hour, day int
 		since := func(age time.Duration) int64 { return millis(plan.Started.Add(-age)) }
@@ -92,7 +92,7 @@ func (s *Store) BeginPlan(ctx context.Context, plan response.Plan, budget escala
 	return refusal, nil
 }
 
-func (w *transaction) begin(plan response.Plan, events []outbox.Message) error {
+func (w *transaction) begin(plan response.Plan, events []event.Message) error {
 	taken, err := w.changed(`UPDATE intents SET state=$2 WHERE id=$1 AND state='waiting'`, plan.Intent, intentPlanned)
 	switch {
 	case err != nil:
@@ -129,7 +129,7 @@ func (s *Store) NextFence(ctx context.Context, now time.Time) (next int64, err e
 }
 
 // SavePlan keeps a running plan's progress or its end, and the events that tell it. What has ended stays ended.
-func (s *Store) SavePlan(ctx context.Context, plan response.Plan, at time.Time, events ...outbox.Message) error {
+func (s *Store) SavePlan(ctx context.Context, plan response.Plan, at time.Time, events ...event.Message) error {
 	return s.write(ctx, func(w *transaction) error {
 		kept, err := w.changed(`UPDATE plans SET state=$2, deadline=$3, ended=$4, detail=$5, sum=$6 WHERE id=$1 AND state='running'`,
 			plan.ID, plan.State, millis(plan.Deadline), millis(plan.Ended), plan.Detail, plan.Sum)

@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/response"
 )
 
@@ -37,8 +37,8 @@ func budget(max int) escalation.Budget {
 	return escalation.Budget{Hour: max, Day: max}
 }
 
-func eventOf(id string) outbox.Message {
-	return outbox.Message{Destination: outbox.Analysisd, EventID: "event-" + id, Body: []byte("{}")}
+func eventOf(id string) event.Message {
+	return event.Message{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte("{}")}
 }
 
 func begin(t *testing.T, s *Store, plan response.Plan, max int) string {

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/alert"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/response"
 )
 
@@ -151,10 +151,10 @@ func TestBacklogCountsWhatWaits(t *testing.T) {
 	keepEvents(t, s, now.Add(time.Second), "p2", "s1", "seen", "bad")
 	sent(t, s, now.Add(time.Minute), "s1", "seen", "bad")
 	seen(t, s, "seen")
-	if err := s.Outbox(outbox.Analysisd).MarkLost(t.Context(), "bad", outbox.LossUnseen); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkLost(t.Context(), "bad", event.LossUnseen); err != nil {
 		t.Fatal(err)
 	}
-	elsewhere := Commit{At: now.Add(time.Minute), Events: []outbox.Message{{Destination: "other", EventID: "p1", Body: []byte("{}")}}}
+	elsewhere := Commit{At: now.Add(time.Minute), Events: []event.Message{{Destination: "other", EventID: "p1", Body: []byte("{}")}}}
 	if err := s.Commit(t.Context(), elsewhere); err != nil {
 		t.Fatal(err)
 	}
@@ -167,9 +167,9 @@ func TestBacklogCountsWhatWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := Backlog{
-		Events: map[outbox.Destination]Events{
-			outbox.Analysisd: {Pending: 3, OldestPending: now, Sent: 1, OldestSent: now.Add(time.Second), Faults: 1, NewestFault: now.Add(time.Second)},
-			"other":          {Pending: 1, OldestPending: now.Add(time.Minute)},
+		Events: map[event.Destination]Events{
+			event.Analysisd: {Pending: 3, OldestPending: now, Sent: 1, OldestSent: now.Add(time.Second), Faults: 1, NewestFault: now.Add(time.Second)},
+			"other":         {Pending: 1, OldestPending: now.Add(time.Minute)},
 		},
 		Waiting: 1, OldestWaiting: now, Running: 1, OldestRunning: now, Bytes: got.Bytes,
 	}

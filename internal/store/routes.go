@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 const (
@@ -16,14 +16,14 @@ const (
 )
 
 // Route says where events go besides analysisd, from now on. They are put into the outbox in the same transaction.
-func (s *Store) Route(routes []outbox.Route) { s.routes.Store(&routes) }
+func (s *Store) Route(routes []event.Route) { s.routes.Store(&routes) }
 
 // giveUpOthers is followed by the destinations that there are.
 const giveUpOthers = `UPDATE outbox SET state='fault', fault=$1, body='' WHERE state IN ('pending', 'sent') AND destination NOT IN (`
 
 // GiveUpOthers gives up what waits for destinations that there are no more.
-func (s *Store) GiveUpOthers(ctx context.Context, present []outbox.Destination) (events int, err error) {
-	args := []any{string(outbox.LossRemoved)}
+func (s *Store) GiveUpOthers(ctx context.Context, present []event.Destination) (events int, err error) {
+	args := []any{string(event.LossRemoved)}
 	for _, to := range present {
 		args = append(args, string(to))
 	}
@@ -36,9 +36,9 @@ func (s *Store) GiveUpOthers(ctx context.Context, present []outbox.Destination) 
 }
 
 // copies puts an event into the outbox for each destination that a route leads to.
-func (w *transaction) copies(e *outbox.Message, at time.Time) error {
+func (w *transaction) copies(e *event.Message, at time.Time) error {
 	routes := w.s.routes.Load()
-	if routes == nil || e.Destination != outbox.Analysisd {
+	if routes == nil || e.Destination != event.Analysisd {
 		return nil
 	}
 	for _, route := range *routes {
@@ -67,7 +67,7 @@ func (w *transaction) copies(e *outbox.Message, at time.Time) error {
 }
 
 // notified reports whether a destination was told of an incident.
-func (w *transaction) notified(to outbox.Destination, incident string) (bool, error) {
+func (w *transaction) notified(to event.Destination, incident string) (bool, error) {
 	var thread string
 	err := w.row(selectThread, string(to), incident).Scan(&thread)
 	if errors.Is(err, sql.ErrNoRows) {

@@ -7,18 +7,17 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 )
 
 // People are told in the same transaction as Wazuh, and of what becomes of the incidents that they were told of.
 func TestEventsGoToOtherDestinationsToo(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, folder(t))
-	s.Route([]outbox.Route{{To: "chat", Level: 12}, {To: "siem"}})
+	s.Route([]event.Route{{To: "chat", Level: 12}, {To: "siem"}})
 	put := func(e event.Event) {
 		t.Helper()
-		m, err := outbox.For(outbox.Analysisd, e)
-		if err := errors.Join(err, s.Commit(t.Context(), Commit{At: now, Events: []outbox.Message{m, m}})); err != nil {
+		m, err := event.MessageFor(event.Analysisd, e)
+		if err := errors.Join(err, s.Commit(t.Context(), Commit{At: now, Events: []event.Message{m, m}})); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -26,8 +25,8 @@ func TestEventsGoToOtherDestinationsToo(t *testing.T) {
 	put(event.Event{Kind: event.KindEnriched, ID: "grave", Level: 12, Incident: "inc-1"})
 	put(event.Event{Kind: event.KindEnriched, ID: "small", Level: 5, Incident: "inc-1"})
 	put(event.Event{Kind: event.KindClosed, ID: "verdict", Incident: "inc-1"})
-	for to, want := range map[outbox.Destination][]string{
-		outbox.Analysisd: {"unknown to the chat", "grave", "small", "verdict"}, "siem": {"unknown to the chat", "grave", "small", "verdict"}, "chat": {"grave", "verdict"},
+	for to, want := range map[event.Destination][]string{
+		event.Analysisd: {"unknown to the chat", "grave", "small", "verdict"}, "siem": {"unknown to the chat", "grave", "small", "verdict"}, "chat": {"grave", "verdict"},
 	} {
 		rows, err := s.Outbox(to).Due(t.Context(), now, 10)
 		var ids []string
@@ -53,7 +52,7 @@ func TestADestinationKeepsTheNewestEventsOfABoundedTime(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, folder(t))
 	for i, id := range []string{"a", "b", "c", "d"} {
-		c := Commit{At: now.Add(time.Duration(i) * time.Minute), Events: []outbox.Message{{Destination: "chat", EventID: id, Body: []byte("{}")}, {Destination: "siem", EventID: id, Body: []byte("{}")}}}
+		c := Commit{At: now.Add(time.Duration(i) * time.Minute), Events: []event.Message{{Destination: "chat", EventID: id, Body: []byte("{}")}, {Destination: "siem", EventID: id, Body: []byte("{}")}}}
 		if err := s.Commit(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +70,7 @@ func TestADestinationKeepsTheNewestEventsOfABoundedTime(t *testing.T) {
 	if b, err := s.Backlog(t.Context()); b.Events["chat"].Faults != 4 || b.Events["siem"].Pending != 4 || err != nil {
 		t.Errorf("%+v, %v", b.Events, err)
 	}
-	if n, err := s.GiveUpOthers(t.Context(), []outbox.Destination{outbox.Analysisd, "chat"}); n != 4 || err != nil {
+	if n, err := s.GiveUpOthers(t.Context(), []event.Destination{event.Analysisd, "chat"}); n != 4 || err != nil {
 		t.Errorf("%d events of a destination that there is no more, %v", n, err)
 	}
 }

@@ -19,7 +19,7 @@ import (
 
 	"modernc.org/sqlite" // and the driver called "sqlite"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // Store is the open database.
@@ -35,7 +35,7 @@ type Store struct {
 	answers  answers
 	recent   recent
 	writes   atomic.Int64
-	routes   atomic.Pointer[[]outbox.Route]
+	routes   atomic.Pointer[[]event.Route]
 	prepared map[string]*sql.Stmt // of writer, by their text: what is run for every alert
 	reads    map[string]*sql.Stmt // of reader, likewise
 	seq      int64                // of the last event put into the outbox; whoever holds the writer's connection owns it

@@ -15,8 +15,8 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
@@ -56,7 +56,7 @@ func commitOf(id string) Commit {
 		Bookmarks: map[string]string{"alerts": "mark-" + id},
 		Alerts:    []Alert{{Key: keyOf(id), AlertID: id, At: now, Source: "alerts", Outcome: "decided", Incident: "inc-" + id}},
 		Incidents: []incident.Incident{{ID: "inc-" + id, Cluster: "prod", Subject: "entity:" + id, Opened: now, Last: now, Alerts: 1, Highest: escalation.Watch}},
-		Events:    []outbox.Message{{Destination: outbox.Analysisd, EventID: "event-" + id, Body: []byte(`{"id":"` + id + `"}`)}},
+		Events:    []event.Message{{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte(`{"id":"` + id + `"}`)}},
 		Intents:   []response.Intent{{ID: "int-" + id, Cluster: "cluster-" + id, Action: escalation.Seal, Severity: 14, Created: now, Detail: "{}"}},
 		Approvals: []approval.Approval{{
 			ID: "apr-" + id, Proposal: response.Proposal{Cluster: "cluster-" + id, Action: escalation.Seal, AlertKey: keyOf(id).String()},
@@ -163,7 +163,7 @@ func TestTheSameCommitAgainChangesNothing(t *testing.T) {
 	if err := s.Commit(ctx, commitOf("a")); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Outbox(outbox.Analysisd).MarkSent(ctx, []string{"event-a"}, now, now.Add(time.Minute)); err != nil {
+	if err := s.Outbox(event.Analysisd).MarkSent(ctx, []string{"event-a"}, now, now.Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.DropIntent(ctx, "int-a", "test", now); err != nil {
@@ -172,7 +172,7 @@ func TestTheSameCommitAgainChangesNothing(t *testing.T) {
 	if err := s.Commit(ctx, commitOf("a")); err != nil {
 		t.Fatal(err)
 	}
-	if due, err := s.Outbox(outbox.Analysisd).Due(ctx, now, 10); err != nil || len(due) != 0 {
+	if due, err := s.Outbox(event.Analysisd).Due(ctx, now, 10); err != nil || len(due) != 0 {
 		t.Errorf("due again: %v, %v", due, err)
 	}
 	if intent, ok, err := s.NextIntent(ctx, response.SealsOf("prod")); err != nil || ok {
@@ -191,7 +191,7 @@ func TestAnAlertThatSomebodyHasTakenLeadsToNothingMore(t *testing.T) {
 	late := Commit{
 		At: now, Bookmarks: map[string]string{"alerts": "behind both"},
 		Alerts:   []Alert{{Key: keyOf("a"), Decision: "second"}, {Key: keyOf("b")}},
-		Events:   []outbox.Message{{Destination: outbox.Analysisd, EventID: "of a", Alert: keyOf("a"), Body: []byte("{}")}, {Destination: outbox.Analysisd, EventID: "of-b", Alert: keyOf("b"), Body: []byte("{}")}, {Destination: outbox.Analysisd, EventID: "of-none", Body: []byte("{}")}},
+		Events:   []event.Message{{Destination: event.Analysisd, EventID: "of a", Alert: keyOf("a"), Body: []byte("{}")}, {Destination: event.Analysisd, EventID: "of-b", Alert: keyOf("b"), Body: []byte("{}")}, {Destination: event.Analysisd, EventID: "of-none", Body: []byte("{}")}},
 		Intents:  []response.Intent{{ID: "of a", Alert: keyOf("a"), Cluster: "prod", Action: escalation.Seal}, {ID: "of-b", Alert: keyOf("b"), Cluster: "staging", Action: escalation.Seal}},
 		Suspects: []Suspect{{Key: keyOf("a")}, {Key: keyOf("b")}},
 	}

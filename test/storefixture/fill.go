@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -32,10 +32,10 @@ func fill(ctx context.Context, s *store.Store) error {
 		func() error { return end(ctx, s, "ended") },
 		func() error { return s.DropIntent(ctx, "int-dropped", "the halt file exists", now) },
 		func() error {
-			return s.Outbox(outbox.Analysisd).MarkSent(ctx, []string{"event-planned", "event-ended"}, now, now.Add(time.Minute))
+			return s.Outbox(event.Analysisd).MarkSent(ctx, []string{"event-planned", "event-ended"}, now, now.Add(time.Minute))
 		},
 		func() error { return s.Commit(ctx, store.Commit{At: now, Seen: []string{"event-ended"}}) },
-		func() error { return s.Outbox(outbox.Analysisd).MarkLost(ctx, "event-dropped", outbox.LossUnseen) },
+		func() error { return s.Outbox(event.Analysisd).MarkLost(ctx, "event-dropped", event.LossUnseen) },
 		func() error {
 			return s.KeepFaults(ctx, []store.Fault{{Code: "response-incomplete", Of: "prod", Text: "not every node is sealed", Since: now}})
 		},
@@ -43,9 +43,9 @@ func fill(ctx context.Context, s *store.Store) error {
 			return s.AddSilence(ctx, escalation.Silence{ID: "sil-1", Subject: "entity:waiting", Begin: now, Until: now.Add(time.Hour)}, ledger.Entry{Kind: ledger.Silenced, At: now, Text: "silenced"})
 		},
 		func() error {
-			s.Route([]outbox.Route{{To: "chat"}})
-			told := outbox.Message{Destination: outbox.Analysisd, EventID: "event-told", Body: []byte(`{"a":1}`), About: outbox.About{Incident: "inc-waiting"}}
-			return s.Commit(ctx, store.Commit{At: now, Events: []outbox.Message{told}})
+			s.Route([]event.Route{{To: "chat"}})
+			told := event.Message{Destination: event.Analysisd, EventID: "event-told", Body: []byte(`{"a":1}`), About: event.About{Incident: "inc-waiting"}}
+			return s.Commit(ctx, store.Commit{At: now, Events: []event.Message{told}})
 		},
 		func() error {
 			return s.KeepDisabled(ctx, revoke.Disabled{Plan: "plan-disabled", Cluster: "prod", Entity: "e-1", Until: now.Add(time.Hour), Changed: "2026-11-24T14:00:00Z"})
@@ -72,7 +72,7 @@ func commitOf(id string) store.Commit {
 		At:        now,
 		Alerts:    []store.Alert{{Key: sha256.Sum256([]byte(id)), AlertID: id, At: now, Source: "alerts", Outcome: "decided", Incident: "inc-" + id}},
 		Incidents: []incident.Incident{{ID: "inc-" + id, Cluster: "prod", Subject: "entity:" + id, Opened: now, Last: now, Alerts: 1, Highest: escalation.Watch}},
-		Events:    []outbox.Message{{Destination: outbox.Analysisd, EventID: "event-" + id, Body: []byte(`{"id":"` + id + `"}`)}},
+		Events:    []event.Message{{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte(`{"id":"` + id + `"}`)}},
 		Intents:   []response.Intent{{ID: "int-" + id, Cluster: "cluster-" + id, Action: escalation.Seal, Severity: 14, Created: now, Detail: "{}"}},
 		Approvals: []approval.Approval{{ID: "apr-" + id, Proposal: response.Proposal{Cluster: "cluster-" + id, Action: escalation.Seal}, State: approval.Waiting, Asked: now, Deadline: now}},
 		Suspects:  []store.Suspect{{Key: sha256.Sum256([]byte("suspect-" + id)), Until: now, Alert: "{}"}},
@@ -88,8 +88,8 @@ func planOf(id string) response.Plan {
 
 // begin begins the plan of an intent.
 func begin(ctx context.Context, s *store.Store, id string) error {
-	event := outbox.Message{Destination: outbox.Analysisd, EventID: "begun-" + id, Body: []byte(`{"a":1}`)}
-	refusal, err := s.BeginPlan(ctx, planOf(id), escalation.Budget{Hour: 2, Day: 2}, event)
+	ev := event.Message{Destination: event.Analysisd, EventID: "begun-" + id, Body: []byte(`{"a":1}`)}
+	refusal, err := s.BeginPlan(ctx, planOf(id), escalation.Budget{Hour: 2, Day: 2}, ev)
 	if err == nil && refusal != "" {
 		err = errors.New(refusal)
 	}

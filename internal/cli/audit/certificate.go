@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"custom-vault/internal/closure"
+	"custom-vault/internal/respond/ledger"
 )
 
 // maxCertificate bounds the file that is read, in bytes: a cluster of 100 nodes takes 30 kB.
@@ -14,7 +14,7 @@ const maxCertificate = 1 << 20
 
 // Genuine is a certificate of closure whose signature is right.
 type Genuine struct {
-	Certificate closure.Certificate
+	Certificate ledger.Certificate
 	Signer      string // name of the ledger
 }
 
@@ -29,7 +29,7 @@ func OpenCertificate(path string, keys []string) (Genuine, error) {
 	if err != nil {
 		return Genuine{}, err
 	}
-	certificate, signer, err := closure.Open(string(text), keys)
+	certificate, signer, err := ledger.OpenCertificate(string(text), keys)
 	if err != nil {
 		return Genuine{}, fmt.Errorf("%s proves nothing: %w", path, err)
 	}

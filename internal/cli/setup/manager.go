@@ -19,7 +19,6 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/ossecconf"
-	"custom-vault/internal/wazuhrules"
 )
 
 // notInstalled says what of custom-vault a manager lacks. With the blocks in ossec.conf and without the program,
@@ -78,11 +77,11 @@ func withoutSecrets(text []byte) []byte { return secrets.ReplaceAll(text, []byte
 
 // jobList is the list of declared jobs for Wazuh; empty where there is none that Wazuh could know.
 func jobList(cfg config.Config) string {
-	var jobs []wazuhrules.Job
+	var jobs []manager.Job
 	for _, job := range cfg.Declared.Jobs {
-		jobs = append(jobs, wazuhrules.Job{Name: job.Name, Entity: string(job.Entity)})
+		jobs = append(jobs, manager.Job{Name: job.Name, Entity: string(job.Entity)})
 	}
-	list, _ := wazuhrules.ListOf(jobs) // enrich ruleset list names the others
+	list, _ := manager.JobListOf(jobs) // enrich ruleset list names the others
 	return list
 }
 
@@ -104,11 +103,11 @@ func managerFiles(ctx context.Context, m manager.Manager, list string) ([]change
 		about += " Wazuh writes alerts.json, which is switched off now."
 	}
 	if list != "" {
-		lists, err := placeAt(ctx, filepath.Join(m.Home, filepath.Dir(wazuhrules.List)))
+		lists, err := placeAt(ctx, filepath.Join(m.Home, filepath.Dir(manager.JobList)))
 		if err != nil {
 			return nil, err
 		}
-		jobs := lists.file(filepath.Base(wazuhrules.List), []byte(list), 0o660)
+		jobs := lists.file(filepath.Base(manager.JobList), []byte(list), 0o660)
 		jobs.About = "Wazuh's rules know declared jobs by it. enrich ruleset install adds the rules for them."
 		changes = append(changes, jobs)
 	}
@@ -117,7 +116,7 @@ func managerFiles(ctx context.Context, m manager.Manager, list string) ([]change
 		Want: func(now changeset.State) (changeset.State, error) {
 			path := ""
 			if list != "" {
-				path = wazuhrules.List
+				path = manager.JobList
 			}
 			text, err := ossecconf.ForManager(now.Text, path)
 			now.Text = text

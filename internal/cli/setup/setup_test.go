@@ -23,7 +23,6 @@ import (
 	"custom-vault/internal/respond/orderkey"
 	"custom-vault/internal/respond/sealer"
 	"custom-vault/internal/wazuh/manager"
-	"custom-vault/internal/wazuhrules"
 	"custom-vault/test/vaultfake"
 )
 
@@ -91,7 +90,7 @@ func manager(t *testing.T, ossecConf []byte) string {
 	t.Helper()
 	dir := t.TempDir()
 	home := filepath.Join(dir, "ossec")
-	must(t, wazuhrules.Published.Write(filepath.Join(home, "etc"), wazuhrules.Quiet, false))
+	must(t, manager.PublishedBase.Write(filepath.Join(home, "etc"), manager.QuietLevels, false))
 	for name, text := range map[string]string{
 		"bin/wazuh-analysisd": analysisd, "bin/wazuh-control": control, "integrations/custom-vault": "", "etc/ossec.conf": string(ossecConf),
 		"etc/rules/vault_audit.xml": "<group name=\"vault,\"/>\n", "etc/client.keys": "001 vault-1 any 01\n002 standby 127.0.0.2 01\n003 web any 01\n",
@@ -220,7 +219,7 @@ func TestWazuhKnowsDeclaredJobs(t *testing.T) {
 		t.Fatalf("%v\n%s", err, said)
 	}
 	after := tree(t, dir)
-	if !strings.HasSuffix(after["ossec/etc/lists/vault-declared-jobs"], " 00edce59-352b-4d7b-24fa-5d7c0df0b4eb:backup\n") || !wazuhrules.Declares([]byte(after["ossec/etc/ossec.conf"])) {
+	if !strings.HasSuffix(after["ossec/etc/lists/vault-declared-jobs"], " 00edce59-352b-4d7b-24fa-5d7c0df0b4eb:backup\n") || !manager.DeclaresJobList([]byte(after["ossec/etc/ossec.conf"])) {
 		t.Errorf("the list is %q, and ossec.conf\n%s", after["ossec/etc/lists/vault-declared-jobs"], after["ossec/etc/ossec.conf"])
 	}
 }

@@ -16,7 +16,6 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/localhttp"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/unixhttp"
@@ -108,7 +107,7 @@ const stranger = 4711
 // asked serves requests as if another process had sent them.
 func asked(by unixhttp.Peer, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		next.ServeHTTP(w, r.WithContext(localhttp.WithCaller(r.Context(), by)))
+		next.ServeHTTP(w, r.WithContext(unixhttp.WithCaller(r.Context(), by)))
 	})
 }
 
@@ -127,7 +126,7 @@ func serve(t *testing.T, handler http.Handler) (socket string) {
 	}
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- localhttp.Serve(ctx, listener, handler, localhttp.Options{Report: report.Nobody}) }()
+	go func() { ended <- unixhttp.Serve(ctx, listener, handler, unixhttp.Options{Report: report.Nobody}) }()
 	t.Cleanup(func() {
 		end()
 		if err := <-ended; err != nil {

@@ -12,7 +12,6 @@ import (
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/localhttp"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
@@ -75,7 +74,7 @@ func Handler(service Service) http.Handler {
 	mux := http.NewServeMux()
 	handle := func(pattern string, right access.Right, do action) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			who, known := localhttp.Caller(r.Context())
+			who, known := unixhttp.Caller(r.Context())
 			if !known {
 				refuse(w, ErrNotPermitted)
 				return

@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 
-	"custom-vault/internal/localhttp"
 	"custom-vault/internal/platform/unixhttp"
 )
 
@@ -26,7 +25,7 @@ func (w within) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.Body = http.NoBody // as a server does
 	}
 	answer := kept{header: make(http.Header), status: http.StatusOK}
-	w.handler.ServeHTTP(&answer, r.WithContext(localhttp.WithCaller(r.Context(), w.who)))
+	w.handler.ServeHTTP(&answer, r.WithContext(unixhttp.WithCaller(r.Context(), w.who)))
 	return &http.Response{
 		Status: http.StatusText(answer.status), StatusCode: answer.status, Header: answer.header, Body: io.NopCloser(&answer.Buffer), Request: r,
 	}, r.Context().Err()

@@ -11,9 +11,9 @@ import (
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/terminal"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
-	"custom-vault/internal/typed"
 )
 
 // Wanted says which incidents are listed. The zero value lists all.
@@ -33,7 +33,7 @@ type Which struct {
 // Wanted understands what was typed.
 func (w Which) Wanted(now time.Time) (wanted Wanted, err error) {
 	wanted.Open = w.Open
-	if wanted.Since, err = typed.Since(w.Since, now); err == nil {
+	if wanted.Since, err = terminal.ParseSince(w.Since, now); err == nil {
 		err = wanted.Least.UnmarshalText([]byte(w.Least))
 	}
 	return wanted, err

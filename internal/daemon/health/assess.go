@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/respond/response"
@@ -252,9 +251,9 @@ func assessClocks(f Standing, add adder) {
 func assessPublishing(f Standing, add adder) {
 	away := f.Away != "" && f.At.Sub(f.AwaySince) >= passing
 	if away {
-		add(AnalysisdAway, "", "analysisd takes no events (%s): %s; waiting: %s", f.Away, f.Away.Hint(), display.Count(f.Store.Events[outbox.Analysisd].Pending, "event")).Since = f.AwaySince
+		add(AnalysisdAway, "", "analysisd takes no events (%s): %s; waiting: %s", f.Away, f.Away.Hint(), display.Count(f.Store.Events[event.Analysisd].Pending, "event")).Since = f.AwaySince
 	}
-	events := f.Store.Events[outbox.Analysisd]
+	events := f.Store.Events[event.Analysisd]
 	if old := events.OldestPending; !old.IsZero() && f.At.Sub(old) > waitsTooLong && !away {
 		add(EventsWaiting, "", "waiting to be sent: %s, the oldest for %s", display.Count(events.Pending, "event"), round(f.At.Sub(old)))
 	}
@@ -266,7 +265,7 @@ func assessPublishing(f Standing, add adder) {
 
 func assessReceivers(f Standing, add adder) {
 	for _, r := range f.Receivers {
-		events := f.Store.Events[outbox.Destination(r.Name)]
+		events := f.Store.Events[event.Destination(r.Name)]
 		switch waiting := display.Count(events.Pending+events.Sent, "event"); {
 		case r.Why != "" && f.At.Sub(r.Since) >= passing:
 			add(NotifyAway, r.Name, "%s takes no notifications: %s; waiting: %s", r.Name, r.Why, waiting).Since = r.Since

@@ -12,10 +12,10 @@ import (
 
 	"custom-vault/internal/daemon/canary"
 	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/notify/analysisd"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -107,10 +107,10 @@ func TestEachFaultIsSeenInItsFacts(t *testing.T) {
 		}, Intruder},
 		"analysisd stopped": {func(f *Standing) { f.Away = analysisd.RefusalDown }, AnalysisdAway},
 		"pace too low": {func(f *Standing) {
-			f.Store.Events = waiting(outbox.Analysisd, store.Events{OldestPending: now.Add(-6 * time.Minute)})
+			f.Store.Events = waiting(event.Analysisd, store.Events{OldestPending: now.Add(-6 * time.Minute)})
 		}, EventsWaiting},
 		"rules not loaded": {func(f *Standing) {
-			f.Store.Events = waiting(outbox.Analysisd, store.Events{NewestFault: now.Add(-time.Hour)})
+			f.Store.Events = waiting(event.Analysisd, store.Events{NewestFault: now.Add(-time.Hour)})
 		}, EventsUnseen},
 		"a pager that is slow": {func(f *Standing) {
 			f.Receivers, f.Store.Events = []Receiver{{Name: "pager"}}, waiting("pager", store.Events{OldestPending: now.Add(-6 * time.Minute)})
@@ -370,6 +370,6 @@ func TestFaultsAreListedByGravity(t *testing.T) {
 	}
 }
 
-func waiting(to outbox.Destination, events store.Events) map[outbox.Destination]store.Events {
-	return map[outbox.Destination]store.Events{to: events}
+func waiting(to event.Destination, events store.Events) map[event.Destination]store.Events {
+	return map[event.Destination]store.Events{to: events}
 }

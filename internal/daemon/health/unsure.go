@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // Times after a start or a reload.
@@ -50,10 +50,10 @@ func (f Standing) awaitsCheck(code Code, of string) bool {
 	case SourceUnreadable:
 		return slices.ContainsFunc(f.Sources, func(s Source) bool { return s.Name == of && (s.Trouble != "" || early && !s.Read) })
 	case AnalysisdAway:
-		return f.Away != "" || early && !f.Analysisd.Sent && (!f.Analysisd.Connected || f.eventsWait(outbox.Analysisd))
+		return f.Away != "" || early && !f.Analysisd.Sent && (!f.Analysisd.Connected || f.eventsWait(event.Analysisd))
 	case NotifyAway:
 		return slices.ContainsFunc(f.Receivers, func(r Receiver) bool {
-			return r.Name == of && (r.Why != "" || r.LastSuccess.IsZero() && f.eventsWait(outbox.Destination(of)))
+			return r.Name == of && (r.Why != "" || r.LastSuccess.IsZero() && f.eventsWait(event.Destination(of)))
 		})
 	case ResponderToken:
 		return early && slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == of && c.ResponderUntried })
@@ -72,7 +72,7 @@ func (f Standing) awaitsCheck(code Code, of string) bool {
 	}
 }
 
-func (f Standing) eventsWait(to outbox.Destination) bool {
+func (f Standing) eventsWait(to event.Destination) bool {
 	return f.Store.Events[to].Pending+f.Store.Events[to].Sent > 0
 }
 

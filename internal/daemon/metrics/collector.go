@@ -10,7 +10,7 @@ import (
 
 	"custom-vault/internal/daemon/canary"
 	"custom-vault/internal/daemon/health"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
@@ -145,11 +145,11 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 		show(unread(), float64(source.Unread), source.Name)
 	}
 	show(suspects(), float64(f.Suspects))
-	for _, to := range outbox.Destinations() {
+	for _, to := range event.Destinations() {
 		collectEvents(to, f.Store.Events[to], age, show)
 	}
 	for to, events := range f.Store.Events { // one that is no destination any more, and still has events
-		if !slices.Contains(outbox.Destinations(), to) {
+		if !slices.Contains(event.Destinations(), to) {
 			collectEvents(to, events, age, show)
 		}
 	}
@@ -176,7 +176,7 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-func collectEvents(to outbox.Destination, events store.Events, age func(time.Time) float64, show func(g gauge, value float64, labels ...string)) {
+func collectEvents(to event.Destination, events store.Events, age func(time.Time) float64, show func(g gauge, value float64, labels ...string)) {
 	show(outboxEvents(), float64(events.Pending), string(to), "pending")
 	show(outboxEvents(), float64(events.Sent), string(to), "sent")
 	show(outboxEvents(), float64(events.Faults), string(to), "fault")

@@ -10,7 +10,6 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/notify/analysisd"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/respond/revoke"
@@ -52,11 +51,11 @@ func (m *Metrics) declare() {
 	for _, until := range []string{"decided", "sent", "seen"} {
 		m.latency.WithLabelValues(until)
 	}
-	destinations := label{"destination", labelValues(outbox.Destinations())}
+	destinations := label{"destination", labelValues(event.Destinations())}
 	m.sent = m.counter("events_sent_total", "Events that were sent to a destination. Each repeat counts.", destinations)
 	m.resent = m.counter("events_resent_total", "Events that were sent again, because nothing showed in time that they had arrived.", destinations)
 	m.seen = m.plain("events_seen_total", "Events that the daemon has sent since it started, and has found in alerts.json.")
-	m.faults = m.counter("event_faults_total", "Events that the daemon has stopped sending, because they could not be delivered.", destinations, label{"fault", labelValues(outbox.Losses())})
+	m.faults = m.counter("event_faults_total", "Events that the daemon has stopped sending, because they could not be delivered.", destinations, label{"fault", labelValues(event.Losses())})
 	m.notifications = m.counter("notifications_total", "Messages to the destinations in notify, by what became of them. Each repeat counts.", label{"destination", nil}, label{"outcome", nil})
 	m.refusals = m.counter("socket_refusals_total", "Attempts to send an event that analysisd's socket refused.", label{"refusal", labelValues(analysisd.Refusals())})
 	m.outboxFailed = m.counter("outbox_failures_total", "Failed attempts to read or update the events that wait in the store. The daemon repeats them.", destinations)

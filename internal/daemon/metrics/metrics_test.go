@@ -20,7 +20,6 @@ import (
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
@@ -103,15 +102,15 @@ func TestAnAlertOnItsWayIsCounted(t *testing.T) {
 	m.Report(pipeline.CommitResult{Took: time.Millisecond, Err: nil})
 	m.Report(pipeline.CommitResult{Took: 0, Err: errors.New("disk full")})
 	m.Report(pipeline.CommitResult{Took: 0, Err: context.Canceled})
-	m.Report(publish.Sent{To: outbox.Analysisd, Row: outbox.Row{EventID: "e1"}, At: start})
-	m.Report(publish.Sent{To: outbox.Analysisd, Row: outbox.Row{EventID: "e1", Attempts: 1}, At: start})
+	m.Report(publish.Sent{To: event.Analysisd, Row: event.Row{EventID: "e1"}, At: start})
+	m.Report(publish.Sent{To: event.Analysisd, Row: event.Row{EventID: "e1", Attempts: 1}, At: start})
 	m.Report(pipeline.Seen{ID: "e1", At: start})
 	m.Report(pipeline.Seen{ID: "e1", At: start})
 	m.Report(pipeline.Seen{ID: "of another run", At: start})
 	m.Report(pipeline.Gap{Gap: event.Gap{Source: "journal", Reason: "torn"}})
-	m.Report(publish.GivenUp{To: outbox.Analysisd, Row: outbox.Row{EventID: "e2"}, Loss: outbox.LossUnseen})
-	m.Report(publish.Refused{To: outbox.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
-	m.Report(publish.OutboxFailed{To: outbox.Analysisd, Err: errors.New("locked")})
+	m.Report(publish.GivenUp{To: event.Analysisd, Row: event.Row{EventID: "e2"}, Loss: event.LossUnseen})
+	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
+	m.Report(publish.OutboxFailed{To: event.Analysisd, Err: errors.New("locked")})
 	m.Report(response.Began{})
 	m.Report(revoke.Enabled{How: "enabled"})
 	m.Report(response.Carried{Receipt: response.Receipt{Reason: "sent"}})
@@ -150,9 +149,9 @@ func TestTheDaemonsStateIsKnown(t *testing.T) {
 	c := &clock{at: start}
 	m := New("v1", c.now)
 	m.Report(pipeline.CommitResult{Took: 0, Err: errors.New("disk full")})
-	m.Report(publish.Refused{To: outbox.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalFull}})
+	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalFull}})
 	c.at = start.Add(time.Second)
-	m.Report(publish.Refused{To: outbox.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
+	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
 	f := health.Standing{At: c.at}
 	m.AddStanding(&f)
 	want := health.Standing{
@@ -166,7 +165,7 @@ func TestTheDaemonsStateIsKnown(t *testing.T) {
 	if m.AddStanding(&f); f.Away == "" {
 		t.Error("another destination takes events, and analysisd counts as back")
 	}
-	m.Report(publish.Accepted{To: outbox.Analysisd})
+	m.Report(publish.Accepted{To: event.Analysisd})
 	m.AddStanding(&f)
 	if f.StoreFailing != "" || f.Away != "" {
 		t.Errorf("it is over: %+v", f)
@@ -177,8 +176,8 @@ func TestTheDaemonsStateIsKnown(t *testing.T) {
 func TestAnEventThatLeavesEndsAnOutage(t *testing.T) {
 	t.Parallel()
 	m := New("v1", nil)
-	m.Report(publish.Refused{To: outbox.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
-	m.Report(publish.Sent{To: outbox.Analysisd})
+	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
+	m.Report(publish.Sent{To: event.Analysisd})
 	var f health.Standing
 	if m.AddStanding(&f); f.Away != "" {
 		t.Errorf("analysisd is still %s", f.Away)
@@ -244,7 +243,7 @@ func TestFactsAreGauges(t *testing.T) {
 	m.RegisterStanding(func(context.Context) health.Standing {
 		return health.Standing{
 			At: start, Suspects: 4, Sources: []health.Source{{Name: "alerts", Unread: 100}, {Name: "journal"}},
-			Store: store.Backlog{Events: map[outbox.Destination]store.Events{outbox.Analysisd: {Pending: 3, OldestPending: start.Add(-time.Minute)}}, Waiting: 1, OldestWaiting: start.Add(-2 * time.Second), Bytes: 4096},
+			Store: store.Backlog{Events: map[event.Destination]store.Events{event.Analysisd: {Pending: 3, OldestPending: start.Add(-time.Minute)}}, Waiting: 1, OldestWaiting: start.Add(-2 * time.Second), Bytes: 4096},
 			Clusters: []health.Cluster{{
 				Name: "prod", Nodes: 3, Own: conn.State{Valid: true, Tried: true, Expires: start.Add(time.Hour)},
 				Stats: vaultcluster.Stats{Calls: map[string]int64{"auth/token/lookup-accessor": 7, "auth/approle/login": 1}, Open: 1},

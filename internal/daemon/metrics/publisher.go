@@ -4,10 +4,10 @@ import (
 	"errors"
 	"time"
 
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 )
 
 // socketOutage is why analysisd takes nothing, and since when.
@@ -20,7 +20,7 @@ func (m *Metrics) sentEvent(s publish.Sent) {
 	m.sent.WithLabelValues(string(s.To)).Inc()
 	if s.Row.Attempts > 0 {
 		m.resent.WithLabelValues(string(s.To)).Inc()
-	} else if s.To != outbox.Analysisd {
+	} else if s.To != event.Analysisd {
 		return // only what analysisd gets is seen again, and measured
 	} else if about, ok := m.alertTimes.get(s.Row.EventID); ok {
 		m.observeLatency("sent", about, s.At)
@@ -33,7 +33,7 @@ func (m *Metrics) Notifies(destinations ...string) {
 		m.sent.WithLabelValues(to)
 		m.resent.WithLabelValues(to)
 		m.outboxFailed.WithLabelValues(to)
-		for _, loss := range outbox.Losses() {
+		for _, loss := range event.Losses() {
 			m.faults.WithLabelValues(to, string(loss))
 		}
 		for _, outcome := range notify.Outcomes() {
@@ -44,7 +44,7 @@ func (m *Metrics) Notifies(destinations ...string) {
 
 func (m *Metrics) gaveUp(g publish.GivenUp) {
 	m.faults.WithLabelValues(string(g.To), string(g.Loss)).Inc()
-	if g.To == outbox.Analysisd {
+	if g.To == event.Analysisd {
 		m.alertTimes.take(g.Row.EventID)
 	}
 }
@@ -64,7 +64,7 @@ func (m *Metrics) wasRefused(r publish.Refused) {
 }
 
 func (m *Metrics) wasAccepted(a publish.Accepted) {
-	if a.To != outbox.Analysisd {
+	if a.To != event.Analysisd {
 		return
 	}
 	m.mu.Lock()

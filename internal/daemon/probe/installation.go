@@ -24,7 +24,6 @@ import (
 	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/ossecconf"
-	"custom-vault/internal/wazuhrules"
 )
 
 // Installation is what is looked at.
@@ -104,7 +103,7 @@ func (i *Installation) readManager() {
 	i.manager, i.managerErr = manager.Inspect(i.home())
 	i.ossec = i.manager.Conf
 	if i.managerErr != nil { // then it has not come as far as the rules
-		i.manager.Rules, i.rulesErr = wazuhrules.At(i.home())
+		i.manager.Rules, i.rulesErr = manager.RulesAt(i.home())
 	}
 }
 

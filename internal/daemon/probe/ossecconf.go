@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/ossecconf"
-	"custom-vault/internal/wazuhrules"
 )
 
 // settings look at ossec.conf: whether Wazuh can read it, and whether it lets alerts come.
@@ -150,7 +150,7 @@ var published = regexp.MustCompile(`\b100[6-9]\d\d\b`)
 // movedIDs find rules of ours in ossec.conf by ids that they do not have here.
 func (i *Installation) movedIDs() []health.Found {
 	installed, err := i.manager.Rules, i.rulesErr
-	if err != nil || !installed.There || installed.Base == wazuhrules.Published {
+	if err != nil || !installed.There || installed.Base == manager.PublishedBase {
 		return nil
 	}
 	files, _ := i.readRules("rules") // what cannot be read is a fault of its own

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/ossecconf"
-	"custom-vault/internal/wazuhrules"
 )
 
 // ourDecoders is the first file that Wazuh loads, by its name.
@@ -162,7 +162,7 @@ func judgeDecoders(files []ruleFile) (found []health.Found) {
 }
 
 // judgeRules finds rules that Wazuh refuses, and local rules that replace or silence one of ours.
-func judgeRules(files []ruleFile, base wazuhrules.Base) (found []health.Found) {
+func judgeRules(files []ruleFile, base manager.RuleBase) (found []health.Found) {
 	ours, in := make(map[string]*ossecconf.Element), make(map[string]string) // by id: the rule, and its file
 	for _, file := range files {
 		for _, rule := range file.rules() {

@@ -13,7 +13,7 @@ import (
 
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/platform/display"
-	"custom-vault/internal/wazuhrules"
+	"custom-vault/internal/wazuh/manager"
 )
 
 // ruleset looks at the files of decoders and rules that Wazuh loads.
@@ -37,8 +37,8 @@ func (i *Installation) ruleset(context.Context) ([]health.Found, error) {
 }
 
 // ourFiles compare our files with those of this release.
-func (i *Installation) ourFiles(installed wazuhrules.Installed, rules []ruleFile) (found []health.Found) {
-	declared := i.ossec != nil && wazuhrules.Declares(i.ossec.Text())
+func (i *Installation) ourFiles(installed manager.InstalledRules, rules []ruleFile) (found []health.Found) {
+	declared := i.ossec != nil && manager.DeclaresJobList(i.ossec.Text())
 	files, err := installed.Base.Files(installed.Levels, declared)
 	if err != nil {
 		return nil
@@ -72,8 +72,8 @@ func (i *Installation) ourFiles(installed wazuhrules.Installed, rules []ruleFile
 
 // lacksRules reports whether a changed file has not all rules of the one of this release any more.
 func lacksRules(text, ours []byte) bool {
-	there := wazuhrules.IDs(text)
-	return slices.ContainsFunc(wazuhrules.IDs(ours), func(id int) bool { return !slices.Contains(there, id) })
+	there := manager.RuleIDs(text)
+	return slices.ContainsFunc(manager.RuleIDs(ours), func(id int) bool { return !slices.Contains(there, id) })
 }
 
 // installedFiles are the paths of our decoders and rules.
@@ -84,15 +84,15 @@ func (i *Installation) installedFiles() []string {
 
 // jobs compares Wazuh's list of declared jobs with the configuration.
 func (i *Installation) jobs(context.Context) ([]health.Found, error) {
-	if i.ossec == nil || !wazuhrules.Declares(i.ossec.Text()) {
+	if i.ossec == nil || !manager.DeclaresJobList(i.ossec.Text()) {
 		return nil, nil
 	}
-	jobs := make([]wazuhrules.Job, len(i.Config.Declared.Jobs))
+	jobs := make([]manager.Job, len(i.Config.Declared.Jobs))
 	for at, job := range i.Config.Declared.Jobs {
-		jobs[at] = wazuhrules.Job{Name: job.Name, Entity: string(job.Entity)}
+		jobs[at] = manager.Job{Name: job.Name, Entity: string(job.Entity)}
 	}
-	want, _ := wazuhrules.ListOf(jobs)
-	path := i.home(wazuhrules.List)
+	want, _ := manager.JobListOf(jobs)
+	path := i.home(manager.JobList)
 	if text, err := os.ReadFile(path); err != nil || string(text) != want {
 		return fault(health.JobsListOld, "", health.With{"file": path}, "%s is not what declared.jobs says", path), nil
 	}

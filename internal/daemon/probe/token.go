@@ -12,7 +12,6 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
-	"custom-vault/internal/ownrequests"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/versions"
 	"custom-vault/internal/vault/conn"
@@ -23,7 +22,7 @@ import (
 // session is a cluster that is asked with the daemon's token.
 type session struct {
 	nodes    *vaultcluster.Cluster
-	requests *ownrequests.Writer
+	requests *conn.RequestWriter
 	active   config.Node // writes the audit log
 }
 
@@ -46,7 +45,7 @@ func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Clu
 	if err != nil {
 		return nil, err
 	}
-	s := &session{requests: ownrequests.NewWriter(v.Config.Store.Dir, report.Nobody)}
+	s := &session{requests: conn.NewRequestWriter(v.Config.Store.Dir, report.Nobody)}
 	var clients []*vaultclient.Client
 	var status vaultclient.SealStatus
 	for _, n := range seen {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 )
 
 // drained is a queue socket that is read as fast as can be.
@@ -100,14 +100,14 @@ type rowsOf struct {
 	done chan struct{} // closed when all were taken
 }
 
-func (e *rowsOf) Due(_ context.Context, _ time.Time, limit int) ([]outbox.Row, error) {
+func (e *rowsOf) Due(_ context.Context, _ time.Time, limit int) ([]event.Row, error) {
 	n := min(limit, e.left)
 	if e.left -= n; n == 0 {
 		e.once.Do(func() { close(e.done) })
 	}
-	rows := make([]outbox.Row, n)
+	rows := make([]event.Row, n)
 	for i := range rows {
-		rows[i] = outbox.Row{EventID: "e", Body: e.body}
+		rows[i] = event.Row{EventID: "e", Body: e.body}
 	}
 	return rows, nil
 }
@@ -118,4 +118,4 @@ func (e *rowsOf) MarkArrived(context.Context, []string, time.Time) error        
 func (e *rowsOf) GiveUp(context.Context, time.Time, int) (late, over int, err error) {
 	return 0, 0, nil
 }
-func (e *rowsOf) MarkLost(context.Context, string, outbox.Loss) error { return nil }
+func (e *rowsOf) MarkLost(context.Context, string, event.Loss) error { return nil }

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/store"
 )
 
@@ -34,7 +34,7 @@ func filled(t *testing.T, n int) (*store.Store, []string) {
 	for i := range datagrams {
 		id := fmt.Sprintf("e%05d", i)
 		body := `{"integration":"custom-vault","custom_vault":{"event_id":"` + id + `","agent":{"id":"001","name":"vault-1","ip":"any"}}}`
-		commit.Events = append(commit.Events, outbox.Message{EventID: id, Destination: outbox.Analysisd, Body: []byte(body)})
+		commit.Events = append(commit.Events, event.Message{EventID: id, Destination: event.Analysisd, Body: []byte(body)})
 		datagrams[i] = "1:[001] (vault-1) any-custom-vault->custom-vault:" + body
 	}
 	if err := s.Commit(t.Context(), commit); err != nil {
@@ -48,7 +48,7 @@ func TestPublishingSurvivesARestartOfAnalysisd(t *testing.T) {
 	t.Parallel()
 	path := socketPath(t)
 	s, datagrams := filled(t, 200)
-	p, err := publish.New(publish.Config{To: outbox.Analysisd, PerSecond: 5000}, s.Outbox(outbox.Analysisd), New(path, Escaped, 5*time.Second))
+	p, err := publish.New(publish.Config{To: event.Analysisd, PerSecond: 5000}, s.Outbox(event.Analysisd), New(path, Escaped, 5*time.Second))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,8 +76,8 @@ func TestPublishingSurvivesARestartOfAnalysisd(t *testing.T) {
 		}
 	}
 	// The lost ones are sent, not seen: they would go again after SeenWithin.
-	if backlog, err := s.Backlog(t.Context()); backlog.Events[outbox.Analysisd].Sent != 200 || backlog.Events[outbox.Analysisd].Pending != 0 || err != nil {
-		t.Errorf("%d sent, %d pending, %v", backlog.Events[outbox.Analysisd].Sent, backlog.Events[outbox.Analysisd].Pending, err)
+	if backlog, err := s.Backlog(t.Context()); backlog.Events[event.Analysisd].Sent != 200 || backlog.Events[event.Analysisd].Pending != 0 || err != nil {
+		t.Errorf("%d sent, %d pending, %v", backlog.Events[event.Analysisd].Sent, backlog.Events[event.Analysisd].Pending, err)
 	}
 	if lost := len(datagrams) - len(got); lost > 20 { // net.unix.max_dgram_qlen 10, and as many that were being sent
 		t.Errorf("%d datagrams lost in one stop of analysisd, more than its kernel queue holds", lost)

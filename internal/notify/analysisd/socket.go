@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // Refusal is why the socket did not take a datagram. It is a metric's label and a log field.
@@ -118,26 +118,26 @@ func (s *Socket) Ready() error {
 }
 
 // Encode frames an event in the name of the agent that it is about.
-func (s *Socket) Encode(event []byte) ([]byte, *outbox.LossError) {
-	frame, err := Frame(agentOf(event), event, s.dialect)
+func (s *Socket) Encode(ev []byte) ([]byte, *event.LossError) {
+	frame, err := Frame(agentOf(ev), ev, s.dialect)
 	if err != nil {
-		return nil, &outbox.LossError{Loss: faultOf(err), Err: err}
+		return nil, &event.LossError{Loss: faultOf(err), Err: err}
 	}
 	return frame, nil
 }
 
-func faultOf(err error) outbox.Loss {
+func faultOf(err error) event.Loss {
 	switch {
 	case errors.Is(err, ErrTooLong):
-		return outbox.LossTooLong
+		return event.LossTooLong
 	case errors.Is(err, ErrAgentID):
-		return outbox.LossAgent
+		return event.LossAgent
 	}
-	return outbox.LossBody
+	return event.LossBody
 }
 
 // Send hands over one datagram, or fails with a *SendError; then nothing of it was delivered. Where only this datagram
-// cannot be taken, that is in an *outbox.LossError. It waits at most for the timeout, and not for ctx.
+// cannot be taken, that is in an *event.LossError. It waits at most for the timeout, and not for ctx.
 func (s *Socket) Send(_ context.Context, frame []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -215,7 +215,7 @@ func (s *Socket) refused(err error) error {
 	}
 	refused := &SendError{Path: s.path, Refusal: refusal, Err: err}
 	if !refusal.Retryable() {
-		return &outbox.LossError{Loss: outbox.LossTooLong, Err: refused}
+		return &event.LossError{Loss: event.LossTooLong, Err: refused}
 	}
 	return refused
 }

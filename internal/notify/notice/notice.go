@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 )
 
 // Item is an event that a notice tells of.
@@ -23,7 +22,7 @@ type Item struct {
 type Notice []Item
 
 // Of reads an event that is to be told.
-func Of(row outbox.Row) (Item, error) {
+func Of(row event.Row) (Item, error) {
 	var envelope struct {
 		Event json.RawMessage `json:"custom_vault"`
 	}

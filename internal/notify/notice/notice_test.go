@@ -15,7 +15,6 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
-	"custom-vault/internal/outbox"
 )
 
 var update = flag.Bool("update", false, "write the samples into docs/notify-*.md")
@@ -46,11 +45,11 @@ func told(t *testing.T, events ...event.Event) Notice {
 	t.Helper()
 	var n Notice
 	for _, e := range events {
-		m, err := outbox.For(outbox.Analysisd, e)
+		m, err := event.MessageFor(event.Analysisd, e)
 		if err != nil {
 			t.Fatal(err)
 		}
-		one, err := Of(outbox.Row{EventID: e.ID, Body: m.Body, Created: at})
+		one, err := Of(event.Row{EventID: e.ID, Body: m.Body, Created: at})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -172,7 +171,7 @@ func TestAKeyStandsForTheSameEvents(t *testing.T) {
 	if one.Key() != "a" || both.Key() != one.Key() || both.Key() == told(t, b, a).Key() {
 		t.Errorf("keys %s and %s", one.Key(), both.Key())
 	}
-	if _, err := Of(outbox.Row{EventID: "x", Body: []byte("{")}); err == nil || !strings.Contains(err.Error(), "x") {
+	if _, err := Of(event.Row{EventID: "x", Body: []byte("{")}); err == nil || !strings.Contains(err.Error(), "x") {
 		t.Errorf("half an event is read: %v", err)
 	}
 }

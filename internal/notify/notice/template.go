@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 )
 
 // Template is JSON that an operator has written for a service that has no kind of its own, with places for what an
@@ -120,7 +119,7 @@ func samples() []Notice {
 		if err != nil {
 			continue // they are short
 		}
-		if item, err := Of(outbox.Row{EventID: e.ID, Body: body, Created: now}); err == nil {
+		if item, err := Of(event.Row{EventID: e.ID, Body: body, Created: now}); err == nil {
 			all = append(all, Notice{item})
 		}
 	}

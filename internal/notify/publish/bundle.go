@@ -6,17 +6,17 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/wait"
 )
 
 // Bundle is what leaves at once, to a destination that acknowledges events: one event, or several that one message
 // tells of.
 type Bundle struct {
-	Rows []outbox.Row
+	Rows []event.Row
 	// Gathers says that more events may join. The bundle then stays in the outbox, unless others wait behind the batch.
 	Gathers bool
-	// Send fails unless the events have arrived. An *outbox.LossError and an *AsideError are about these events alone.
+	// Send fails unless the events have arrived. An *event.LossError and an *AsideError are about these events alone.
 	// After any other error the destination takes nothing at present.
 	Send func(context.Context) error
 }
@@ -25,7 +25,7 @@ type Bundle struct {
 type Bundler interface {
 	Destination
 	// Bundle puts events that are due together. Each row belongs to one bundle.
-	Bundle(rows []outbox.Row) []Bundle
+	Bundle(rows []event.Row) []Bundle
 }
 
 // NewAcknowledged makes the publisher of a destination that acknowledges events. It starts nothing.
@@ -57,16 +57,16 @@ const mostAside = 4
 
 // round is what became of the bundles of one batch.
 type round struct {
-	arrived []outbox.Row
+	arrived []event.Row
 	since   time.Time // that the first of them has arrived
-	aside   []outbox.Row
+	aside   []event.Row
 	failed  int // bundles in a row
 	last    error
 }
 
 // deliver sends events to a destination that acknowledges them. Nothing is written before: what the outbox does not
 // know as arrived is sent again at once, also after a crash, with the same id.
-func (p *Publisher) deliver(ctx context.Context, rows []outbox.Row) error {
+func (p *Publisher) deliver(ctx context.Context, rows []event.Row) error {
 	r, bundles := new(round), p.bundler.Bundle(rows)
 	if len(rows) < p.cfg.Batch {
 		bundles = slices.DeleteFunc(bundles, func(b Bundle) bool { return b.Gathers })
@@ -122,7 +122,7 @@ func (p *Publisher) deliverOne(ctx context.Context, bundle Bundle, r *round) err
 	err := bundle.Send(ctx)
 	finish, cancel := finishing(ctx)
 	defer cancel()
-	var never *outbox.LossError
+	var never *event.LossError
 	var aside *AsideError
 	switch {
 	case errors.As(err, &never):
@@ -156,7 +156,7 @@ func (p *Publisher) mark(ctx context.Context, r *round) error {
 	return p.outboxError(finish, "mark as arrived", p.outbox.MarkArrived(finish, idsOf(done), time.Now()))
 }
 
-func (p *Publisher) giveUpAll(ctx context.Context, rows []outbox.Row, loss outbox.Loss) error {
+func (p *Publisher) giveUpAll(ctx context.Context, rows []event.Row, loss event.Loss) error {
 	for _, row := range rows {
 		if err := p.giveUp(ctx, row, loss); err != nil {
 			return err
@@ -174,7 +174,7 @@ func (p *Publisher) putAside(ctx context.Context, r *round) error {
 	r.aside = nil
 	for _, row := range aside {
 		if row.Attempts+1 >= p.cfg.MaxSends {
-			if err := p.giveUp(ctx, row, outbox.LossRefused); err != nil {
+			if err := p.giveUp(ctx, row, event.LossRefused); err != nil {
 				return err
 			}
 			continue
@@ -202,7 +202,7 @@ func (p *Publisher) giveUpOld(ctx context.Context) error {
 		return p.outboxError(ctx, "give up old events", err)
 	}
 	p.checked = now
-	for loss, n := range map[outbox.Loss]int{outbox.LossLate: late, outbox.LossFull: over} {
+	for loss, n := range map[event.Loss]int{event.LossLate: late, event.LossFull: over} {
 		if n > 0 {
 			p.cfg.Report(GaveUpOld{p.cfg.To, n, loss})
 		}
@@ -210,7 +210,7 @@ func (p *Publisher) giveUpOld(ctx context.Context) error {
 	return nil
 }
 
-func idsOf(rows []outbox.Row) []string {
+func idsOf(rows []event.Row) []string {
 	list := make([]string, len(rows))
 	for i, row := range rows {
 		list[i] = row.EventID

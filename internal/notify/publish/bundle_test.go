@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // receiver is a Bundler that tells of up to together events in one message, and answers as say does.
@@ -21,7 +21,7 @@ type receiver struct {
 	messages [][]string
 }
 
-func (r *receiver) Bundle(rows []outbox.Row) []Bundle {
+func (r *receiver) Bundle(rows []event.Row) []Bundle {
 	var bundles []Bundle
 	for part := range slices.Chunk(rows, max(1, r.together)) {
 		bundles = append(bundles, Bundle{Rows: part, Gathers: r.gathers, Send: func(context.Context) error {
@@ -114,7 +114,7 @@ func TestWhatOnlyOneMessageMeetsDelaysNoOther(t *testing.T) {
 			case ids[0]:
 				return &AsideError{errors.New("500")}
 			case ids[1]:
-				return &outbox.LossError{Loss: outbox.LossRefused, Err: errors.New("400")}
+				return &event.LossError{Loss: event.LossRefused, Err: errors.New("400")}
 			}
 			return nil
 		}
@@ -123,7 +123,7 @@ func TestWhatOnlyOneMessageMeetsDelaysNoOther(t *testing.T) {
 			t.Errorf("sent %q", got)
 		}
 		wantStates(t, m, map[string]int{"seen": 2, "fault": 2})
-		if c := counters.counts(); c.Refusals < 2 || c.Faults[outbox.LossRefused] != 1 {
+		if c := counters.counts(); c.Refusals < 2 || c.Faults[event.LossRefused] != 1 {
 			t.Errorf("counts %+v", c)
 		}
 	})

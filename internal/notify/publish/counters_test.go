@@ -5,14 +5,14 @@ import (
 	"sync"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // counts is what happened so far.
 type counts struct {
 	// Sent counts datagrams, Again those of them that repeat an event that was not seen.
 	Sent, Again    uint64
-	Faults         map[outbox.Loss]uint64
+	Faults         map[event.Loss]uint64
 	Refusals       uint64
 	OutboxFailures uint64
 	// Away is why the destination refuses at present; nil when it does not.
@@ -27,7 +27,7 @@ type counters struct {
 }
 
 func newCounters() *counters {
-	return &counters{c: counts{Faults: make(map[outbox.Loss]uint64)}}
+	return &counters{c: counts{Faults: make(map[event.Loss]uint64)}}
 }
 
 // counts is a copy of the counts.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // Destination is where events go.
@@ -19,8 +19,8 @@ type Destination interface {
 type Sender interface {
 	Destination
 	// Encode gives an event the form in which it is sent. never is set for one that can never be sent.
-	Encode(event []byte) (message []byte, never *outbox.LossError)
-	// Send sends one encoded event. An *outbox.LossError is about that event alone, which is given up. After any other
+	Encode(ev []byte) (message []byte, never *event.LossError)
+	// Send sends one encoded event. An *event.LossError is about that event alone, which is given up. After any other
 	// error the destination takes nothing at present, and the event is sent again.
 	Send(ctx context.Context, message []byte) error
 }
@@ -30,7 +30,7 @@ type Sender interface {
 type Outbox interface {
 	// Due returns rows that are pending, and rows that were sent, are not known to have arrived, and are to be sent
 	// again by now: at most limit of them, in the order in which they were put into the outbox.
-	Due(ctx context.Context, now time.Time, limit int) ([]outbox.Row, error)
+	Due(ctx context.Context, now time.Time, limit int) ([]event.Row, error)
 	// MarkSent says that these rows are about to be sent: state sent, one attempt more, due again at the time again.
 	MarkSent(ctx context.Context, ids []string, at, again time.Time) error
 	// MarkUnsent takes MarkSent back for rows that did not leave: state pending, one attempt less. They keep their
@@ -42,5 +42,5 @@ type Outbox interface {
 	// MarkArrived says that a destination which acknowledges events has acknowledged these.
 	MarkArrived(ctx context.Context, ids []string, at time.Time) error
 	// MarkLost gives a row up. A row that was seen meanwhile stays seen.
-	MarkLost(ctx context.Context, id string, loss outbox.Loss) error
+	MarkLost(ctx context.Context, id string, loss event.Loss) error
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // memory is an Outbox that keeps what the interface says in memory, counts its transactions, and fails when told to.
@@ -23,10 +23,10 @@ type memory struct {
 }
 
 type memoryRow struct {
-	outbox.Row
+	event.Row
 	state     string
 	due, sent time.Time
-	fault     outbox.Loss
+	fault     event.Loss
 }
 
 var errDisk = errors.New("no space left on device")
@@ -40,7 +40,7 @@ func (m *memory) add(n int) []string {
 	var added []string
 	for range n {
 		id := fmt.Sprintf("e%05d", len(m.rows))
-		m.rows = append(m.rows, &memoryRow{state: "pending", Row: outbox.Row{EventID: id, Body: []byte(bodyOf(id)), Created: time.Now()}})
+		m.rows = append(m.rows, &memoryRow{state: "pending", Row: event.Row{EventID: id, Body: []byte(bodyOf(id)), Created: time.Now()}})
 		added = append(added, id)
 	}
 	return added
@@ -61,13 +61,13 @@ func (m *memory) failing(ctx context.Context, method string) error {
 	return nil
 }
 
-func (m *memory) Due(ctx context.Context, now time.Time, limit int) ([]outbox.Row, error) {
+func (m *memory) Due(ctx context.Context, now time.Time, limit int) ([]event.Row, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err := m.failing(ctx, "Due"); err != nil {
 		return nil, err
 	}
-	var due []outbox.Row
+	var due []event.Row
 	for _, r := range m.rows {
 		if len(due) < limit && (r.state == "pending" || r.state == "sent" && !now.Before(r.due)) {
 			due = append(due, r.Row)
@@ -105,10 +105,10 @@ func (m *memory) GiveUp(ctx context.Context, before time.Time, most int) (late, 
 		switch {
 		case r.state != "pending" && r.state != "sent":
 		case r.Created.Before(before):
-			r.state, r.fault = "fault", outbox.LossLate
+			r.state, r.fault = "fault", event.LossLate
 			late++
 		case waiting == most:
-			r.state, r.fault = "fault", outbox.LossFull
+			r.state, r.fault = "fault", event.LossFull
 			over++
 		default:
 			waiting++
@@ -117,7 +117,7 @@ func (m *memory) GiveUp(ctx context.Context, before time.Time, most int) (late, 
 	return late, over, m.failing(ctx, "GiveUp")
 }
 
-func (m *memory) MarkLost(ctx context.Context, id string, loss outbox.Loss) error {
+func (m *memory) MarkLost(ctx context.Context, id string, loss event.Loss) error {
 	return m.mark(ctx, "MarkLost", []string{id}, func(r *memoryRow) { r.state, r.fault = "fault", loss })
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/wait"
 )
@@ -37,7 +37,7 @@ const burst = 10
 // Config says how fast, and for how long, to try.
 type Config struct {
 	// To is the destination's name in reports.
-	To outbox.Destination
+	To event.Destination
 	// PerSecond is the steady pace; up to Burst events may leave at once after a pause, 10 if it is 0.
 	PerSecond float64
 	Burst     int
@@ -178,15 +178,15 @@ func (p *Publisher) lookedUntil(now time.Time) time.Time {
 
 // encoded is a row in the form in which it is sent.
 type encoded struct {
-	outbox.Row
+	event.Row
 	message []byte
 }
 
 // encode encodes the rows, and gives up those that can never be sent or were sent often enough.
-func (p *Publisher) encode(ctx context.Context, rows []outbox.Row) ([]encoded, error) {
+func (p *Publisher) encode(ctx context.Context, rows []event.Row) ([]encoded, error) {
 	ready := make([]encoded, 0, len(rows))
 	for _, row := range rows {
-		loss := outbox.LossUnseen
+		loss := event.LossUnseen
 		if row.Attempts < p.cfg.MaxSends {
 			message, never := p.sender.Encode(row.Body)
 			if never == nil {
@@ -202,7 +202,7 @@ func (p *Publisher) encode(ctx context.Context, rows []outbox.Row) ([]encoded, e
 	return ready, nil
 }
 
-func (p *Publisher) giveUp(ctx context.Context, row outbox.Row, loss outbox.Loss) error {
+func (p *Publisher) giveUp(ctx context.Context, row event.Row, loss event.Loss) error {
 	if err := p.outbox.MarkLost(ctx, row.EventID, loss); err != nil {
 		return p.outboxError(ctx, "mark as fault", err)
 	}
@@ -225,19 +225,19 @@ func (p *Publisher) send(ctx context.Context, events []encoded) error {
 	return nil
 }
 
-func (p *Publisher) sendOne(ctx context.Context, event encoded) error {
-	err := p.sender.Send(ctx, event.message)
+func (p *Publisher) sendOne(ctx context.Context, ev encoded) error {
+	err := p.sender.Send(ctx, ev.message)
 	finish, cancel := finishing(ctx)
 	defer cancel()
-	var never *outbox.LossError
+	var never *event.LossError
 	switch {
 	case errors.As(err, &never):
-		return p.giveUp(finish, event.Row, never.Loss)
+		return p.giveUp(finish, ev.Row, never.Loss)
 	case err != nil:
 		return p.refusal(ctx, err)
 	}
 	p.accepted()
-	p.cfg.Report(Sent{p.cfg.To, event.Row, time.Now()})
+	p.cfg.Report(Sent{p.cfg.To, ev.Row, time.Now()})
 	return nil
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -43,11 +43,11 @@ func (w *wire) Ready() error {
 }
 
 // Encode takes every event as it is, but one that names its fault.
-func (w *wire) Encode(event []byte) ([]byte, *outbox.LossError) {
-	if fault, never := strings.CutPrefix(string(event), "never: "); never {
-		return nil, &outbox.LossError{Loss: outbox.Loss(fault), Err: errors.New("as the test wants it")}
+func (w *wire) Encode(ev []byte) ([]byte, *event.LossError) {
+	if fault, never := strings.CutPrefix(string(ev), "never: "); never {
+		return nil, &event.LossError{Loss: event.Loss(fault), Err: errors.New("as the test wants it")}
 	}
-	return event, nil
+	return ev, nil
 }
 
 func (w *wire) Send(_ context.Context, message []byte) error {
@@ -239,7 +239,7 @@ func TestWhatIsNotSeenIsSentAgainAndThenGivenUp(t *testing.T) {
 			}
 		}
 		wantStates(t, m, map[string]int{"seen": 1, "fault": 1})
-		if c := counters.counts(); c.Sent != 6 || c.Again != 4 || c.Faults[outbox.LossUnseen] != 1 {
+		if c := counters.counts(); c.Sent != 6 || c.Again != 4 || c.Faults[event.LossUnseen] != 1 {
 			t.Errorf("counts %+v", c)
 		}
 	})
@@ -374,12 +374,12 @@ func TestRowsThatCanNeverBeSentAreFaultsAndHoldNobodyUp(t *testing.T) {
 		if got, want := w.all(), bodies([]string{ids[2], ids[5]}); !slices.Equal(got, want) {
 			t.Errorf("sent %q, want %q", got, want)
 		}
-		for i, want := range map[int]outbox.Loss{0: outbox.LossBody, 1: outbox.LossTooLong, 2: "", 3: outbox.LossAgent, 4: outbox.LossUnseen, 5: ""} {
+		for i, want := range map[int]event.Loss{0: event.LossBody, 1: event.LossTooLong, 2: "", 3: event.LossAgent, 4: event.LossUnseen, 5: ""} {
 			if got := m.rows[i].fault; got != want {
 				t.Errorf("row %d: fault %q, want %q", i, got, want)
 			}
 		}
-		if c := counters.counts(); c.Faults[outbox.LossBody] != 1 || c.Faults[outbox.LossTooLong] != 1 || c.Faults[outbox.LossAgent] != 1 || c.Faults[outbox.LossUnseen] != 1 {
+		if c := counters.counts(); c.Faults[event.LossBody] != 1 || c.Faults[event.LossTooLong] != 1 || c.Faults[event.LossAgent] != 1 || c.Faults[event.LossUnseen] != 1 {
 			t.Errorf("counts %+v", c)
 		}
 	})
@@ -390,7 +390,7 @@ func TestAnEventThatOnlySendRefusesForGoodIsAFault(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, w := newMemory(t), &wire{}
 		m.add(3)
-		w.set(&outbox.LossError{Loss: outbox.LossTooLong, Err: errAway}, false, 2)
+		w.set(&event.LossError{Loss: event.LossTooLong, Err: errAway}, false, 2)
 		_, stop := running(t, Config{}, m, w)
 		time.Sleep(time.Second)
 		stop()

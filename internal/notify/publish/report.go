@@ -4,50 +4,50 @@ import (
 	"fmt"
 	"time"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/report"
 )
 
 // What a publisher reports, from Run's goroutine. Each report shows that it goes on; To is its destination.
 type (
 	// Heartbeat says that the publisher has looked at the outbox, or written to it.
-	Heartbeat struct{ To outbox.Destination }
+	Heartbeat struct{ To event.Destination }
 
 	// Sent is an event that left. Row.Attempts is how often it was sent before.
 	Sent struct {
-		To  outbox.Destination
-		Row outbox.Row
+		To  event.Destination
+		Row event.Row
 		At  time.Time
 	}
 
 	// GivenUp is an event that will not be sent any more.
 	GivenUp struct {
-		To   outbox.Destination
-		Row  outbox.Row
-		Loss outbox.Loss
+		To   event.Destination
+		Row  event.Row
+		Loss event.Loss
 	}
 
 	// GaveUpOld is events that wait no longer, because they were too old or too many.
 	GaveUpOld struct {
-		To     outbox.Destination
+		To     event.Destination
 		Events int
-		Loss   outbox.Loss
+		Loss   event.Loss
 	}
 
 	// Refused is an attempt that the destination refused; there is one every 100 ms at the most. Err is the sender's.
 	// Again says that it refused the one before, too.
 	Refused struct {
-		To    outbox.Destination
+		To    event.Destination
 		Err   error
 		Again bool
 	}
 
 	// Accepted is the first event that left after the destination had refused.
-	Accepted struct{ To outbox.Destination }
+	Accepted struct{ To event.Destination }
 
 	// OutboxFailed is a method of the outbox that failed. It is tried again.
 	OutboxFailed struct {
-		To  outbox.Destination
+		To  event.Destination
 		Err error
 	}
 )

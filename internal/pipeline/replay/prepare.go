@@ -8,14 +8,14 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wazuhrules"
+	"custom-vault/internal/wazuh/manager"
 )
 
 // NewTrial reads the rules to try: those of the configuration, or else each of some lists of sets and files, with
 // commas between them.
 func NewTrial(cfg config.Config, lists []string) (Trial, error) {
 	t := Trial{Config: cfg}
-	if installed, err := wazuhrules.At(cfg.Wazuh.Home); err == nil {
+	if installed, err := manager.RulesAt(cfg.Wazuh.Home); err == nil {
 		t.Meaning = installed.Base.Meaning
 	}
 	wanted := [][]string{cfg.Decide.Rules}

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"custom-vault/internal/typed"
+	"custom-vault/internal/platform/terminal"
 )
 
 // Wanted is what somebody wants to be replayed, as it was typed.
@@ -17,7 +17,7 @@ type Wanted struct {
 
 // Check says since when decisions are told, or what cannot be.
 func (w Wanted) Check(now time.Time) (since time.Time, err error) {
-	if since, err = typed.Since(w.Since, now); err != nil {
+	if since, err = terminal.ParseSince(w.Since, now); err != nil {
 		return since, err
 	}
 	if len(w.Rules) > 2 {

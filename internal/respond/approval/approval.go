@@ -16,7 +16,6 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/respond/response"
 )
 
@@ -217,7 +216,7 @@ func (a Approval) intent() (response.Intent, error) {
 }
 
 // Event tells how the approval stands. instead names the one whose place it takes, if there is one.
-func (a Approval) Event(instead string) (outbox.Message, error) {
+func (a Approval) Event(instead string) (event.Message, error) {
 	p := a.Proposal
 	q := event.Question{
 		Approval: event.Approval{ID: a.ID, Action: p.Action.String(), State: string(a.State), Needed: a.Needed, Plan: p.Hash()},
@@ -235,7 +234,7 @@ func (a Approval) Event(instead string) (outbox.Message, error) {
 		q.Answers = append(q.Answers, answer.By.Name+said)
 		q.By, q.Why = answer.By.Name, answer.Why
 	}
-	return outbox.For(outbox.Analysisd, event.Asked(q))
+	return event.MessageFor(event.Analysisd, event.Asked(q))
 }
 
 func nodeText(node response.ProposedNode) string {

@@ -17,7 +17,6 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -102,7 +101,7 @@ func (w *world) asks(t *testing.T, subject string, by *Person) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.store.Commit(t.Context(), store.Commit{At: w.now, Approvals: []Approval{a}, Events: []outbox.Message{message}}); err != nil {
+	if err := w.store.Commit(t.Context(), store.Commit{At: w.now, Approvals: []Approval{a}, Events: []event.Message{message}}); err != nil {
 		t.Fatal(err)
 	}
 	return a.ID
@@ -133,7 +132,7 @@ func (w *world) waiting(t *testing.T) (ids []string) {
 // changeOf are the states that events told, the last with its sentence.
 func (w *world) changeOf(t *testing.T) (states, last string) {
 	t.Helper()
-	rows, err := w.store.Outbox(outbox.Analysisd).Due(t.Context(), w.now.Add(time.Hour), 100)
+	rows, err := w.store.Outbox(event.Analysisd).Due(t.Context(), w.now.Add(time.Hour), 100)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/unixhttp"
@@ -33,7 +33,7 @@ type Change struct {
 	Approval *Approval        // as it is now
 	Instead  *Approval        // that takes its place
 	Intent   *response.Intent // the response that was approved; see Approval.Settles for the others that wait
-	Events   []outbox.Message
+	Events   []event.Message
 }
 
 // Config is what a Desk works with.
@@ -150,7 +150,7 @@ func (d *Desk) changeOf(a Approval, at time.Time) (Change, error) {
 	if err != nil {
 		return Change{}, err
 	}
-	change := Change{At: at, Approval: &a, Events: []outbox.Message{message}}
+	change := Change{At: at, Approval: &a, Events: []event.Message{message}}
 	if a.State == Approved {
 		intent, err := a.intent()
 		if err != nil {
@@ -190,7 +190,7 @@ func (d *Desk) overtaken(a Approval, state escalation.State, now time.Time) (Cha
 		return Change{}, err
 	}
 	a.State, a.Ended = Replaced, now
-	return Change{At: now, Approval: &a, Instead: &fresh, Events: []outbox.Message{message}}, nil
+	return Change{At: now, Approval: &a, Instead: &fresh, Events: []event.Message{message}}, nil
 }
 
 // pollEvery is how often it is looked for approvals whose time is over.

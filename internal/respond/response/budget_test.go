@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // overtaken is a store of a worker that another one overtakes right before it begins its plan.
@@ -16,7 +16,7 @@ type overtaken struct {
 	by func()
 }
 
-func (o overtaken) BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...outbox.Message) (string, error) {
+func (o overtaken) BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...event.Message) (string, error) {
 	o.by()
 	return o.Store.BeginPlan(ctx, plan, budget, events...)
 }

@@ -6,26 +6,25 @@ import (
 	"fmt"
 	"slices"
 
-	"custom-vault/internal/closure"
 	"custom-vault/internal/respond/ledger"
 )
 
 // Certificate says how a plan has closed its cluster. One that has not has none, which shows when it is to be signed.
-func Certificate(kept Plan, head ledger.Signed) (closure.Certificate, error) {
+func Certificate(kept Plan, head ledger.Signed) (ledger.Certificate, error) {
 	plan := activePlan{Plan: kept}
 	if err := json.Unmarshal([]byte(kept.Detail), &plan.Work); err != nil {
-		return closure.Certificate{}, fmt.Errorf("plan %s cannot be read: %w", kept.ID, err)
+		return ledger.Certificate{}, fmt.Errorf("plan %s cannot be read: %w", kept.ID, err)
 	}
 	trigger := plan.Work.Trigger
-	c := closure.Certificate{
+	c := ledger.Certificate{
 		Cluster: kept.Cluster, Plan: kept.ID, Incident: trigger.Incident, OrderedBy: plan.Work.OrderedBy, AlertID: trigger.AlertID, Alert: trigger.AlertKey,
-		PlanSum: kept.Sum, Began: kept.Started.UTC(), Closed: kept.Ended.UTC(), Orders: []closure.Order{}, Ledger: head,
+		PlanSum: kept.Sum, Began: kept.Started.UTC(), Closed: kept.Ended.UTC(), Orders: []ledger.CertifiedOrder{}, Ledger: head,
 	}
 	for _, n := range plan.Work.Nodes {
-		c.Nodes = append(c.Nodes, closure.Node{Name: n.Name, State: string(n.State), At: n.Proved.UTC(), Agent: n.By})
-		listed := slices.ContainsFunc(c.Orders, func(o closure.Order) bool { return o.Agent == n.Agent })
+		c.Nodes = append(c.Nodes, ledger.CertifiedNode{Name: n.Name, State: string(n.State), At: n.Proved.UTC(), Agent: n.By})
+		listed := slices.ContainsFunc(c.Orders, func(o ledger.CertifiedOrder) bool { return o.Agent == n.Agent })
 		if !n.OrderedAt.IsZero() && !listed {
-			c.Orders = append(c.Orders, closure.Order{Agent: n.Agent, At: n.OrderedAt.UTC(), Answer: cmp.Or(n.Reason, string(n.Delivery), "none yet")})
+			c.Orders = append(c.Orders, ledger.CertifiedOrder{Agent: n.Agent, At: n.OrderedAt.UTC(), Answer: cmp.Or(n.Reason, string(n.Delivery), "none yet")})
 		}
 	}
 	return c, nil

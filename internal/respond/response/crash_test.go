@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 )
 
@@ -58,16 +58,16 @@ func (m *mortal) NextIntent(ctx context.Context, lane Lane) (n Intent, ok bool, 
 	return
 }
 
-func (m *mortal) DropIntent(ctx context.Context, id, reason string, at time.Time, events ...outbox.Message) error {
+func (m *mortal) DropIntent(ctx context.Context, id, reason string, at time.Time, events ...event.Message) error {
 	return m.call(func() error { return m.Store.DropIntent(ctx, id, reason, at, events...) })
 }
 
-func (m *mortal) BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...outbox.Message) (refusal string, err error) {
+func (m *mortal) BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...event.Message) (refusal string, err error) {
 	err = m.call(func() (err error) { refusal, err = m.Store.BeginPlan(ctx, plan, budget, events...); return })
 	return
 }
 
-func (m *mortal) SavePlan(ctx context.Context, plan Plan, at time.Time, events ...outbox.Message) error {
+func (m *mortal) SavePlan(ctx context.Context, plan Plan, at time.Time, events ...event.Message) error {
 	return m.call(func() error { return m.Store.SavePlan(ctx, plan, at, events...) })
 }
 
@@ -81,7 +81,7 @@ func (m *mortal) ClosedPlans(ctx context.Context, since time.Time) (plans []Plan
 	return
 }
 
-func (m *mortal) Reopen(ctx context.Context, plan string, at time.Time, entry ledger.Entry, again []Intent, events ...outbox.Message) error {
+func (m *mortal) Reopen(ctx context.Context, plan string, at time.Time, entry ledger.Entry, again []Intent, events ...event.Message) error {
 	return m.call(func() error { return m.Store.Reopen(ctx, plan, at, entry, again, events...) })
 }
 

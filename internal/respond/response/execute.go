@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/wazuh"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/report"
 )
 
@@ -325,7 +325,7 @@ func (c *execution) send(ctx context.Context, agent wazuh.AgentID, order Order) 
 }
 
 // save keeps how far a plan has come.
-func (r *Responder) save(ctx context.Context, plan *activePlan, events ...outbox.Message) error {
+func (r *Responder) save(ctx context.Context, plan *activePlan, events ...event.Message) error {
 	kept, err := plan.stored(PlanRunning, time.Time{})
 	if err != nil {
 		return err

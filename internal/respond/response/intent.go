@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/report"
 )
 
@@ -66,13 +66,13 @@ func (r *Responder) begin(ctx context.Context, intent Intent, plan *activePlan) 
 	if err != nil {
 		return err
 	}
-	var events []outbox.Message
+	var events []event.Message
 	if plan.Action != escalation.Drill && plan.Action != escalation.Follow { // which concern nobody until they have ended
-		event, err := r.planEvent(plan, stateDispatched, "")
+		ev, err := r.planEvent(plan, stateDispatched, "")
 		if err != nil {
 			return err
 		}
-		events = append(events, event)
+		events = append(events, ev)
 	}
 	refusal, err := r.Store.BeginPlan(ctx, kept, r.budget(plan), events...)
 	switch {

@@ -6,7 +6,6 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/display"
 )
 
@@ -45,7 +44,7 @@ func (p *activePlan) eventState(outcome string) string {
 
 // planEvent makes the event that says how a plan stands. Its id depends on plan and state alone, so a repeated step
 // repeats the same event.
-func (r *Responder) planEvent(plan *activePlan, state, reason string) (outbox.Message, error) {
+func (r *Responder) planEvent(plan *activePlan, state, reason string) (event.Message, error) {
 	say := actSentence
 	switch plan.Action {
 	case escalation.Seal:
@@ -61,9 +60,9 @@ func (r *Responder) planEvent(plan *activePlan, state, reason string) (outbox.Me
 }
 
 // eventOf makes an event about a plan. Its id depends on plan and state, and on what else is given.
-func (r *Responder) eventOf(plan *activePlan, state string, nodes []string, reason, said, do string, about ...string) (outbox.Message, error) {
+func (r *Responder) eventOf(plan *activePlan, state string, nodes []string, reason, said, do string, about ...string) (event.Message, error) {
 	trigger := plan.Work.Trigger
-	return outbox.For(outbox.Analysisd, event.Event{
+	return event.MessageFor(event.Analysisd, event.Event{
 		V: event.Version, Kind: event.KindResponse, ID: event.IDOf(event.KindResponse, append([]string{plan.ID, state}, about...)...),
 		AlertID: trigger.AlertID, Agent: trigger.Agent, Cluster: plan.Cluster, Incident: trigger.Incident,
 		Sentence: display.Clip(display.Visible(said+" Next: "+do+"."), maxSentence), Do: do,

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 )
@@ -16,7 +16,7 @@ type Release struct {
 	Text    string
 	Refused bool // the text says why
 	Entries []ledger.Entry
-	Events  []outbox.Message
+	Events  []event.Message
 }
 
 // Release prepares the end of the watch over a cluster, in a person's name. of is the incident or the plan that the

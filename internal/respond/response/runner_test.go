@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 )
 
 // run runs a responder until it is called to end.
@@ -85,7 +85,7 @@ type hanging struct {
 	release chan struct{}
 }
 
-func (h hanging) BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...outbox.Message) (string, error) {
+func (h hanging) BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...event.Message) (string, error) {
 	if plan.Cluster == "prod" {
 		<-h.release
 	}

@@ -11,7 +11,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/outbox"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 )
 
@@ -23,19 +23,19 @@ type Store interface {
 	// NextIntent gives the lane's gravest waiting intent, among equals the oldest; ok is false where there is none.
 	NextIntent(ctx context.Context, lane Lane) (intent Intent, ok bool, err error)
 	// DropIntent ends an intent without a plan.
-	DropIntent(ctx context.Context, id, reason string, at time.Time, events ...outbox.Message) error
+	DropIntent(ctx context.Context, id, reason string, at time.Time, events ...event.Message) error
 	// NextFence gives the fencing number of a new plan, and keeps it, so that no later one is smaller.
 	NextFence(ctx context.Context, now time.Time) (int64, error)
 	// BeginPlan keeps a plan, takes it off the budget of its action, and takes its intent. Where the plan may not
 	// begin, refusal says why, and nothing was written.
-	BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...outbox.Message) (refusal string, err error)
+	BeginPlan(ctx context.Context, plan Plan, budget escalation.Budget, events ...event.Message) (refusal string, err error)
 	// SavePlan keeps a running plan's progress or its end. What has ended stays ended.
-	SavePlan(ctx context.Context, plan Plan, at time.Time, events ...outbox.Message) error
+	SavePlan(ctx context.Context, plan Plan, at time.Time, events ...event.Message) error
 	// ClosedPlans gives the plans that ended with a closed cluster since a time, and after which no plan has sent
 	// orders. Released ones are left out. They are sorted by cluster, the oldest first.
 	ClosedPlans(ctx context.Context, since time.Time) ([]Plan, error)
 	// Reopen keeps that a plan's cluster serves again, and the intents that follow. To do it again changes nothing.
-	Reopen(ctx context.Context, plan string, at time.Time, entry ledger.Entry, again []Intent, events ...outbox.Message) error
+	Reopen(ctx context.Context, plan string, at time.Time, entry ledger.Entry, again []Intent, events ...event.Message) error
 	// RunningPlans gives the lane's plans that did not end.
 	RunningPlans(ctx context.Context, lane Lane) ([]Plan, error)
 }

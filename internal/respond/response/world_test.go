@@ -21,7 +21,6 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/wazuh"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/respond/order"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/sealwatch"
@@ -354,7 +353,7 @@ type told struct{ state, nodes, detail, sentence string }
 
 func (w *world) eventState(t *testing.T) []told {
 	t.Helper()
-	rows, err := w.store.Outbox(outbox.Analysisd).Due(t.Context(), time.Now(), 1000)
+	rows, err := w.store.Outbox(event.Analysisd).Due(t.Context(), time.Now(), 1000)
 	if err != nil {
 		t.Fatal(err)
 	}

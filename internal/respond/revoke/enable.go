@@ -9,7 +9,6 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/ledger"
@@ -155,13 +154,13 @@ func (d *Desk) end(ctx context.Context, one Disabled, how, by string) (Disabled,
 		Kind: ledger.Proved, ID: "enabled " + one.Plan, At: one.Ended, Act: one.Plan, Ends: true, Action: escalation.Disable.String(), Outcome: how, By: by,
 		Cluster: one.Cluster, Incident: one.Incident, Subject: "entity:" + one.Entity, Text: said,
 	}
-	var events []outbox.Message
+	var events []event.Message
 	if how == endEnabled || how == endLeft || how == endLost {
 		state := how
 		if how == endLost {
 			state = endLeft
 		}
-		message, err := outbox.For(outbox.Analysisd, event.Event{
+		message, err := event.MessageFor(event.Analysisd, event.Event{
 			V: event.Version, Kind: event.KindResponse, ID: event.IDOf(event.KindResponse, one.Plan, how), Cluster: one.Cluster, Incident: one.Incident,
 			Sentence: said + " Next: " + do + ".", Do: do,
 			Response: &event.Response{Plan: one.Plan, Action: escalation.Disable.String(), State: state, Ordered: by},

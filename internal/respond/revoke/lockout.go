@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -52,7 +52,7 @@ type Store interface {
 	// KeepDisabled keeps an entity that is disabled, or is about to be, by its plan.
 	KeepDisabled(ctx context.Context, d Disabled) error
 	// EndDisabled keeps how that has ended, with the entry and the events that tell it.
-	EndDisabled(ctx context.Context, d Disabled, at time.Time, entry ledger.Entry, events ...outbox.Message) error
+	EndDisabled(ctx context.Context, d Disabled, at time.Time, entry ledger.Entry, events ...event.Message) error
 	// Revocations gives the plans to revoke tokens that ended since a time.
 	Revocations(ctx context.Context, since time.Time) ([]response.Plan, error)
 	// Disabled gives the entities that nobody has enabled since, and besides what became of the one of a plan.

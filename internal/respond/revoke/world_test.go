@@ -11,9 +11,9 @@ import (
 	"go.uber.org/goleak"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
-	"custom-vault/internal/outbox"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -171,7 +171,7 @@ func (s mortalStore) KeepDisabled(_ context.Context, d Disabled) error {
 	return nil
 }
 
-func (s mortalStore) EndDisabled(ctx context.Context, d Disabled, _ time.Time, entry ledger.Entry, events ...outbox.Message) error {
+func (s mortalStore) EndDisabled(ctx context.Context, d Disabled, _ time.Time, entry ledger.Entry, events ...event.Message) error {
 	if !s.lives() {
 		return errDead
 	}

@@ -20,7 +20,6 @@ import (
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/wazuh/ossecconf"
-	"custom-vault/internal/wazuhrules"
 )
 
 // maxFile is the largest file that is read, in bytes. client.keys has about 100 for each agent.
@@ -34,7 +33,7 @@ type Manager struct {
 	Cluster Cluster
 	API     API
 	Agents  []Agent // without the manager itself
-	Rules   wazuhrules.Installed
+	Rules   InstalledRules
 }
 
 // Cluster is the manager's part in a cluster of managers. It is empty where the manager is alone.
@@ -72,7 +71,7 @@ func Inspect(home string) (Manager, error) {
 	if m.Agents, err = m.agents(); err != nil {
 		return m, err
 	}
-	m.Rules, err = wazuhrules.At(home)
+	m.Rules, err = RulesAt(home)
 	return m, err
 }
 

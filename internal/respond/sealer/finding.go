@@ -1,0 +1,39 @@
+// MERGED readiness finds out whether vault-seal would be able to seal the Vault nodes of this host. It may import
+// display, halt, ossecconf, sealing, smallfile, secret and vaultclient. It must never seal: its clients of Vault
+// cannot.
+package sealer
+
+import "slices"
+
+// Verdict is what a finding means for a seal.
+type Verdict string
+
+// Verdicts.
+const (
+	Good     Verdict = "good"
+	Doubtful Verdict = "doubtful" // a seal is possible, but something is not as it should be, or could not be seen
+	Bad      Verdict = "bad"      // the node would not be sealed
+)
+
+// Finding is one thing that was looked at.
+type Finding struct {
+	Node    string // empty: it concerns the whole host
+	About   string
+	Verdict Verdict
+	Found   string
+	Remedy  string // or what follows from it; can be empty
+}
+
+// Text is the finding in one sentence.
+func (f Finding) Text() string {
+	text := f.About + ": " + f.Found
+	if f.Remedy != "" {
+		text += ": " + f.Remedy
+	}
+	return text
+}
+
+// WouldSeal reports whether a node would be sealed.
+func WouldSeal(node string, found []Finding) bool {
+	return !slices.ContainsFunc(found, func(f Finding) bool { return f.Verdict == Bad && (f.Node == "" || f.Node == node) })
+}

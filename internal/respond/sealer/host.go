@@ -1,0 +1,103 @@
+package sealer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"sync"
+
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/vault/vaultclient"
+)
+
+// CheckHost looks at what all nodes of this host need: how orders are told from forged ones, where reports go, and where
+// obeyed orders are noted. The last two keep no Vault open.
+func CheckHost(cfg Config) []Finding {
+	found := []Finding{orders(cfg)}
+	if halted, _ := halt.On(cfg.HaltFile); halted {
+		found = append(found, Finding{About: "halt", Verdict: Bad, Found: "somebody has halted this host", Remedy: "remove " + cfg.HaltFile})
+	}
+	for _, f := range []struct {
+		about, good, remedy string
+		err                 error
+	}{
+		{"report", "the report file can be written", "the manager does not hear what became of an order", CheckReport(cfg.ReportFile)},
+		{"memory", "the orders that were obeyed are remembered", "an order that comes twice is obeyed twice", checkMemoryDir(cfg.MemoryDir)},
+	} {
+		if f.err != nil {
+			found = append(found, Finding{About: f.about, Verdict: Doubtful, Found: f.err.Error(), Remedy: f.remedy})
+			continue
+		}
+		found = append(found, Finding{About: f.about, Verdict: Good, Found: f.good})
+	}
+	return append(found, queues(".")...) // vault-seal works in the agent's home
+}
+
+// CheckPeers looks whether the other nodes of the cluster can be asked. Without their answer nobody knows that a standby
+// will never lead.
+func CheckPeers(ctx context.Context, cfg Config) []Finding {
+	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
+	defer cancel()
+	found := make([]Finding, len(cfg.Peers))
+	var peers sync.WaitGroup
+	for i, peer := range cfg.Peers {
+		peers.Go(func() {
+			found[i] = Finding{About: "peer " + peer.Address, Verdict: Good, Found: "it answers"}
+			if err := askPeer(ctx, cfg, peer); err != nil {
+				why, remedy := Explain(err)
+				found[i].Verdict, found[i].Found, found[i].Remedy = Doubtful, why, remedy
+			}
+		})
+	}
+	peers.Wait()
+	return found
+}
+
+func askPeer(ctx context.Context, cfg Config, peer Peer) error {
+	client, err := vaultclient.New(cfg.ClientOf(Node{Address: peer.Address, ServerName: peer.ServerName}, secret.Text{}))
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	_, err = client.SealStatus(ctx)
+	return err
+}
+
+// orders tells whether an order of the manager would be obeyed.
+func orders(cfg Config) Finding {
+	f := Finding{About: "orders", Verdict: Good}
+	keys, err := cfg.PublicKeys()
+	if err == nil {
+		_, err = OwnAgent() // without its id, a signed order is refused
+		if err != nil {
+			f.Verdict, f.Found = Bad, err.Error()
+			return f
+		}
+	}
+	missing := errors.Is(err, fs.ErrNotExist)
+	switch {
+	case err == nil:
+		f.Found = fmt.Sprintf("signatures are checked with %s, and unsigned orders: %s", display.Count(len(keys), "key"), cfg.Unsigned)
+	case cfg.Unsigned == Refuse && missing:
+		f.Verdict, f.Found, f.Remedy = Bad, "every order is refused, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
+	case cfg.Unsigned == Refuse:
+		f.Verdict, f.Found = Bad, "every order is refused: "+err.Error()
+	case missing:
+		f.Verdict, f.Found, f.Remedy = Doubtful, "nobody's orders are refused, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
+	default:
+		f.Verdict, f.Found = Doubtful, "signatures cannot be checked: "+err.Error()
+	}
+	return f
+}
+
+func checkMemoryDir(dir string) error {
+	memory, err := OpenMemory(dir)
+	if err != nil {
+		return err
+	}
+	_, err = memory.Mark()
+	return errors.Join(err, memory.Check(), memory.Close())
+}
