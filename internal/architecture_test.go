@@ -1,82 +1,206 @@
 package internal
 
 import (
-	"go/parser"
-	"go/token"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/goccy/go-yaml"
 )
 
-// listed are the packages in the order in which docs/architecture.md lists them.
-func listed(t *testing.T) []string {
-	t.Helper()
-	text, err := os.ReadFile("../docs/architecture.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(text), "\n| package | what it is |\n|---|---|\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	var names []string
-	for row := range strings.Lines(table) {
-		for _, name := range regexp.MustCompile("`([a-z]+)`").FindAllStringSubmatch(strings.Split(row, "|")[1], -1) {
-			names = append(names, name[1])
-		}
-	}
-	return names
+// wings is the table of arrows. A package may import packages of its own wing and of the rows below. Wings in one row do
+// not import each other.
+var wings = [][]wing{
+	{{"cmd", "integrations"}},
+	{{"cli"}},
+	{{"daemon"}},
+	{{"pipeline"}},
+	{{"store"}},
+	{{"respond"}, {"notify"}},
+	{{"config"}},
+	{{"vault", "vaultlookup"}, {"wazuh", "wazuhapi"}},
+	{{"domain"}},
+	{{"platform"}},
 }
 
-// imports are the packages below internal that a package needs outside its tests.
-func imports(t *testing.T, name string) []string {
+// limits narrow the arrows further.
+var limits = []limit{
+	{from: in("respond"), never: in("config"), why: "respond gets its settings as values"},
+	{from: in("domain"), except: in("domain/rules", "domain/access"), only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson")),
+		why: "domain decides without clock, file or network; rules reads rule files"},
+	{from: in("platform/display", "platform/report"), only: pure, why: "pure packages import them"},
+	{from: in("respond/order"), only: slices.Concat(pure, in("crypto", "domain/wazuh")), why: "whether an order is obeyed is a pure decision"},
+	{from: in("integrations", "wazuh/journal"), only: in(stdlib, "wazuh/journal"), why: "the hook starts once for each alert"},
+	{from: in("cmd/vault-seal", "respond/sealer"), never: in("github.com/sirupsen/logrus", "github.com/go-resty", "github.com/spf13/cobra", "store"),
+		why: "vault-seal runs as root on Vault's nodes, so it stays small"},
+	{except: in("vault/vaultclient", "vault/vaultcluster"), never: in("github.com/hashicorp/vault/api"), why: "vaultclient makes clients, and vaultcluster reads their answers"},
+	{except: in("respond/activeresponse", "daemon", "cli/setup"), never: in("wazuhapi"), why: "an order leaves from response, and activeresponse carries it"},
+	{from: in("respond/response"), never: in("respond/activeresponse"), why: "carriers stand behind an interface of response"},
+	{from: in("notify/publish"), never: in("notify"), why: "a publisher knows no destination"},
+	{except: in("daemon/metrics"), never: in("github.com/prometheus"), why: "packages report to an observer, and metrics is one"},
+	{except: in("platform/strictyaml", "respond/sealer"), never: in("github.com/goccy/go-yaml"), why: "strictyaml reads what people write"},
+	{from: in("wazuh/ossecconf"), only: in(stdlib, "ossec-snippets"), why: "ossecconf changes text and touches no file"},
+	{never: in("test", "lab"), why: "the product does not import test equipment"},
+}
+
+// pure lists the standard packages that cannot touch the world. It is an allowlist, since what does touch it has many
+// names: os/user, os/signal, io/ioutil.
+var pure = in("bufio", "bytes", "cmp", "container", "crypto/sha256", "encoding", "errors", "fmt", "hash", "io$", "iter", "maps", "math$", "math/bits",
+	"net/netip", "reflect", "regexp", "slices", "sort", "strconv", "strings", "sync", "time", "unicode")
+
+const stdlib = "$stdlib"
+
+// paths are import paths, ours without the module and "internal/". Each includes what is below it, unless it ends in "$".
+type paths []string
+
+type wing = paths
+
+func in(p ...string) paths { return p }
+
+func (p paths) has(imported pkg) bool {
+	return slices.ContainsFunc(p, func(path string) bool {
+		return path == stdlib && imported.std || strings.HasPrefix(imported.path+"$", path+"/") || strings.TrimSuffix(path, "$") == imported.path
+	})
+}
+
+// limit holds for the packages in from, or for all if from is empty.
+type limit struct {
+	from, except, only, never paths
+	why                       string
+}
+
+func (l limit) covers(p pkg) bool { return (l.from == nil || l.from.has(p)) && !l.except.has(p) }
+
+func (l limit) forbids(p pkg) bool { return l.never.has(p) || l.only != nil && !l.only.has(p) }
+
+type pkg struct {
+	path      string
+	ours, std bool
+}
+
+func packageOf(path string) pkg {
+	short, ours := strings.CutPrefix(path, "custom-vault/")
+	host, _, _ := strings.Cut(path, "/")
+	return pkg{path: strings.TrimPrefix(short, "internal/"), ours: ours, std: !ours && !strings.Contains(host, ".")}
+}
+
+// importGraph gives the imports of each package of the product, without those of its tests.
+func importGraph(t *testing.T) map[pkg][]pkg {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(name, "*.go"))
+	goFiles(t) // so that the test cache sees a change in any of them
+	out, err := exec.Command("go", "list", "-f", `{{if .GoFiles}}{{.ImportPath}} {{join .Imports " "}}{{end}}`, "./...", "../cmd/...", "../integrations/...").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	var found []string
-	for _, path := range files {
-		if strings.HasSuffix(path, "_test.go") {
-			continue
+	graph := make(map[pkg][]pkg)
+	for line := range strings.Lines(string(out)) {
+		all := strings.Fields(line)
+		from := packageOf(all[0])
+		graph[from] = nil
+		for _, path := range all[1:] {
+			graph[from] = append(graph[from], packageOf(path))
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ImportsOnly)
+	}
+	return graph
+}
+
+// goFiles lists the Go files of the product and the lab, from the root of the repository.
+func goFiles(t *testing.T) (files []string) {
+	t.Helper()
+	for _, top := range []string{"internal", "cmd", "integrations", "lab"} {
+		err := filepath.WalkDir("../"+top, func(path string, _ os.DirEntry, err error) error {
+			if strings.HasSuffix(path, ".go") {
+				files = append(files, strings.TrimPrefix(path, "../"))
+			}
+			return err
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, spec := range file.Imports {
-			whole, _ := strconv.Unquote(spec.Path.Value)
-			if other, ok := strings.CutPrefix(whole, "custom-vault/internal/"); ok {
-				found = append(found, other)
+	}
+	return files
+}
+
+// placeOf gives the row of a package's wing, or -1, and the wing's name.
+func placeOf(p pkg) (row int, name string) {
+	for row, side := range wings {
+		for _, w := range side {
+			if w.has(p) {
+				return row, w[0]
 			}
 		}
 	}
-	return found
+	return -1, ""
 }
 
-// The table lists every package, and each imports only packages that stand before it.
-func TestPackagesImportOnlyWhatIsListedBeforeThem(t *testing.T) {
+func TestImportsFollowTheArrows(t *testing.T) {
 	t.Parallel()
-	order := listed(t)
-	folders, err := filepath.Glob("*/*.go")
+	for from, imports := range importGraph(t) {
+		row, name := placeOf(from)
+		if row < 0 {
+			t.Errorf("%s is in no wing", from.path)
+		}
+		for _, to := range imports {
+			if toRow, toName := placeOf(to); to.ours && toRow >= 0 && toRow <= row && toName != name {
+				t.Errorf("%s imports %s: wing %s may not import wing %s", from.path, to.path, name, toName)
+			}
+			for _, l := range limits {
+				if l.covers(from) && l.forbids(to) {
+					t.Errorf("%s imports %s: %s", from.path, to.path, l.why)
+				}
+			}
+		}
+	}
+}
+
+// A row that matches nothing holds nothing. That is what a move of packages leaves behind.
+func TestEveryRowMatchesAPackage(t *testing.T) {
+	t.Parallel()
+	rows := slices.Concat(wings...)
+	for _, l := range limits {
+		rows = append(rows, l.from, l.except)
+	}
+	graph := importGraph(t)
+next:
+	for _, path := range slices.Concat(rows...) {
+		for p := range graph {
+			if in(path).has(p) {
+				continue next
+			}
+		}
+		t.Errorf("no package is below %s", path)
+	}
+}
+
+func TestEveryPathOfTheLinterMatchesAFile(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("../.golangci.yml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range folders {
-		if name := filepath.Dir(file); !slices.Contains(order, name) {
-			t.Fatalf("docs/architecture.md does not list package %s", name)
+	var settings struct {
+		Linters struct {
+			Exclusions struct{ Rules []struct{ Path string } }
 		}
 	}
-	for at, name := range order {
-		if _, err := os.Stat(name); err != nil {
-			t.Errorf("docs/architecture.md lists package %s: %v", name, err)
+	if err := yaml.Unmarshal(text, &settings); err != nil || len(settings.Linters.Exclusions.Rules) == 0 {
+		t.Fatalf("no exclusions were read: %v", err)
+	}
+	files := goFiles(t)
+	for _, rule := range settings.Linters.Exclusions.Rules {
+		if !slices.ContainsFunc(files, regexp.MustCompile(rule.Path).MatchString) {
+			t.Errorf(".golangci.yml: no file matches %s", rule.Path)
 		}
-		for _, other := range imports(t, name) {
-			if !slices.Contains(order[:at], other) {
-				t.Errorf("package %s imports %s, which docs/architecture.md does not list before it", name, other)
-			}
-		}
+	}
+}
+
+func TestInternalHasAtMost14Entries(t *testing.T) {
+	t.Parallel()
+	if entries, err := os.ReadDir("."); err != nil || len(entries) > 14 {
+		t.Errorf("internal has %d entries (%v): a new package belongs into a wing", len(entries), err)
 	}
 }

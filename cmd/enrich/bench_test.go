@@ -74,7 +74,7 @@ func BenchmarkLineToDatagram(b *testing.B) {
 }
 
 // bareLines does for each line what has to be done, on the same disk.
-func bareLines(b *testing.B, m *manager, n int) latencies {
+func bareLines(b *testing.B, m *testManager, n int) latencies {
 	b.Helper()
 	fatal := func(err error) {
 		b.Helper()

@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
+	"custom-vault/internal/cli/setup"
 	"custom-vault/internal/daemon/probe"
 )
 
@@ -22,7 +23,7 @@ func newCheck(opts *cli.Options) *cobra.Command {
 				return cli.Usage(err)
 			}
 		}
-		installation, err := probe.Open(cmd.Context(), opts.Config, version)
+		installation, err := probe.Open(cmd.Context(), opts.Config, version, setup.State)
 		if err != nil {
 			return cli.Coded(err)
 		}

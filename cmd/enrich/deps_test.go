@@ -34,8 +34,8 @@ func TestEnrichUsesWhatItIsBuiltOn(t *testing.T) {
 	t.Parallel()
 	for library, user := range map[string]string{
 		"github.com/go-resty/resty/v2":   "custom-vault/internal/wazuhapi",
-		"github.com/tidwall/gjson":       "custom-vault/internal/alert",
-		"github.com/hashicorp/vault/api": "custom-vault/internal/vaultclient",
+		"github.com/tidwall/gjson":       "custom-vault/internal/domain/alert",
+		"github.com/hashicorp/vault/api": "custom-vault/internal/vault/vaultclient",
 		"github.com/sirupsen/logrus":     "custom-vault/internal/daemon",
 	} {
 		all := dependencies(t, ".")

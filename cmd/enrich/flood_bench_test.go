@@ -56,7 +56,7 @@ func BenchmarkFlood(b *testing.B) {
 }
 
 type flood struct {
-	*manager
+	*testManager
 	vault *vaultfake.Server
 
 	mu        sync.Mutex
@@ -75,7 +75,7 @@ func newFlood(b *testing.B, what string) *flood {
 	}
 	b.Cleanup(vault.Close)
 	vault.Distance(distance)
-	f := &flood{manager: newManager(b, nowhere), vault: vault, events: make(map[string]bool), written: make(map[string]time.Time)}
+	f := &flood{testManager: newManager(b, nowhere), vault: vault, events: make(map[string]bool), written: make(map[string]time.Time)}
 	for file, text := range map[string]string{"ca.pem": string(vault.CAPEM), "config.yml": fmt.Sprintf(floodConfig, f.dir, vault.URL, what)} {
 		if err := os.WriteFile(filepath.Join(f.dir, file), []byte(text), 0o600); err != nil {
 			b.Fatal(err)

@@ -26,7 +26,7 @@ func ours(request, path string, at time.Time) string {
 }
 
 // next reads datagrams until one is of a kind about an alert; "" is any. It returns how many intruders came on the way.
-func (m *manager) next(t *testing.T, kind, alert string) (intruders int) {
+func (m *testManager) next(t *testing.T, kind, alert string) (intruders int) {
 	t.Helper()
 	if err := m.socket.SetReadDeadline(time.Now().Add(3 * time.Minute)); err != nil {
 		t.Fatal(err)
@@ -123,7 +123,7 @@ func audited(r vaultfake.Request) []string {
 }
 
 // audit writes the alerts about all requests to the fake so far, and then about each new one until the test ends.
-func (m *manager) audit(t *testing.T, fake *vaultfake.Server) {
+func (m *testManager) audit(t *testing.T, fake *vaultfake.Server) {
 	t.Helper()
 	written := 0
 	catchUp := func() {

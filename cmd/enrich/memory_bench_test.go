@@ -82,7 +82,7 @@ func BenchmarkMemoryOverAMillionAlerts(b *testing.B) {
 }
 
 // drain takes what the daemon sends, in analysisd's place, until the socket is closed.
-func drain(m *manager) {
+func drain(m *testManager) {
 	for buffer := make([]byte, 1<<16); ; {
 		if _, err := m.socket.Read(buffer); err != nil {
 			return
@@ -117,7 +117,7 @@ func feed(b *testing.B, path string, from, n int) {
 }
 
 // accepted is how many alerts the daemon has taken, by its own count.
-func accepted(b *testing.B, ctx context.Context, m *manager) int {
+func accepted(b *testing.B, ctx context.Context, m *testManager) int {
 	b.Helper()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://daemon/metrics", nil)
 	if err != nil {

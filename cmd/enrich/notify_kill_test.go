@@ -31,7 +31,7 @@ type siem struct {
 	messages int
 }
 
-func newSIEM(t testing.TB, m *manager) *siem {
+func newSIEM(t testing.TB, m *testManager) *siem {
 	t.Helper()
 	s := &siem{alerts: make(map[string]bool), keys: make(map[string]map[string]bool), more: make(chan struct{}, 1)}
 	s.Server = httptest.NewTLSServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

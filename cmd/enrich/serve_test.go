@@ -18,8 +18,8 @@ import (
 	"custom-vault/test/vaultfake"
 )
 
-// manager is a manager's folders with a configuration, and the queue socket in analysisd's place.
-type manager struct {
+// testManager is a manager's folders with a configuration, and the queue socket in analysisd's place.
+type testManager struct {
 	dir    string
 	alerts string
 	socket *net.UnixConn
@@ -36,7 +36,7 @@ control: {socket: ""}
 log: {format: text}
 `
 
-func newManager(t testing.TB, vault string) *manager {
+func newManager(t testing.TB, vault string) *testManager {
 	t.Helper()
 	// t.TempDir's names are too long for a socket's.
 	dir, err := os.MkdirTemp("", "manager")
@@ -49,7 +49,7 @@ func newManager(t testing.TB, vault string) *manager {
 		t.Fatal(err)
 	}
 	fake.Close()
-	m := &manager{dir: dir, alerts: filepath.Join(dir, "ossec/logs/alerts/alerts.json")}
+	m := &testManager{dir: dir, alerts: filepath.Join(dir, "ossec/logs/alerts/alerts.json")}
 	for _, folder := range []string{"ossec/logs/alerts", "ossec/queue/sockets", "ossec/queue/custom-vault/journal", "state"} {
 		if err := os.MkdirAll(filepath.Join(dir, folder), 0o700); err != nil {
 			t.Fatal(err)
@@ -74,7 +74,7 @@ func newManager(t testing.TB, vault string) *manager {
 }
 
 // serve starts the daemon and waits until it follows.
-func (m *manager) serve(t testing.TB) *exec.Cmd {
+func (m *testManager) serve(t testing.TB) *exec.Cmd {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "enrich", "-c", filepath.Join(m.dir, "config.yml"), "serve")
 	stderr, err := cmd.StderrPipe()
@@ -161,7 +161,7 @@ func variants(t testing.TB, from, n int) []string {
 }
 
 // told waits until events about so many alerts have come, and gives for each alert the ids of its events.
-func (m *manager) told(t testing.TB, alerts int) map[string][]string {
+func (m *testManager) told(t testing.TB, alerts int) map[string][]string {
 	t.Helper()
 	ids := make(map[string][]string)
 	if err := m.socket.SetReadDeadline(time.Now().Add(patience)); err != nil {

@@ -429,7 +429,7 @@ func TestWhatItIsMadeOf(t *testing.T) {
 			t.Errorf("%s is in it", unwanted)
 		}
 	}
-	if !strings.Contains(string(output), "custom-vault/internal/sealing\n") {
+	if !strings.Contains(string(output), "custom-vault/internal/respond/sealer\n") {
 		t.Errorf("the list is not what this test takes it for:\n%s", output)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"custom-vault/internal/platform/exit"
-	"custom-vault/internal/respond/order"
+	signing "custom-vault/internal/respond/order"
 )
 
 func keyOf(letter string) ed25519.PrivateKey {
@@ -23,7 +23,7 @@ func (a *agent) trust(t *testing.T, settings string, keys ...ed25519.PrivateKey)
 	t.Helper()
 	var text []byte
 	for _, key := range keys {
-		public, err := order.PublicText(key.Public().(ed25519.PublicKey))
+		public, err := signing.PublicText(key.Public().(ed25519.PublicKey))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,10 +38,10 @@ func (a *agent) trust(t *testing.T, settings string, keys ...ed25519.PrivateKey)
 }
 
 // signed is an order as enrich makes it.
-func signed(t *testing.T, key ed25519.PrivateKey, change ...func(*order.Order)) string {
+func signed(t *testing.T, key ed25519.PrivateKey, change ...func(*signing.Order)) string {
 	t.Helper()
 	now := time.Now()
-	o := order.Order{Plan: "plan-1", Step: 1, Cluster: "production", Agent: "001", Action: order.Seal, Expires: now.Add(time.Minute), Fence: now.UnixMilli()}
+	o := signing.Order{Plan: "plan-1", Step: 1, Cluster: "production", Agent: "001", Action: signing.Seal, Expires: now.Add(time.Minute), Fence: now.UnixMilli()}
 	for _, f := range change {
 		f(&o)
 	}
@@ -87,7 +87,7 @@ func TestASignedOrderIsObeyedOnce(t *testing.T) {
 	if last := a.lastReport(t); !strings.Contains(last, "REFUSED - the order does nothing: this host has had it before") || !strings.Contains(last, "plan=plan-1 node=none") {
 		t.Errorf("the report ends with %q", last)
 	}
-	repeated := signed(t, keyOf("a"), func(o *order.Order) { o.Step, o.Fence = 2, o.Fence+1000 })
+	repeated := signed(t, keyOf("a"), func(o *signing.Order) { o.Step, o.Fence = 2, o.Fence+1000 })
 	if code := a.run(t, lineOf("plan=plan-1", "order="+repeated)); code != 0 || !strings.Contains(a.lastReport(t), "INFO - nothing to do: this plan was obeyed before") {
 		t.Errorf("the plan's next order: exit code %d, %s", code, a.lastReport(t))
 	}
@@ -98,7 +98,7 @@ func TestASignedOrderIsObeyedOnce(t *testing.T) {
 
 func TestOrdersThatDoNothing(t *testing.T) {
 	t.Parallel()
-	with := func(change func(*order.Order)) func(*testing.T) []string {
+	with := func(change func(*signing.Order)) func(*testing.T) []string {
 		return func(t *testing.T) []string {
 			t.Helper()
 			return []string{"plan=plan-1", "order=" + signed(t, keyOf("a"), change)}
@@ -114,9 +114,9 @@ func TestOrdersThatDoNothing(t *testing.T) {
 			return []string{"order=" + strings.Replace(signed(t, keyOf("a")), "production", "Production", 1)}
 		}, "no key of this host has signed it", "plan=none"},
 		"not an order":        {func(*testing.T) []string { return []string{"order=x"} }, "not written as a signed order", "plan=none"},
-		"expired":             {with(func(o *order.Order) { o.Expires = time.Now().Add(-time.Minute) }), "it expired 1m", "plan=plan-1"},
-		"for another agent":   {with(func(o *order.Order) { o.Agent = "002" }), "it is for agent 002", "plan=plan-1"},
-		"for another cluster": {with(func(o *order.Order) { o.Cluster = "test" }), "it is for cluster test", "plan=plan-1"},
+		"expired":             {with(func(o *signing.Order) { o.Expires = time.Now().Add(-time.Minute) }), "it expired 1m", "plan=plan-1"},
+		"for another agent":   {with(func(o *signing.Order) { o.Agent = "002" }), "it is for agent 002", "plan=plan-1"},
+		"for another cluster": {with(func(o *signing.Order) { o.Cluster = "test" }), "it is for cluster test", "plan=plan-1"},
 		"unsigned":            {func(*testing.T) []string { return []string{"plan=plan-1"} }, "nobody has signed it", "plan=plan-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -140,7 +140,7 @@ func TestAnOrderOfAnEarlierPlanDoesNothing(t *testing.T) {
 	a := newAgent(t)
 	a.trust(t, "", keyOf("a"))
 	earlier := signed(t, keyOf("a"))
-	if code := a.run(t, lineOf("order="+signed(t, keyOf("a"), func(o *order.Order) { o.Plan, o.Fence = "plan-2", o.Fence+1 }))); code != 0 {
+	if code := a.run(t, lineOf("order="+signed(t, keyOf("a"), func(o *signing.Order) { o.Plan, o.Fence = "plan-2", o.Fence+1 }))); code != 0 {
 		t.Fatalf("exit code %d: %s", code, a.report(t))
 	}
 	a.vault.Seal(false)
@@ -159,11 +159,11 @@ func TestAnOrderThatFailedIsObeyedWhenTheManagerRepeatsIt(t *testing.T) {
 		t.Fatal("it succeeded with a wrong token")
 	}
 	a.write(t, "token", ownToken+"\n", 0o600)
-	o, err := order.Verify(first, []ed25519.PublicKey{keyOf("a").Public().(ed25519.PublicKey)})
+	o, err := signing.Verify(first, []ed25519.PublicKey{keyOf("a").Public().(ed25519.PublicKey)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	second := signed(t, keyOf("a"), func(next *order.Order) { next.Fence, next.Step = o.Fence, 2 })
+	second := signed(t, keyOf("a"), func(next *signing.Order) { next.Fence, next.Step = o.Fence, 2 })
 	if code := a.run(t, lineOf("order="+second)); code != 0 || !strings.Contains(a.lastReport(t), "SUCCESS - sealed plan=plan-1") {
 		t.Errorf("exit code %d, %s", code, a.lastReport(t))
 	}
@@ -265,7 +265,7 @@ func TestAHostThatDoesNotKnowItsAgentObeysNoSignedOrder(t *testing.T) {
 	}
 }
 
-func asDrill(o *order.Order) { o.Action = order.Drill }
+func asDrill(o *signing.Order) { o.Action = signing.Drill }
 
 func TestADrillDoesAllButTheSeal(t *testing.T) {
 	t.Parallel()
@@ -306,7 +306,7 @@ func TestADrillIsNotRemembered(t *testing.T) {
 	a := newAgent(t)
 	a.trust(t, "unsigned: refuse", keyOf("a"))
 	seal := signed(t, keyOf("a"))
-	rehearsal := signed(t, keyOf("a"), asDrill, func(o *order.Order) { o.Fence += 1000 })
+	rehearsal := signed(t, keyOf("a"), asDrill, func(o *signing.Order) { o.Fence += 1000 })
 	for range 2 {
 		a.run(t, lineOf("order="+rehearsal))
 	}
@@ -339,8 +339,8 @@ func TestADrillFindsAClockThatIsOff(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)
 	a.trust(t, "", keyOf("a"))
-	by := func(off time.Duration) func(*order.Order) {
-		return func(o *order.Order) { o.Expires = o.Expires.Add(off) }
+	by := func(off time.Duration) func(*signing.Order) {
+		return func(o *signing.Order) { o.Expires = o.Expires.Add(off) }
 	}
 	for _, off := range []time.Duration{-time.Hour, time.Hour} {
 		if code := a.run(t, lineOf("order="+signed(t, keyOf("a"), asDrill, by(off)))); code != exit.Held || !strings.Contains(a.lastReport(t), "clock") {

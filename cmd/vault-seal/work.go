@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"custom-vault/internal/platform/exit"
-	"custom-vault/internal/respond/order"
+	signing "custom-vault/internal/respond/order"
 	"custom-vault/internal/respond/sealer"
 )
 
@@ -72,7 +72,7 @@ func startedByExecd() bool {
 
 // hurry does what can be done in a moment, and leaves the rest to another process. err is what went wrong with the
 // memory before, as in all that follows.
-func (h *host) hurry(ctx context.Context, w *work, mark order.Mark, err error) (int, error) {
+func (h *host) hurry(ctx context.Context, w *work, mark signing.Mark, err error) (int, error) {
 	w.Targets = sealer.Begin(ctx, h.cfg, w.reportTo(h.reporter))
 	// The mark is kept also where it failed: the manager's next order has another number.
 	err = errors.Join(err, h.memory.Advance(mark))
@@ -167,7 +167,7 @@ func goOn(ctx context.Context, configFile string, stdin io.Reader, stderr io.Wri
 	r := newReporter(stderr)
 	var w work
 	err := json.NewDecoder(io.LimitReader(stdin, 64<<10)).Decode(&w)
-	if err == nil && w.Plan != sealer.NoPlan && !order.IsLabel(w.Plan) {
+	if err == nil && w.Plan != sealer.NoPlan && !signing.IsLabel(w.Plan) {
 		err = errors.New("it names no plan")
 	}
 	if err != nil {

@@ -25,7 +25,7 @@ func TestTheHookLinksTheStandardLibraryAndTheJournalOnly(t *testing.T) {
 			t.Errorf("it links %s", name)
 		}
 	}
-	if want := []string{"custom-vault/internal/journal", "custom-vault/integrations/custom-vault"}; !slices.Equal(own, want) {
+	if want := []string{"custom-vault/internal/wazuh/journal", "custom-vault/integrations/custom-vault"}; !slices.Equal(own, want) {
 		t.Errorf("beside the standard library it links %v, want %v", own, want)
 	}
 }

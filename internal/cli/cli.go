@@ -1,6 +1,5 @@
-// Package cli is what all commands of enrich have in common: the configuration that they read, how they ask the daemon
-// or its store, how a result is shown, and which exit code an error has. It may import control and store with the
-// packages below them, and must never do what a command is for.
+// Package cli is what all commands of enrich have in common: configuration, calls to the daemon or its store, output,
+// exit codes, help, and suggestions for a mistyped command. It must never do what a command is for.
 package cli
 
 import (

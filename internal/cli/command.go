@@ -1,6 +1,3 @@
-// MERGED typed understands what people type at a terminal: times, and commands and flags that there are not; and gives
-// commands their help. It may import strictyaml, which finds the nearest right word. It must never run what it
-// suggests.
 package cli
 
 import (

@@ -1,7 +1,6 @@
 // Package config is the daemon's configuration: one strict YAML file, each key declared once, with its documentation,
-// in the types below. It may import the standard library, the YAML parser, strictyaml, smallfile, secret, display,
-// wazuh, alert, declared, escalation, event and permission; it reads files, and must never read the environment nor
-// hold a secret: keys that end in _file name the file that does.
+// in the types below. It reads files, and must never read the environment nor hold a secret: keys that end in _file
+// name the file that does.
 package config
 
 import (

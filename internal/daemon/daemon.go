@@ -1,7 +1,6 @@
 // Package daemon is the daemon as a library: New takes up what the process before has left, Run follows alerts,
-// enriches, publishes, decides and responds, Reload reads the configuration anew, and Close ends it. It wires all other
-// packages together, and only commands may import it. It must never end the process, nor read its arguments or its
-// environment: what it cannot do is an error.
+// enriches, publishes, decides and responds, Reload reads the configuration anew, and Close ends it. It must never end
+// the process, nor read its arguments or its environment: what it cannot do is an error.
 package daemon
 
 import (

@@ -22,8 +22,8 @@ import (
 // patience bounds what a test waits for; a busy machine takes long.
 const patience = 60 * time.Second
 
-// manager is what the daemon finds on a manager's machine: Wazuh's folders, analysisd's queue, systemd.
-type manager struct {
+// testManager is what the daemon finds on a manager's machine: Wazuh's folders, analysisd's queue, systemd.
+type testManager struct {
 	t      *testing.T
 	dir    string
 	queue  *net.UnixConn
@@ -37,12 +37,12 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func newManager(t *testing.T) *manager {
+func newManager(t *testing.T) *testManager {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "cv") // short: sockets have short paths
 	must(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	m := &manager{t: t, dir: dir}
+	m := &testManager{t: t, dir: dir}
 	for _, folder := range []string{"ossec/logs/alerts", "ossec/queue/custom-vault/journal", "ossec/queue/sockets", "state"} {
 		must(t, os.MkdirAll(m.path(folder), 0o700))
 	}
@@ -51,9 +51,9 @@ func newManager(t *testing.T) *manager {
 	return m
 }
 
-func (m *manager) path(name string) string { return filepath.Join(m.dir, name) }
+func (m *testManager) path(name string) string { return filepath.Join(m.dir, name) }
 
-func (m *manager) listen(name string) *net.UnixConn {
+func (m *testManager) listen(name string) *net.UnixConn {
 	m.t.Helper()
 	conn, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: m.path(name), Net: "unixgram"})
 	must(m.t, err)
@@ -62,17 +62,17 @@ func (m *manager) listen(name string) *net.UnixConn {
 }
 
 // configure writes the configuration, with more in it than where things are.
-func (m *manager) configure(more string) {
+func (m *testManager) configure(more string) {
 	m.t.Helper()
 	text := fmt.Sprintf("wazuh: {home: %[1]s/ossec}\nstore: {dir: %[1]s/state}\ncontrol: {socket: %[1]s/control}\nlog: {file: \"\"}\n"+
 		"decide: {halt_file: %[1]s/halt}\n%[2]s\n", m.dir, more)
 	must(m.t, os.WriteFile(m.path("config.yml"), []byte(text), 0o600))
 }
 
-func (m *manager) load() (config.Config, error) { return config.Load(m.path("config.yml")) }
+func (m *testManager) load() (config.Config, error) { return config.Load(m.path("config.yml")) }
 
 // alerts appends one to alerts.json, and waits for its event.
-func (m *manager) alerts(id string) {
+func (m *testManager) alerts(id string) {
 	m.t.Helper()
 	now := time.Now()
 	line := fmt.Sprintf(`{"timestamp":%q,"rule":{"level":12,"description":"d","id":"100605","groups":["vault"]},"agent":{"id":"001","name":"vault-1"},`+
@@ -88,7 +88,7 @@ func (m *manager) alerts(id string) {
 }
 
 // hears waits for a datagram that holds a text.
-func (m *manager) hears(conn *net.UnixConn, text string) {
+func (m *testManager) hears(conn *net.UnixConn, text string) {
 	m.t.Helper()
 	must(m.t, conn.SetReadDeadline(time.Now().Add(patience)))
 	for b := make([]byte, 1<<16); ; {

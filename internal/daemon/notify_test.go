@@ -17,7 +17,7 @@ import (
 )
 
 // receiver makes an HTTPS server, and writes its certificate where a configuration can name it.
-func (m *manager) receiver(name string, answer http.HandlerFunc) *httptest.Server {
+func (m *testManager) receiver(name string, answer http.HandlerFunc) *httptest.Server {
 	m.t.Helper()
 	s := httptest.NewTLSServer(answer)
 	m.t.Cleanup(s.Close)

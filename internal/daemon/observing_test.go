@@ -76,7 +76,9 @@ func corpus(t *testing.T) string {
 	var lines []string
 	files, err := filepath.Glob("../*/testdata/fuzz/*/*")
 	must(t, err)
-	for _, file := range files {
+	inWings, err := filepath.Glob("../*/*/testdata/fuzz/*/*")
+	must(t, err)
+	for _, file := range append(files, inWings...) {
 		text, err := os.ReadFile(file)
 		must(t, err)
 		_, value, _ := strings.Cut(string(text), "\n[]byte(")

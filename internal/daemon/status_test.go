@@ -93,7 +93,7 @@ func TestKeptFaultsEndOnAQuietSystem(t *testing.T) {
 }
 
 // serve runs a daemon for as long as a function takes.
-func (m *manager) serve(meanwhile func(*Daemon)) {
+func (m *testManager) serve(meanwhile func(*Daemon)) {
 	m.t.Helper()
 	d, err := New(m.t.Context(), Options{Load: m.load, Manager: process.SystemdAt(m.path("notify")), Stderr: io.Discard})
 	must(m.t, err)

@@ -1,7 +1,6 @@
 // Package notify takes events to the destinations that the configuration names besides Wazuh. It sends, and judges the
-// answers; what is said stands in package notice. It may import config, display, event, notice, outbox, publish,
-// report, secret and smallfile. It must never follow a redirect, never go to a link-local address or a metadata
-// service, and never put an address, a key or a token into an error or a report.
+// answers; what is said stands in package notice. It must never follow a redirect, never go to a link-local address or
+// a metadata service, and never put an address, a key or a token into an error or a report.
 package notify
 
 import (

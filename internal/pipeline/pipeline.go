@@ -1,6 +1,6 @@
 // Package pipeline takes alerts through the stages: accept, screen, identify, observe, decide, and one commit for all
-// that a batch leads to. Each stage has a file of its name here, and its logic in a package of its own. It may import
-// the packages of the stages. It must never send anything: what has to leave waits in the store.
+// that a batch leads to. Each stage has a file of its name here, and its logic in a package of its own. It must never
+// send anything: what has to leave waits in the store.
 package pipeline
 
 import (

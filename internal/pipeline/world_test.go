@@ -23,6 +23,7 @@ import (
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -221,9 +222,9 @@ type notes struct {
 	since time.Time
 }
 
-func (n *notes) Read(time.Time) (fresh []screen.LogEntry, since time.Time) {
+func (n *notes) Read(time.Time) (fresh []conn.LogEntry, since time.Time) {
 	for _, id := range n.ids {
-		fresh = append(fresh, screen.LogEntry{ID: id})
+		fresh = append(fresh, conn.LogEntry{ID: id})
 	}
 	n.ids = nil
 	return fresh, n.since

@@ -1,6 +1,6 @@
 // Package store is the daemon's state: one SQLite database (WAL, synchronous FULL) in a folder that one process owns at
-// a time. It may import the packages whose values it keeps. It must never decide anything: what a row means is its
-// consumer's affair, and each consumer declares the few methods that it needs.
+// a time. It must never decide anything: what a row means is its consumer's affair, and each consumer declares the few
+// methods that it needs.
 package store
 
 import (

@@ -1,8 +1,7 @@
 // Package vaultlookup answers who is behind an alert: it climbs from the audit record to Vault's own knowledge of the
-// token, its entity and what it may do, remembers answers, and bounds what Vault is asked. It may import alert,
-// identity, secret, vaultclient's failures and vaultcluster's answers. It must never hold an alert up longer than its
-// deadline, never return an error in place of an identity, never ask Vault for a hashed accessor, and never change
-// anything there.
+// token, its entity and what it may do, remembers answers, and bounds what Vault is asked. It must never hold an alert
+// up longer than its deadline, never return an error in place of an identity, never ask Vault for a hashed accessor,
+// and never change anything there.
 package vaultlookup
 
 import (

@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/sealwatch"
 )
 
@@ -221,7 +222,7 @@ func configOf(known truth, hashed bool) (config.Config, error) {
 // ownRequests knows the requests of our own token, as the daemon does that has sent them.
 type ownRequests struct {
 	screen.NopRequestLog
-	fresh []screen.LogEntry
+	fresh []conn.LogEntry
 }
 
 func (o *ownRequests) note(a *alert.Alert, ours []string, address string) (own bool) {
@@ -229,14 +230,14 @@ func (o *ownRequests) note(a *alert.Alert, ours []string, address string) (own b
 		return false
 	}
 	if accessor := a.Record.Actor().Accessor; accessor != "" && (accessor == ours[0] || accessor == ours[1]) {
-		o.fresh = append(o.fresh, screen.LogEntry{ID: a.Record.RequestID})
+		o.fresh = append(o.fresh, conn.LogEntry{ID: a.Record.RequestID})
 		return true
 	}
 	return false
 }
 
 // Read gives what was noted since it was last called.
-func (o *ownRequests) Read(time.Time) ([]screen.LogEntry, time.Time) {
+func (o *ownRequests) Read(time.Time) ([]conn.LogEntry, time.Time) {
 	fresh := o.fresh
 	o.fresh = nil
 	return fresh, time.Time{}

@@ -1,7 +1,6 @@
 // Package audit holds a ledger against what others have of it: its heads in files of alerts.json, also of the past or
-// from another machine. It checks certificates of closure, too. It may import closure, ledger, store, recorded and what
-// stands below them. It must never write, and must never believe a head without the ledger's signature: any agent can
-// send a line that looks like one.
+// from another machine. It checks certificates of closure, too. It must never write, and must never believe a head
+// without the ledger's signature: any agent can send a line that looks like one.
 package audit
 
 import (

@@ -2,8 +2,7 @@
 // changes the servers first, writes the new files without names, and then switches all files at once. A journal has the
 // old state of each thing before it changes, so another process can go on after a crash, or undo it all.
 //
-// It may import display, secret and smallfile. It must never show a secret, and never overwrite what somebody else has
-// changed since it looked.
+// It must never show a secret, and never overwrite what somebody else has changed since it looked.
 package changeset
 
 import (

@@ -13,6 +13,7 @@ import (
 
 	"custom-vault/internal/cli/changeset"
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/probe"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/ossecconf"
@@ -167,19 +168,26 @@ func sealConfig(cluster config.Cluster, node config.Node, unit string) []byte {
 	return append(text, "ca_file: /etc/vault-seal/vault-ca.pem\ntoken_file: /etc/vault-seal/token\norder_keys: /etc/vault-seal/order.pub\n"...)
 }
 
-// Prepared is what setup has left for a node. It holds no secret.
-type Prepared struct {
-	Keys, Token string      // paths
-	Public      []byte      // the text of Keys
-	TokenMode   os.FileMode // 0 if there is no token
-	Restarts    bool        // vault-seal may restart Vault
-	ByGroup     bool        // an agent.conf names the node's logs
+// State reads what setup has left for the configuration at configPath. It is a probe.SetupReader.
+func State(ctx context.Context, configPath string, cfg config.Config) probe.SetupState {
+	state := probe.SetupState{Nodes: make(map[string]probe.Prepared)}
+	if configPath == config.DefaultPath {
+		state.Unfinished = Unfinished(ctx, DefaultBackups)
+	}
+	for _, cluster := range cfg.Clusters {
+		for _, node := range cluster.Nodes {
+			if files, there := PreparedFor(ctx, configPath, node.Name); there {
+				state.Nodes[node.Name] = files
+			}
+		}
+	}
+	return state
 }
 
 // PreparedFor looks at the folder of a node, which only root can read. It reports whether there is one.
-func PreparedFor(ctx context.Context, configPath, node string) (Prepared, bool) {
+func PreparedFor(ctx context.Context, configPath, node string) (probe.Prepared, bool) {
 	dir := place{dir: filepath.Join((&Setup{Config: configPath}).nodesDir(), node)}
-	p := Prepared{Keys: dir.path("order.pub"), Token: dir.path("token"), ByGroup: !exists(dir.path(blocksFile))}
+	p := probe.Prepared{Keys: dir.path("order.pub"), Token: dir.path("token"), ByGroup: !exists(dir.path(blocksFile))}
 	if info, err := os.Lstat(p.Token); err == nil {
 		p.TokenMode = info.Mode().Perm()
 	}

@@ -1,6 +1,6 @@
 // Package setup prepares a Wazuh manager for custom-vault. It finds out how the manager stands, shows what has to
-// change, asks once, and does it in a way that can be undone. It may import what reads and changes files of Wazuh, and
-// must never change what the plan does not show, nor restart anything unasked.
+// change, asks once, and does it in a way that can be undone. It must never change what the plan does not show, nor
+// restart anything unasked.
 package setup
 
 import (

@@ -84,9 +84,9 @@ echo "$*" >> "$(dirname "$0")/../restarted"
 `
 )
 
-// manager is a folder with a manager, whose ossec.conf is given. custom-vault is installed there, and so is the
+// testManager is a folder with a manager, whose ossec.conf is given. custom-vault is installed there, and so is the
 // article's part.
-func manager(t *testing.T, ossecConf []byte) string {
+func testManager(t *testing.T, ossecConf []byte) string {
 	t.Helper()
 	dir := t.TempDir()
 	home := filepath.Join(dir, "ossec")
@@ -182,7 +182,7 @@ func TestEveryShapeOfOssecConf(t *testing.T) {
 			t.Parallel()
 			text, err := os.ReadFile(path)
 			must(t, err)
-			dir := manager(t, text)
+			dir := testManager(t, text)
 			before := tree(t, dir)
 			_, err = setUp(t, dir, Answers{Yes: true}, (*Setup).Do)
 			after := tree(t, dir)
@@ -210,7 +210,7 @@ func TestEveryShapeOfOssecConf(t *testing.T) {
 
 func TestWazuhKnowsDeclaredJobs(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, stock(t))
+	dir := testManager(t, stock(t))
 	file, err := os.OpenFile(filepath.Join(dir, "daemon/config.yml"), os.O_APPEND|os.O_WRONLY, 0)
 	must(t, err)
 	_, err = file.WriteString("\ndeclared:\n  jobs:\n    - {name: backup, entity: 00edce59-352b-4d7b-24fa-5d7c0df0b4eb}\n")
@@ -226,7 +226,7 @@ func TestWazuhKnowsDeclaredJobs(t *testing.T) {
 
 func TestNothingIsDoneUnlessSomebodyAgrees(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, stock(t))
+	dir := testManager(t, stock(t))
 	before := tree(t, dir)
 	said, err := setUp(t, dir, Answers{Restart: true, Diff: true}, (*Setup).Do)
 	var end *exit.Error
@@ -243,7 +243,7 @@ func TestNothingIsDoneUnlessSomebodyAgrees(t *testing.T) {
 
 func TestWazuhHasTheLastWord(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, stock(t))
+	dir := testManager(t, stock(t))
 	must(t, os.WriteFile(filepath.Join(dir, "ossec", "refuse"), nil, 0o600))
 	before := tree(t, dir)
 	_, err := setUp(t, dir, Answers{Yes: true, Restart: true}, (*Setup).Do)
@@ -261,7 +261,7 @@ func TestWazuhHasTheLastWord(t *testing.T) {
 func TestWazuhIsRestartedOnlyWhereSomebodySaysSo(t *testing.T) {
 	t.Parallel()
 	for _, restart := range []bool{false, true} {
-		dir := manager(t, stock(t))
+		dir := testManager(t, stock(t))
 		said, err := setUp(t, dir, Answers{Yes: true, Restart: restart}, (*Setup).Do)
 		if err != nil || !strings.Contains(said, "bin/wazuh-control restart") {
 			t.Errorf("%v\n%s", err, said)
@@ -276,14 +276,14 @@ func TestWazuhIsRestartedOnlyWhereSomebodySaysSo(t *testing.T) {
 // the rest.
 func TestAKilledSetup(t *testing.T) {
 	t.Parallel()
-	whole := manager(t, stock(t))
+	whole := testManager(t, stock(t))
 	before := tree(t, whole)
 	if killed(t, whole, 1<<30) {
 		t.Fatal("killed")
 	}
 	after := tree(t, whole)
 	for at := 0; ; at++ { // 0: while Wazuh checks the result
-		dir := manager(t, stock(t))
+		dir := testManager(t, stock(t))
 		line := at
 		if at == 0 {
 			must(t, os.WriteFile(filepath.Join(dir, "ossec", "kill"), nil, 0o600))
@@ -339,7 +339,7 @@ func killed(t *testing.T, dir string, line int) bool {
 // each node. A second run, with the same answers or with none, changes nothing.
 func TestVaultIsConnected(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, stock(t))
+	dir := testManager(t, stock(t))
 	must(t, os.Remove(filepath.Join(dir, "ossec", articleRules)))
 	before := tree(t, dir)
 	said, err := setUp(t, dir, connecting(dir), (*Setup).Do)
@@ -396,7 +396,7 @@ func TestVaultIsConnected(t *testing.T) {
 // A worker of a Wazuh cluster gets the files of groups from its master.
 func TestAWorkerKeepsTheFilesOfGroups(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, append(stock(t), "<ossec_config><cluster><node_type>worker</node_type><name>soc</name><node_name>w2</node_name><disabled>no</disabled></cluster></ossec_config>\n"...))
+	dir := testManager(t, append(stock(t), "<ossec_config><cluster><node_type>worker</node_type><name>soc</name><node_name>w2</node_name><disabled>no</disabled></cluster></ossec_config>\n"...))
 	before := tree(t, dir)["ossec/etc/shared/default/agent.conf"]
 	if _, err := setUp(t, dir, connecting(dir), (*Setup).Do); err == nil || !strings.Contains(err.Error(), "on the master first") {
 		t.Errorf("it makes a key of its own, which no node knows: %v", err)
@@ -412,7 +412,7 @@ func TestAWorkerKeepsTheFilesOfGroups(t *testing.T) {
 // Whoever deploys by other tools gets the files for each host, and the manager stays as it is.
 func TestTheFilesOfEachHostArePrinted(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, stock(t))
+	dir := testManager(t, stock(t))
 	before := tree(t, dir)
 	var out strings.Builder
 	s := setupIn(dir, connecting(dir), &out)
@@ -490,7 +490,7 @@ func TestWhichAgentRunsOnANode(t *testing.T) {
 func TestWhatIsNotInstalledIsNotSetUp(t *testing.T) {
 	t.Parallel()
 	for missing, want := range map[string]string{"integrations/custom-vault": "is not installed", "etc/rules/vault_rules.xml": "enrich ruleset install"} {
-		dir := manager(t, stock(t))
+		dir := testManager(t, stock(t))
 		must(t, os.Remove(filepath.Join(dir, "ossec", missing)))
 		if _, err := setUp(t, dir, Answers{Yes: true}, (*Setup).Do); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("without %s: %v", missing, err)
@@ -525,7 +525,7 @@ func TestNoSecretIsShown(t *testing.T) {
   </integration>
 </ossec_config>
 `
-	said, _ := setUp(t, manager(t, []byte(conf)), Answers{Diff: true}, (*Setup).Do)
+	said, _ := setUp(t, testManager(t, []byte(conf)), Answers{Diff: true}, (*Setup).Do)
 	if !strings.Contains(said, "-    <level>3</level>") || strings.Contains(said, "planted") {
 		t.Errorf("it says\n%s", said)
 	}
@@ -563,7 +563,7 @@ func TestWhichAuditDeviceSuits(t *testing.T) {
 
 func TestWrongAnswersChangeNothing(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, stock(t))
+	dir := testManager(t, stock(t))
 	before := tree(t, dir)
 	for want, spoil := range map[string]func(*Answers){
 		"https":            func(a *Answers) { a.Nodes = []string{"001=http://127.0.0.1:1"} },
@@ -583,7 +583,7 @@ func TestWrongAnswersChangeNothing(t *testing.T) {
 // A node gets a file if no group can bring its blocks, and never a key that lay beside the CA.
 func TestWhatANodeGets(t *testing.T) {
 	t.Parallel()
-	dir := manager(t, stock(t))
+	dir := testManager(t, stock(t))
 	key, err := orderkey.New()
 	must(t, errors.Join(err, os.RemoveAll(filepath.Join(dir, "ossec/etc/shared/default")), os.WriteFile(filepath.Join(dir, "ca.pem"), append(key, authority(t)...), 0o600)))
 	answers := connecting(dir)

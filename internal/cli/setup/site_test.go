@@ -11,7 +11,7 @@ func TestThePlanIsShortAndUndoHasOne(t *testing.T) {
 	t.Parallel()
 	const article = `<ossec_config><command><name>vault-seal</name><executable>vault-seal.sh</executable></command>
 <active-response><command>vault-seal</command><location>local</location><rules_id>100617,100618</rules_id></active-response></ossec_config>`
-	dir := manager(t, append(stock(t), article...))
+	dir := testManager(t, append(stock(t), article...))
 	said, err := setUp(t, dir, connecting(dir), (*Setup).Do)
 	must(t, err)
 	plan, _, _ := strings.Cut(said, "done: ")

@@ -1,7 +1,6 @@
 // Package support writes what a bug report needs: the faults, the configuration, the last lines of the log, and modes
 // and owners of files. It is one text, so that people can read it before they send it. It works without the daemon and
-// with a broken configuration. It may import check and control with the packages below them. It must never write a
-// secret, nor send anything.
+// with a broken configuration. It must never write a secret, nor send anything.
 package support
 
 import (
@@ -19,6 +18,7 @@ import (
 	"syscall"
 	"time"
 
+	"custom-vault/internal/cli/setup"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/probe"
@@ -54,7 +54,7 @@ func Write(ctx context.Context, w io.Writer, configPath, version string) error {
 	}
 	r := &report{redactor: newRedactor(configuration, beside)}
 	logged := journal(ctx)
-	i, err := probe.Open(ctx, configPath, version)
+	i, err := probe.Open(ctx, configPath, version, setup.State)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,6 @@
-// Package tail shows the events of custom-vault on a terminal, as Wazuh writes them into alerts.json. It may import
-// display, follow, smallfile and terminal. It must never write anything but the bookmark that somebody asks for, and
-// knows neither the daemon nor its store: it goes on when both are dead.
+// Package tail shows the events of custom-vault on a terminal, as Wazuh writes them into alerts.json. It must never
+// write anything but the bookmark that somebody asks for, and knows neither the daemon nor its store: it goes on when
+// both are dead.
 package tail
 
 import (

@@ -1,7 +1,6 @@
 // Package api is how commands talk to the running daemon: a versioned API over HTTP at the daemon's control socket,
-// with its types, its server and its client. It may import health, whose faults are part of an answer, permission,
-// config and store, which say where the daemon listens and whether it runs, response for what people order, localhttp
-// and unixsocket. It must never decide anything: who may ask, and what follows, a Service says.
+// with its types, its server and its client. It must never decide anything: who may ask, and what follows, a Service
+// says.
 package api
 
 import (

@@ -1,6 +1,5 @@
 // Package canary tests the alarm chain. It sends a request to Vault and an event to Wazuh, and waits until both are in
-// alerts.json. It tests honey paths in the same way. It may import the clients of Vault and of analysisd's queue. It
-// must never send a request that Vault answers with a secret.
+// alerts.json. It tests honey paths in the same way. It must never send a request that Vault answers with a secret.
 package canary
 
 import (

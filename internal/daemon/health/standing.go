@@ -1,8 +1,7 @@
 // Package health says what is wrong with the running daemon, as values: each fault has a code, a severity, a sentence,
 // since when it is there, and what to do. The one table of faults serves enrich status, the metrics, the log and the
-// documentation. It is pure: it judges facts that others gathered, and may import the packages whose facts they are. It
-// must never touch the world, nor name a token, an accessor or anything else that an attacker or a secret wrote; but
-// for names of files that have to be found, which it quotes.
+// documentation. It is pure. It must never touch the world, nor name a token, an accessor or anything else that an
+// attacker or a secret wrote; but for names of files that have to be found, which it quotes.
 package health
 
 import (

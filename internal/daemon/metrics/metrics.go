@@ -1,7 +1,6 @@
 // Package metrics counts what the daemon does, for Prometheus, in a registry of its own. Every label has a closed set
 // of values, all of which are there at zero from the start: names of the configuration (clusters) and words of the
-// program (reasons, kinds, states), never anything that an alert carries. It may import the packages whose words these
-// are; none of them, and nothing that decides, may import it or Prometheus.
+// program (reasons, kinds, states), never anything that an alert carries.
 package metrics
 
 import (

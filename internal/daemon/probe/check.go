@@ -2,9 +2,8 @@
 // as it has to be, and puts the cause of a fault before what follows from it. It works without the daemon, with a
 // broken configuration, and with the daemon's rights.
 //
-// It may import every package that knows a part of the installation, but not the daemon. It reads, and must never
-// change anything: only the canary sends an event, and only on request. Its requests to Vault are written down like the
-// daemon's, so that nobody takes them for an intruder's.
+// It reads, and must never change anything: only the canary sends an event, and only on request. Its requests to Vault
+// are written down like the daemon's, so that nobody takes them for an intruder's.
 package probe
 
 import (

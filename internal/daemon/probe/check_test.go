@@ -58,7 +58,7 @@ func TestNothingIsInstalled(t *testing.T) {
 	if err := os.WriteFile(path, []byte(fmt.Sprintf("wazuh: {home: %[1]s/ossec}\nstore: {dir: %[1]s/state}\ncontrol: {socket: %[1]s/s}\n", dir)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	i, err := Open(t.Context(), path, "1")
+	i, err := Open(t.Context(), path, "1", func(context.Context, string, config.Config) SetupState { return SetupState{} })
 	if err != nil {
 		t.Fatal(err)
 	}

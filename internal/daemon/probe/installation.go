@@ -14,7 +14,6 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"custom-vault/internal/cli/setup"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/platform/display"
@@ -40,9 +39,8 @@ type Installation struct {
 	rulesErr   error
 	status     api.Status // of the running daemon
 	statusErr  error
-	unfinished string                    // the state that an interrupted enrich setup has left
-	prepared   map[string]setup.Prepared // by the name of the node
-	agentsSeen atomic.Bool               // the Wazuh API has answered all questions
+	setup      SetupState
+	agentsSeen atomic.Bool // the Wazuh API has answered all questions
 }
 
 // account is a user as the kernel knows it, with the names for commands.
@@ -55,13 +53,13 @@ type account struct {
 // Open reads what the probes have in common. If it runs as root, this process has no more rights than the daemon from
 // then on: root reads every file, and would call an installation good in which the daemon can read nothing. The error
 // says that somebody else than root and the daemon's user asks, who would see faults that are none.
-func Open(ctx context.Context, configPath, version string) (*Installation, error) {
+func Open(ctx context.Context, configPath, version string, readSetup SetupReader) (*Installation, error) {
 	i := &Installation{ConfigPath: configPath, Version: version, Config: config.Default()}
 	text, err := smallfile.Read(configPath, smallfile.Want{What: "configuration", Most: maxConfig})
 	if err == nil {
 		i.Config, _ = config.File{Name: configPath, Text: text}.Check(nil) // what is wrong with it is a fault of its own
 	}
-	i.readSetup(ctx)
+	i.setup = readSetup(ctx, configPath, i.Config)
 	if err := i.becomeDaemon(errors.Is(err, fs.ErrPermission)); err != nil {
 		return nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strconv"
 
-	"custom-vault/internal/cli/setup"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/wazuh"
@@ -20,29 +19,32 @@ import (
 	"custom-vault/internal/wazuh/ossecconf"
 )
 
-// readSetup reads what enrich setup has left, while this process is still root.
-func (i *Installation) readSetup(ctx context.Context) {
-	if i.ConfigPath == config.DefaultPath {
-		i.unfinished = setup.Unfinished(ctx, setup.DefaultBackups)
-	}
-	i.prepared = make(map[string]setup.Prepared)
-	for _, cluster := range i.Config.Clusters {
-		for _, node := range cluster.Nodes {
-			if files, there := setup.PreparedFor(ctx, i.ConfigPath, node.Name); there {
-				i.prepared[node.Name] = files
-			}
-		}
-	}
+// SetupState is what enrich setup has left on this host.
+type SetupState struct {
+	Unfinished string              // which state an interrupted run has left; empty if none was interrupted
+	Nodes      map[string]Prepared // by the name of the node
+}
+
+// SetupReader reads the SetupState. Open calls it before it gives up root's rights.
+type SetupReader func(ctx context.Context, configPath string, cfg config.Config) SetupState
+
+// Prepared is what setup has left for a node. It holds no secret.
+type Prepared struct {
+	Keys, Token string      // paths
+	Public      []byte      // the text of Keys
+	TokenMode   os.FileMode // 0 if there is no token
+	Restarts    bool        // vault-seal may restart Vault
+	ByGroup     bool        // an agent.conf names the node's logs
 }
 
 // setUp checks that enrich setup has finished, and that what it did for each node still holds.
 func (i *Installation) setUp(context.Context) (found []health.Found, err error) {
-	if i.unfinished != "" {
-		found = fault(health.SetupUnfinished, "", nil, "%s", i.unfinished)
+	if i.setup.Unfinished != "" {
+		found = fault(health.SetupUnfinished, "", nil, "%s", i.setup.Unfinished)
 	}
 	for _, cluster := range i.Config.Clusters {
 		for _, node := range cluster.Nodes {
-			if files, there := i.prepared[node.Name]; there {
+			if files, there := i.setup.Nodes[node.Name]; there {
 				found = slices.Concat(found, i.nodeFiles(cluster.Name+"/"+node.Name, files), i.nodeAgent(cluster, node, files.ByGroup))
 			}
 		}
@@ -50,7 +52,7 @@ func (i *Installation) setUp(context.Context) (found []health.Found, err error) 
 	return found, nil
 }
 
-func (i *Installation) nodeFiles(of string, files setup.Prepared) (found []health.Found) {
+func (i *Installation) nodeFiles(of string, files Prepared) (found []health.Found) {
 	if files.TokenMode&0o077 != 0 {
 		with := health.With{"file": files.Token, "user": "root", "group": "root"}
 		found = fault(health.SecretAccess, of, with, "secret file %s, a token that can seal Vault, has mode %04o", files.Token, files.TokenMode)
@@ -66,7 +68,7 @@ func (i *Installation) nodeFiles(of string, files setup.Prepared) (found []healt
 // judgeUnits finds a raft cluster with a node for which enrich setup has named no service.
 func (v *vault) judgeUnits(nodes []nodeSeen) []health.Found {
 	for _, n := range nodes {
-		if files, there := v.prepared[n.Name]; there && !files.Restarts && len(nodes) > 1 && n.status.StorageType == "raft" && !n.status.StandbyReads() {
+		if files, there := v.setup.Nodes[n.Name]; there && !files.Restarts && len(nodes) > 1 && n.status.StorageType == "raft" && !n.status.StandbyReads() {
 			return fault(health.NoVaultUnit, v.cluster.Name, nil, "the vault-seal.yml for node %s of cluster %s names no service", n.Name, v.cluster.Name)
 		}
 	}

@@ -3,7 +3,6 @@ package probe
 import (
 	"testing"
 
-	"custom-vault/internal/cli/setup"
 	"custom-vault/internal/config"
 	"custom-vault/internal/vault/vaultclient"
 )
@@ -21,7 +20,7 @@ func TestARaftClusterWhoseNodesMayNotRestartVaultIsAFault(t *testing.T) {
 		"a single node":        {1, "raft", false, ""},
 		"no quorum to lose":    {3, "consul", false, ""},
 	} {
-		v := &vault{Installation: &Installation{prepared: map[string]setup.Prepared{"n": {Restarts: c.restarts}}}}
+		v := &vault{Installation: &Installation{setup: SetupState{Nodes: map[string]Prepared{"n": {Restarts: c.restarts}}}}}
 		nodes := make([]nodeSeen, c.nodes)
 		nodes[0] = nodeSeen{Node: config.Node{Name: "n"}, status: vaultclient.SealStatus{StorageType: c.storage}}
 		if got := codes(v.judgeUnits(nodes)); got != c.want {

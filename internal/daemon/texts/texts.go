@@ -1,6 +1,6 @@
 // Package texts lists what the daemon says to people, each with the code that it says it by: what happened, why it
-// matters, and what to do. Tests hold the list to the faults, events, guards and log lines that there are. It is pure,
-// and may import the packages whose texts they are. It must never contain the text of an alert.
+// matters, and what to do. Tests hold the list to the faults, events, guards and log lines that there are. It is pure.
+// It must never contain the text of an alert.
 package texts
 
 import (

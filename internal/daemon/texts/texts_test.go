@@ -71,7 +71,7 @@ var logged = regexp.MustCompile(`(?:report\.Failure\((?:fmt\.Sprintf\()?|Level: 
 
 func TestEachLineOfTheLogBeginsWithACode(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("../*/*.go")
+	files, err := filepath.Glob("../../*/*/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,5 @@
-// Package access says who may do what through the daemon's control socket, and who counts as one and the same
-// person. It is pure, and may import escalation, and unixsocket for the type of a caller. It must never look anybody
-// up: names were made numbers when the configuration was read.
+// Package access says who may do what through the daemon's control socket, and who counts as one and the same person.
+// It is pure. It must never look anybody up: names were made numbers when the configuration was read.
 package access
 
 import (

@@ -1,6 +1,6 @@
 // Package alert is what a Wazuh alert about Vault is: it parses one line of alerts.json, within bounds, into typed
-// values. It may import the standard library, gjson, display and wazuh, and must never touch the world. Whatever it
-// returns was written by attackers: bounded and valid UTF-8, but nothing more.
+// values. It must never touch the world. Whatever it returns was written by attackers: bounded and valid UTF-8, but
+// nothing more.
 package alert
 
 import (

@@ -1,6 +1,6 @@
 // Package declared is what operators have told of their installation: networks, jobs, people, times. Rules and guards
-// ask it about an alert. It is pure, and may import the standard library and the packages alert and identity. What an
-// attacker can choose, such as the name of a token, must never make him somebody that operators have named.
+// ask it about an alert. It is pure. What an attacker can choose, such as the name of a token, must never make him
+// somebody that operators have named.
 package declared
 
 import (

@@ -1,7 +1,6 @@
 // Package escalation decides what follows from an alert: rules ask for an action, guards hold it back, and the Decision
-// says both. It is pure: everything it looks at is an argument, the time included. It may import the standard library,
-// expr, and the packages alert, identity, declared, display and observe; it must never read a clock, a file or the
-// network, and it cannot send anything.
+// says both. It is pure: everything it looks at is an argument, the time included. It must never read a clock, a file
+// or the network, and it cannot send anything.
 package escalation
 
 import (

@@ -1,6 +1,6 @@
-// Package event is what the daemon puts back into Wazuh: the schema of the published event, its bounds, and its
-// sentence. It is pure and may import the standard library, wazuh, display, alert, identity, observe, incident and
-// escalation. It must never send anything, and nothing that an attacker wrote may decide about the event's shape.
+// Package event is what the daemon tells Wazuh and other destinations: the schema of an event, its bounds, its
+// sentence, and the Message that waits in the outbox for one destination. It is pure and sends nothing. Nothing that an
+// attacker wrote may decide about an event's shape.
 package event
 
 import (

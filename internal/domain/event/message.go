@@ -1,6 +1,3 @@
-// MERGED outbox says what has to leave: events as messages, each for one destination. The store keeps them in the same
-// transaction as what they tell, and a publisher takes them to their destination. It is pure, and may import event and
-// alert. It must never know how a destination is reached.
 package event
 
 import (

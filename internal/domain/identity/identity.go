@@ -1,6 +1,5 @@
 // Package identity is the answer to "who was it, and what may they do": the one type that the resolver fills, the rules
-// decide on and the analysts read. It may import the standard library and display, and must never touch the world:
-// asking Vault is the work of package vaultlookup.
+// decide on and the analysts read. It must never touch the world: asking Vault is the work of package vaultlookup.
 package identity
 
 import (

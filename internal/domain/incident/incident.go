@@ -1,5 +1,5 @@
 // Package incident says which alerts belong together. It is pure: the open incident comes in, the changed one goes out.
-// It may import the standard library and package escalation, and must never touch the world.
+// It must never touch the world.
 package incident
 
 import (

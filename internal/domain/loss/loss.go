@@ -1,7 +1,6 @@
 // Package loss finds out that audit records of Vault were lost before they reached the manager. An agent drops lines
 // when one of its two queues is full, and Wazuh reports that for one of them only. It is pure: the daemon's time is an
-// argument. It may import alert, display and wazuh, and must never hold a response back or cause one: any client can
-// flood Vault.
+// argument. It must never hold a response back or cause one: any client can flood Vault.
 package loss
 
 import (

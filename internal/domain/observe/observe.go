@@ -1,6 +1,5 @@
 // Package observe counts what a subject did in windows of time, by Vault's clock, and knows what is new about it. It is
-// pure: the daemon's time is an argument. It may import the standard library and package alert, and must never read a
-// clock, a file or the network.
+// pure: the daemon's time is an argument. It must never read a clock, a file or the network.
 package observe
 
 import (

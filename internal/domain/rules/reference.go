@@ -1,5 +1,5 @@
-// Package rules reads the files in which people write what should follow from an alert. It may import escalation, which
-// compiles and asks the rules, observe, smallfile and strictyaml. It reads files, and must never decide anything.
+// Package rules reads the files in which people write what should follow from an alert. It reads files, and must never
+// decide anything.
 package rules
 
 import (

@@ -1,5 +1,5 @@
-// Package wazuh holds what is true of every Wazuh manager and is needed in several packages. It is pure, may import the
-// standard library only, and must never hold what is true of one release alone.
+// Package wazuh holds what is true of every Wazuh manager and is needed in several packages. It must never hold what is
+// true of one release alone.
 package wazuh
 
 import (

@@ -1,5 +1,5 @@
-// Package analysisd is analysisd's queue socket as a destination of events: its framing, its dialects, and why it
-// takes nothing. It may import outbox, for the faults of events, display, versions and wazuh.
+// Package analysisd is analysisd's queue socket as a destination of events: its framing, its dialects, and why it takes
+// nothing.
 //
 // It must never let the text of an alert change the framing, nor take a datagram that left for an event that arrived:
 // analysisd drops without a word, and only the echo in alerts.json proves it.

@@ -1,6 +1,6 @@
 // Package notice says what people and other systems are told of events, in the form that each service wants. It is
-// pure, and may import display, event and outbox. It must never send anything, nor hold a secret; and nothing that a
-// stranger wrote may change the form of a message, call anybody, or become a link.
+// pure. It must never send anything, nor hold a secret; and nothing that a stranger wrote may change the form of a
+// message, call anybody, or become a link.
 package notice
 
 import (

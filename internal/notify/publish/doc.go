@@ -3,7 +3,7 @@
 // behind a [Sender], or a [Bundler] if it acknowledges events; analysisd's is in package queuesocket, and those of
 // people are in package notify.
 //
-// It may import x/time, outbox, report and wait. Who implements [Outbox] decides how rows are stored.
+// Who implements [Outbox] decides how rows are stored.
 //
 // It must never take an event that left for one that arrived, never know anything of a destination, and never hold more
 // than one batch in memory.

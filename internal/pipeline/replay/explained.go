@@ -1,6 +1,3 @@
-// MERGED explain tells a person or a program what became of an alert: who acted, what was decided and why, and what
-// held more back. It may import the pipeline, replay and the store, whose results it shows. It must never decide
-// anything itself.
 package replay
 
 import (

@@ -1,6 +1,5 @@
 // Package replay takes recorded alerts through the pipeline by their own time: what would have been decided then, by
-// these rules. It asks Vault nothing and keeps nothing. It may import the pipeline and what it is made of, and must
-// never reach a network, or write into a store.
+// these rules. It asks Vault nothing and keeps nothing. It must never reach a network, or write into a store.
 package replay
 
 import (

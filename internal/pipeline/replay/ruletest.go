@@ -1,5 +1,3 @@
-// MERGED ruletest holds rules to their examples, and to what files of tests say that recorded alerts must lead to. It
-// may import rules and replay with the packages below them. It must never ask Vault, or keep anything.
 package replay
 
 import (

@@ -1,6 +1,3 @@
-// MERGED foreign counts lines that look like Vault's and come from no source of a cluster: whoever writes a million of
-// them causes one event for each place and quarter of an hour, and not a million. It is pure: time is an argument. It
-// may import the standard library and the packages alert and wazuh, and must never take such a line for one of Vault's.
 package screen
 
 import (

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/vault/conn"
 )
 
 func TestAStandbysCopyIsNoIntruderAndHidesNone(t *testing.T) {
@@ -28,7 +29,7 @@ func TestAStandbysCopyIsNoIntruderAndHidesNone(t *testing.T) {
 	} {
 		log := new(pages)
 		log.sent("1", now, c.answer)
-		log.fresh = append(log.fresh, LogEntry{Number: "0", ID: "earlier"})
+		log.fresh = append(log.fresh, conn.LogEntry{Number: "0", ID: "earlier"})
 		if got := judged(New(self, log), now, c.records...); !slices.Equal(got, c.want) {
 			t.Errorf("%s: intruders %v, want %v", name, got, c.want)
 		}

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/vault/conn"
 )
 
 const (
@@ -39,7 +40,7 @@ type exchange struct {
 
 	screen  *Screen
 	now     time.Time
-	log     []LogEntry
+	log     []conn.LogEntry
 	read    int
 	since   time.Time
 	accused map[string]time.Duration // request id: when
@@ -50,13 +51,15 @@ type step struct {
 	do func()
 }
 
-func (e *exchange) Read(time.Time) ([]LogEntry, time.Time) {
+func (e *exchange) Read(time.Time) ([]conn.LogEntry, time.Time) {
 	fresh := e.log[e.read:]
 	e.read = len(e.log)
 	return fresh, e.since
 }
 
-func (e *exchange) Found(number, id string) { e.log = append(e.log, LogEntry{Number: number, ID: id}) }
+func (e *exchange) Found(number, id string) {
+	e.log = append(e.log, conn.LogEntry{Number: number, ID: id})
+}
 
 func (e *exchange) at(at time.Duration, do func()) { e.steps = append(e.steps, step{at, do}) }
 
@@ -64,7 +67,7 @@ func (e *exchange) at(at time.Duration, do func()) { e.steps = append(e.steps, s
 func (e *exchange) send(at, oneWay time.Duration, f fate) {
 	id := fmt.Sprintf("%d (at %s, %s)", len(e.steps), at, f)
 	e.at(at, func() {
-		e.log = append(e.log, LogEntry{Sent: &Request{Number: id, Cluster: "prod", Operation: "read", Path: lookupPath, At: e.now}})
+		e.log = append(e.log, conn.LogEntry{Sent: &conn.Request{Number: id, Cluster: "prod", Operation: "read", Path: lookupPath, At: e.now}})
 	})
 	if answer, comes := map[fate]string{succeeds: id, fails: "", losesRecords: ""}[f]; comes {
 		e.at(at+2*oneWay, func() { e.Found(id, answer) })

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/vault/conn"
 )
 
 // maxAddresses bounds the addresses of ours that are remembered for a cluster.
@@ -98,7 +99,7 @@ func newRequests() requests {
 	}
 }
 
-func (r *requests) addSent(sent *Request) {
+func (r *requests) addSent(sent *conn.Request) {
 	o := &open{kind: kindOf(sent.Cluster, sent.Operation, sent.Path), number: sent.Number, at: sent.At, position: r.sent}
 	r.sent++
 	r.byNumber[o.number] = o

@@ -1,6 +1,6 @@
 // Package screen tells what is our own from what is not: our events that come back, our requests in Vault's audit log,
-// and the intruder who uses our token. It may import the standard library and package alert, and must never decide by
-// what an attacker can choose: display names and user agents do not count.
+// and the intruder who uses our token. It must never decide by what an attacker can choose: display names and user
+// agents do not count.
 package screen
 
 import (

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/vault/conn"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -17,12 +18,12 @@ func self(string) Self {
 
 // pages are notes in memory.
 type pages struct {
-	fresh []LogEntry
+	fresh []conn.LogEntry
 	since time.Time
 	found map[string]string
 }
 
-func (p *pages) Read(time.Time) ([]LogEntry, time.Time) {
+func (p *pages) Read(time.Time) ([]conn.LogEntry, time.Time) {
 	fresh := p.fresh
 	p.fresh = nil
 	return fresh, p.since
@@ -37,9 +38,9 @@ func (p *pages) Found(number, id string) {
 
 // sent notes a read of path p at cluster prod, and its answers, of which "" is an error.
 func (p *pages) sent(number string, at time.Time, answers ...string) {
-	p.fresh = append(p.fresh, LogEntry{Sent: &Request{Number: number, Cluster: "prod", Operation: "read", Path: "p", At: at}})
+	p.fresh = append(p.fresh, conn.LogEntry{Sent: &conn.Request{Number: number, Cluster: "prod", Operation: "read", Path: "p", At: at}})
 	for _, id := range answers {
-		p.fresh = append(p.fresh, LogEntry{Number: number, ID: id})
+		p.fresh = append(p.fresh, conn.LogEntry{Number: number, ID: id})
 	}
 }
 

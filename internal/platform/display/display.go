@@ -1,7 +1,6 @@
 // Package display makes text that a stranger wrote fit to be kept, logged and shown: a line of a log, an answer of a
 // server, the name of an agent, the metadata of a token. It bounds such text, and makes it unable to move a cursor, to
-// hide a word, or to begin a new line. It is pure, and may import the standard library only. It must never let a
-// control character through.
+// hide a word, or to begin a new line. It is pure. It must never let a control character through.
 package display
 
 import (

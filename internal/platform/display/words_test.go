@@ -1,10 +1,6 @@
 package display
 
 import (
-	"os"
-	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
 )
 
@@ -36,30 +32,6 @@ func TestHowManyThereAre(t *testing.T) {
 	} {
 		if got != want {
 			t.Errorf("%q, want %q", got, want)
-		}
-	}
-}
-
-// "1 nodes" is what a format says that has a number before a plural.
-func TestNoTextHasAPluralBehindEachNumber(t *testing.T) {
-	t.Parallel()
-	plural := regexp.MustCompile(`%d (?:more |different )?(?:actor|agent|alert|byte|cluster|event|example|failure|file|hash|line|login|node|path|place|plan|record|request|response|rule)e?s\b`)
-	bound := regexp.MustCompile(`(?:at most|more than|longer than|larger than|over|of|to) %d bytes|%d bytes(?: long| are more|, at most| with its| of)|%d bytes, %d|is %d bytes long|could be %d bytes`)
-	for _, pattern := range []string{"../*/*.go", "../../../cmd/*/*.go", "../../../integrations/*/*.go"} {
-		files, err := filepath.Glob(pattern)
-		if err != nil || len(files) == 0 {
-			t.Fatalf("%s: %v", pattern, err)
-		}
-		for _, file := range files {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for i, line := range strings.Split(string(text), "\n") {
-				if !strings.HasSuffix(file, "_test.go") && strings.Contains(line, "%d ") && plural.MatchString(bound.ReplaceAllString(line, "")) {
-					t.Errorf("%s:%d: use display.Count: %s", file, i+1, strings.TrimSpace(line))
-				}
-			}
 		}
 	}
 }

@@ -1,5 +1,5 @@
-// Package exit has the exit codes of all programs, which are a contract: scripts go by them. It imports nothing of this
-// module, and must never end a process itself.
+// Package exit has the exit codes of all programs, which are a contract: scripts go by them. It must never end a
+// process itself.
 package exit
 
 import "fmt"

@@ -1,5 +1,5 @@
-// Package process gives up root's rights for those of the daemon's user. It may import the standard library only. It must
-// never give a process more rights than it had.
+// Package process gives up root's rights for those of the daemon's user. It must never give a process more rights than
+// it had.
 package process
 
 import (

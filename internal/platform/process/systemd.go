@@ -1,6 +1,3 @@
-// MERGED systemd speaks sd_notify(3): it tells the service manager that the daemon is ready, reads its configuration
-// anew, goes on, or ends. It may import the standard library and x/sys, and must never hold the daemon up: a manager
-// that does not listen is an error to log, and no more.
 package process
 
 import (

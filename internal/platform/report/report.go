@@ -4,7 +4,7 @@
 // that is worth a line in the log has a method Entry that gives the line. The daemon passes each value on to the log,
 // the metrics, the facts of health and the heartbeat, and each of them takes the types that it knows.
 //
-// It may import the standard library alone. A report never decides what is done next: who has to act is called.
+// A report never decides what is done next: who has to act is called.
 package report
 
 // Func takes what happened, on the goroutine where it happened. It must not block.

@@ -1,6 +1,6 @@
-// Package secret holds what must never be seen: tokens and passwords, read from files that nobody else can read. It may
-// import the standard library and internal/platform/smallfile. It must never print, log or marshal what it holds: only Reveal
-// gives it away, so that one search for Reveal finds every place where a secret leaves.
+// Package secret holds what must never be seen: tokens and passwords, read from files that nobody else can read. It
+// must never print, log or marshal what it holds: only Reveal gives it away, so that one search for Reveal finds every
+// place where a secret leaves.
 package secret
 
 import (

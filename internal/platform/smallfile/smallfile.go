@@ -1,7 +1,7 @@
 // Package smallfile is the one way to read a small file: a configuration, a certificate, a token, our own state; and
 // the one way to replace such a file. It is opened once, and everything is asked of what was opened, so that nobody can
-// exchange it between the check and the use. It may import the standard library only. It must never wait for a FIFO or
-// a device, and must never repeat in an error what a file holds.
+// exchange it between the check and the use. It must never wait for a FIFO or a device, and must never repeat in an
+// error what a file holds.
 package smallfile
 
 import (

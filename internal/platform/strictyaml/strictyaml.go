@@ -1,7 +1,6 @@
 // Package strictyaml reads YAML that people write: a configuration, a file of rules. What there may be is declared by a
 // Go type. An unknown or doubled key, a value of another type and what its reader finds wrong are all told at once,
-// each with its line, column, an excerpt with a caret, and the nearest right name. It may import the standard library
-// and the YAML parser, and must never open a file.
+// each with its line, column, an excerpt with a caret, and the nearest right name. It must never open a file.
 package strictyaml
 
 import (

@@ -1,6 +1,5 @@
-// Package terminal is what a person at a terminal gets besides text: colours, and how far something is. It may import
-// the standard library only. It must never be needed to understand what is said: without a terminal the text is the
-// same.
+// Package terminal is what a person at a terminal gets besides text: colours, and how far something is. It must never
+// be needed to understand what is said: without a terminal the text is the same.
 package terminal
 
 import (

@@ -1,5 +1,3 @@
-// MERGED manual writes manual pages, as man(1) shows them, from the help that programs print. It may import the
-// standard library only, and must never say anything that the help does not say.
 package terminal
 
 import (

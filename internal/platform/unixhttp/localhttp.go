@@ -1,6 +1,3 @@
-// MERGED localhttp answers HTTP on the daemon's own machine, for the control socket and for the metrics. It may import
-// the standard library, x/time, display, report and unixsocket. Whoever connects must never cost the daemon more than a
-// few descriptors and a little memory: connections are bounded in number, in time and in size.
 package unixhttp
 
 import (

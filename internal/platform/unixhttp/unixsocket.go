@@ -1,6 +1,5 @@
-// Package unixhttp listens on Unix sockets of the daemon's own, and tells who is at the other end. It may import the
-// standard library, x/sys and wait, and must never take a path from another process that still listens there, nor
-// remove anything that is not a socket.
+// Package unixhttp listens on Unix sockets of the daemon's own, and tells who is at the other end. It must never take a
+// path from another process that still listens there, nor remove anything that is not a socket.
 package unixhttp
 
 import (

@@ -1,5 +1,5 @@
 // Package versions compares versions of Wazuh and of Vault, as they write them: "4.3", "v4.3.11", "Wazuh v4.3.11" or
-// "2.0.0-rc1". It may import the standard library only. It must never say what a version can do.
+// "2.0.0-rc1". It must never say what a version can do.
 package versions
 
 import (

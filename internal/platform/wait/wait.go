@@ -1,6 +1,5 @@
 // Package wait is how a worker waits: for a time, for a signal that there may be something to do, between tries, and
-// for work on all processors. It may import the standard library and failsafe-go, and must never wait for longer than
-// the worker's context lasts.
+// for work on all processors. It must never wait for longer than the worker's context lasts.
 package wait
 
 import (

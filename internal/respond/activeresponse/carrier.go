@@ -1,6 +1,5 @@
-// Package activeresponse carries orders to agents as active responses of Wazuh 4, through the Wazuh server API. It may
-// import display, order, response, for which it works, wazuh and wazuhapi. It must never send an order that response
-// has not made.
+// Package activeresponse carries orders to agents as active responses of Wazuh 4, through the Wazuh server API. It must
+// never send an order that response has not made.
 package activeresponse
 
 import (

@@ -1,7 +1,6 @@
 // Package approval asks people whether a response may be carried out. An approval is bound to exactly what was shown,
-// waits until its deadline, and has one outcome. It may import response, whose proposals are approved, with the
-// packages below it. It must never send anything: an approved response becomes an intent, and package response asks all
-// guards again before it acts.
+// waits until its deadline, and has one outcome. It must never send anything: an approved response becomes an intent,
+// and package response asks all guards again before it acts.
 package approval
 
 import (

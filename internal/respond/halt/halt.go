@@ -1,6 +1,6 @@
 // Package halt is the halt files: while one of them is there, nothing is acted on. Commands and the daemon make and
-// remove them, and the daemon looks before each decision and before each order. It may import display. It must never
-// decide what follows from the files.
+// remove them, and the daemon looks before each decision and before each order. It must never decide what follows from
+// the files.
 package halt
 
 import (

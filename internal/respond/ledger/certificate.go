@@ -1,6 +1,3 @@
-// MERGED closure is the certificate that a Vault cluster was closed: one small signed file, which anybody can check on
-// any machine with the public key alone. It is pure, and may import display, ledger, loss and wazuh. It must never
-// certify a cluster of which some node is not proved to be sealed or stopped.
 package ledger
 
 import (

@@ -1,8 +1,7 @@
 // Package ledger is the record that an auditor can check: what was decided, asked, answered, sent and proved, and each
 // change of rules and configuration. Entries are only ever added. They are the leaves of a Merkle tree (RFC 6962),
-// whose head goes out in events, so that others hold a proof of what the ledger said and when. It may import the
-// packages below it, and golang.org/x/mod. It must never decide anything, and never keep a response from being carried
-// out.
+// whose head goes out in events, so that others hold a proof of what the ledger said and when. It must never decide
+// anything, and never keep a response from being carried out.
 //
 // To record something, make an Entry and give it to the store in the same transaction as what it tells: store.Record
 // writes entries of their own, (*transaction).record those of a method of the store. An act is written down before it

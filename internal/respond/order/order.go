@@ -1,5 +1,5 @@
 // Package order is a signed order to an agent: the daemon writes it, and vault-seal decides whether to obey it. It is
-// pure, and may import wazuh only. An order must never be taken whose signature was not verified over all of its bytes.
+// pure. An order must never be taken whose signature was not verified over all of its bytes.
 package order
 
 import (

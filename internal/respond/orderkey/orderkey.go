@@ -1,6 +1,6 @@
 // Package orderkey keeps the keys that sign orders as files of the manager: order.key, with which the daemon signs;
-// order.key.next during a rotation; and order.pub, with the public keys for the Vault nodes. It may import order,
-// report and smallfile. It must never print a private key, or replace the key that signs without having been asked to.
+// order.key.next during a rotation; and order.pub, with the public keys for the Vault nodes. It must never print a
+// private key, or replace the key that signs without having been asked to.
 package orderkey
 
 import (

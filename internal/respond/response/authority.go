@@ -1,8 +1,7 @@
 // Package response carries a decision out: a plan, written before anything is sent; orders to the agents that are
 // named, and no others; and proof from each Vault node itself. It is the only place from which a response can leave.
-// What takes orders to agents, and what keeps plans, stands behind interfaces that are declared here. It may import
-// what decides and what tells (escalation, event, outbox) with the packages below them, and must never believe an
-// answer of a carrier: only a node's own seal-status says that it is sealed.
+// What takes orders to agents, and what keeps plans, stands behind interfaces that are declared here. It must never
+// believe an answer of a carrier: only a node's own seal-status says that it is sealed.
 package response
 
 import (

@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	. "custom-vault/internal/respond/response"
 )
 
 // overtaken is a store of a worker that another one overtakes right before it begins its plan.

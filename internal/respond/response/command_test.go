@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
+	. "custom-vault/internal/respond/response"
 )
 
 // errCrash is where a process ended.

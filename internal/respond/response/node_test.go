@@ -10,7 +10,8 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/respond/order"
+	signing "custom-vault/internal/respond/order"
+	. "custom-vault/internal/respond/response"
 )
 
 // says is an agent whose vault-seal does nothing but report.
@@ -223,7 +224,7 @@ func TestAnOrderThatArrivesTwiceDoesNotEndThePlan(t *testing.T) {
 		w.want(t, "int-1", decision())
 		r, end := w.run(t)
 		time.Sleep(time.Second)
-		r.Hear(Report{Plan: w.running(t).Plan, Agent: "001", Level: alert.ReportRefused, Text: "the order does nothing: " + order.Repeated})
+		r.Hear(Report{Plan: w.running(t).Plan, Agent: "001", Level: alert.ReportRefused, Text: "the order does nothing: " + signing.Repeated})
 		time.Sleep(time.Minute)
 		end()
 		if got := w.states(t); got != "dispatched sealed" {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 

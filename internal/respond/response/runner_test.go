@@ -10,6 +10,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	. "custom-vault/internal/respond/response"
 )
 
 // run runs a responder until it is called to end.

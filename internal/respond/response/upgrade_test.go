@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/wazuh"
+	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/sealwatch"
 )

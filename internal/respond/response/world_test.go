@@ -21,7 +21,8 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/wazuh"
-	"custom-vault/internal/respond/order"
+	signing "custom-vault/internal/respond/order"
+	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/sealwatch"
 )
@@ -37,8 +38,8 @@ type agent struct {
 	takes    time.Duration // for the API to answer
 	hangs    bool          // the API does not answer within the plan's time
 	orders   int
-	last     order.Mark // how far vault-seal has come there
-	reports  string     // the level of what it says about its order, once it is done
+	last     signing.Mark // how far vault-seal has come there
+	reports  string       // the level of what it says about its order, once it is done
 }
 
 // Agents as the facts know them: what the API says, and what becomes of it.
@@ -188,7 +189,7 @@ func (w *world) Carry(ctx context.Context, asked Order) (Receipt, error) {
 		said := Report{Plan: content.Plan, Agent: agent, Level: a.reports, Text: "a word about it"}
 		time.AfterFunc(a.after, func() { w.responder.Hear(said) })
 	}
-	if why := content.Refusal(order.Host{Cluster: w.clusterOf(agent), Agent: agent, Now: time.Now(), Last: a.last}); why == "" && a.obeys {
+	if why := content.Refusal(signing.Host{Cluster: w.clusterOf(agent), Agent: agent, Now: time.Now(), Last: a.last}); why == "" && a.obeys {
 		a.last = content.Mark()
 		time.AfterFunc(a.after, func() { w.seal(agent) })
 	}

@@ -1,7 +1,7 @@
 // Package revoke takes access to Vault away from somebody: it revokes a token with all that was made with it, or
-// disables an entity, and looks again until Vault itself says so. What was disabled for a time it enables again. It may
-// import response, whose acts it carries out, with the packages below it. It must never touch custom-vault's own
-// tokens, or somebody whom the configuration protects, and never take an answer of Vault to a request for its effect.
+// disables an entity, and looks again until Vault itself says so. What was disabled for a time it enables again. It
+// must never touch custom-vault's own tokens, or somebody whom the configuration protects, and never take an answer of
+// Vault to a request for its effect.
 package revoke
 
 import (

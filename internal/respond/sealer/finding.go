@@ -1,6 +1,3 @@
-// MERGED readiness finds out whether vault-seal would be able to seal the Vault nodes of this host. It may import
-// display, halt, ossecconf, sealing, smallfile, secret and vaultclient. It must never seal: its clients of Vault
-// cannot.
 package sealer
 
 import "slices"

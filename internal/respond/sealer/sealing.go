@@ -1,8 +1,8 @@
-// Package sealer is what the agent's active response does: it understands what execd writes to stdin, seals the Vault
-// nodes of this host, believes nobody but each node's own seal-status, and says how it went in one line per node that
-// Wazuh's decoder "vault-seal" reads. It may import display, halt, order, secret, smallfile, vaultclient and wazuh. It
-// must never print, read the environment, seal a node that its configuration does not name, or write into a report what
-// it has not made visible and bounded.
+// Package sealer is the agent's active response. It reads what execd writes to stdin, seals the Vault nodes of this
+// host, believes only each node's own seal-status, and reports in one line per node, which Wazuh's decoder "vault-seal"
+// reads. Its readiness checks say whether a seal would work, with clients that cannot seal. It must never print, read
+// the environment, seal a node that its configuration does not name, or report text that it has not escaped and
+// bounded.
 package sealer
 
 import (

@@ -1,7 +1,6 @@
 // Package grounds writes down what a decision went by, so that it can be explained and made again later: the alert,
-// what was counted, what operators had declared, and how things stood with the guards. It is pure, and may import
-// compression and the packages that escalation.Input is made of. Who acted is kept beside it. It must never decide
-// anything.
+// what was counted, what operators had declared, and how things stood with the guards. It is pure. Who acted is kept
+// beside it. It must never decide anything.
 package grounds
 
 import (

@@ -1,7 +1,7 @@
 // Package storemark finds out that the store was lost, or put back from a copy. Beside the hook's journal, where no
 // copy of the store's folder brings it along, it keeps which store there was and how far it had come.
 //
-// It may import the standard library, x/sys, journal and smallfile. It never decides what follows.
+// It never decides what follows.
 package storemark
 
 import (

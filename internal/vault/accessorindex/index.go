@@ -1,6 +1,6 @@
 // Package accessorindex finds the accessor behind a hashed one, as audit devices write it: it lists all accessors of a
-// cluster and has each device hash them, within a budget. It may import report, smallfile, wait, vaultclient's failures
-// and vaultcluster's answers. It must never ask Vault about a hash: Vault would answer as for a token that is gone.
+// cluster and has each device hash them, within a budget. It must never ask Vault about a hash: Vault would answer as
+// for a token that is gone.
 package accessorindex
 
 import (

@@ -1,7 +1,7 @@
-// Package conn keeps the token that we ask a Vault cluster with: it gets it from a file or by AppRole, learns how
-// it shows in audit records and how long it is good for, renews it, and takes the next one in time. It may import
-// alert, report, secret, smallfile, wait, vaultclient's failures and vaultcluster's answers. It must never ask about
-// the tokens of others, and never say, in a log or an error, what a token or a secret id is.
+// Package conn is our own access to a Vault cluster. A Keeper gets the token from a file or by AppRole, renews it, and
+// knows how it shows in audit records. The RequestLog has each request before it is sent, and then the id of its
+// answer, so that the daemon can tell our requests from an intruder's, also after a crash. Each process writes segments
+// of its own. No token or secret id may reach a log, an error or a segment.
 package conn
 
 import (

@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"custom-vault/internal/pipeline/screen"
 )
 
 // Bounds on what is read of a line, in bytes.
@@ -16,7 +14,7 @@ const (
 )
 
 // sentLine is "sent NUMBER MILLISECONDS CLUSTER OPERATION PATH", the last three quoted.
-func sentLine(r screen.Request) string {
+func sentLine(r Request) string {
 	return fmt.Sprintf("sent %s %d %q %q %q", r.Number, r.At.UnixMilli(), r.Cluster, r.Operation, r.Path[:min(len(r.Path), maxPath)])
 }
 
@@ -24,7 +22,7 @@ func sentLine(r screen.Request) string {
 func answerLine(number, id string) string { return fmt.Sprintf("answer %s %q", number, id) }
 
 // parseLine reads a line. What this version does not know, and what a failing disk left of a line, is no entry.
-func parseLine(line string) (screen.LogEntry, bool) {
+func parseLine(line string) (LogEntry, bool) {
 	word, rest, _ := strings.Cut(line, " ")
 	number, rest, _ := strings.Cut(rest, " ")
 	switch word {
@@ -33,17 +31,17 @@ func parseLine(line string) (screen.LogEntry, bool) {
 		ms, err := strconv.ParseInt(stamp, 10, 64)
 		texts, ok := quoted(rest, 3)
 		if err != nil || !ok {
-			return screen.LogEntry{}, false
+			return LogEntry{}, false
 		}
-		return screen.LogEntry{Sent: &screen.Request{Number: number, At: time.UnixMilli(ms), Cluster: texts[0], Operation: texts[1], Path: texts[2]}}, true
+		return LogEntry{Sent: &Request{Number: number, At: time.UnixMilli(ms), Cluster: texts[0], Operation: texts[1], Path: texts[2]}}, true
 	case "answer":
 		texts, ok := quoted(rest, 1)
 		if !ok || len(texts[0]) > maxID {
-			return screen.LogEntry{}, false
+			return LogEntry{}, false
 		}
-		return screen.LogEntry{Number: number, ID: texts[0]}, true
+		return LogEntry{Number: number, ID: texts[0]}, true
 	}
-	return screen.LogEntry{}, false
+	return LogEntry{}, false
 }
 
 // quoted reads n quoted texts with a space between each two.

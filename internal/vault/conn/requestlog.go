@@ -15,7 +15,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/smallfile"
 )
@@ -114,7 +113,7 @@ func removeOld(storeDir string) error {
 
 // Read gives what all processes wrote down since it was last called, and since when that is all they asked. It removes
 // segments that are too old, or too many.
-func (l *RequestLog) Read(now time.Time) ([]screen.LogEntry, time.Time) {
+func (l *RequestLog) Read(now time.Time) ([]LogEntry, time.Time) {
 	logged, err := l.readSegments(now)
 	if missed := l.RequestWriter.lastMissed(); !missed.IsZero() {
 		l.forgetBefore(missed.Add(lateAnswer))
@@ -139,7 +138,7 @@ func (l *RequestLog) forgetBefore(at time.Time) {
 }
 
 // readSegments reads the new lines of all segments, the oldest segment first.
-func (l *RequestLog) readSegments(now time.Time) (logged []screen.LogEntry, err error) {
+func (l *RequestLog) readSegments(now time.Time) (logged []LogEntry, err error) {
 	entries, err := os.ReadDir(l.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -173,7 +172,7 @@ func (l *RequestLog) readSegments(now time.Time) (logged []screen.LogEntry, err 
 }
 
 // readSegment reads the new whole lines of a segment.
-func (l *RequestLog) readSegment(name string) (logged []screen.LogEntry, err error) {
+func (l *RequestLog) readSegment(name string) (logged []LogEntry, err error) {
 	segment, err := os.OpenFile(filepath.Join(l.dir, name), os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, nil // a command of root's ended before it gave the segment to us, and so before it asked

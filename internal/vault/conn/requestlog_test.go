@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-
-	"custom-vault/internal/pipeline/screen"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -46,7 +44,7 @@ func open(t *testing.T, dir string, at time.Time) (*RequestLog, *said) {
 }
 
 // short writes notes as "sent PATH", "answer ID" and "error".
-func short(notes []screen.LogEntry) []string {
+func short(notes []LogEntry) []string {
 	var out []string
 	for _, n := range notes {
 		switch {
@@ -316,7 +314,7 @@ func FuzzLine(f *testing.F) {
 	f.Add(strings.Repeat("ü", maxPath), "answer 1 \"\\x\"")
 	f.Fuzz(func(t *testing.T, path, line string) {
 		parseLine(line)
-		sent := sentLine(screen.Request{Number: "n", Cluster: path, Operation: "read", Path: path, At: now})
+		sent := sentLine(Request{Number: "n", Cluster: path, Operation: "read", Path: path, At: now})
 		note, ok := parseLine(sent)
 		if !ok || strings.Contains(sent, "\n") || note.Sent.Cluster != path || note.Sent.Path != path[:min(len(path), maxPath)] || !note.Sent.At.Equal(now) {
 			t.Errorf("%q gives %+v", sent, note.Sent)

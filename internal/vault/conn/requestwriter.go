@@ -1,9 +1,3 @@
-// MERGED ownrequests writes down what our processes ask of Vault with our token: each request before it is sent, and
-// behind it the id of its answer. The daemon reads what all of them wrote, and so tells our requests in Vault's audit
-// log from an intruder's, also when a process was killed at any moment, or the whole machine failed.
-//
-// Each process writes segments of its own, in one folder below the daemon's. It may import the standard library, x/sys,
-// report, screen and smallfile, and must never write down anything but numbers, ids, paths, and names of clusters.
 package conn
 
 import (
@@ -17,7 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/smallfile"
 )
@@ -70,10 +63,10 @@ type Trace struct {
 // Sending writes a request down, onto the disk, before it is sent. answered is to be called with the id of Vault's
 // answer, empty for an error, which has none, and not at all where the answer was lost on the way.
 func (t *Trace) Sending(operation, path string, at time.Time) (answered func(requestID string)) {
-	return t.writer.logSent(screen.Request{Cluster: t.cluster, Operation: operation, Path: path, At: at})
+	return t.writer.logSent(Request{Cluster: t.cluster, Operation: operation, Path: path, At: at})
 }
 
-func (w *RequestWriter) logSent(r screen.Request) (answered func(id string)) {
+func (w *RequestWriter) logSent(r Request) (answered func(id string)) {
 	w.mu.Lock()
 	w.last++
 	r.Number = w.process + "." + strconv.FormatUint(w.last, 36)

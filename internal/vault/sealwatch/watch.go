@@ -1,7 +1,7 @@
 // Package sealwatch knows when a Vault cluster was last sealed as a whole, and whether it serves again. It asks the
 // nodes every few seconds, hears what Vault's logs say of sealing, and weighs who can have forged what: the nodes' own
-// words count most, and the server's log alone counts for nothing. What it knows outlives a restart. It may import
-// packages report and wazuh, and must never send Vault anything but questions that need no token.
+// words count most, and the server's log alone counts for nothing. What it knows outlives a restart. It must never send
+// Vault anything but questions that need no token.
 package sealwatch
 
 import (

@@ -1,7 +1,7 @@
 // Package vaultclient is the one way to make a client of Vault: it honours no environment, follows no redirect, retries
 // nothing, has a deadline for everything, verifies TLS always, reads no more of an answer than its bound, and gives
-// every failure a name. It may import hashicorp/vault/api, display, secret and smallfile. It must never log, never read
-// a variable of the environment for a setting, and never say in an error what a token is.
+// every failure a name. It must never log, never read a variable of the environment for a setting, and never say in an
+// error what a token is.
 package vaultclient
 
 import (

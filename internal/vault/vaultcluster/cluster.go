@@ -1,6 +1,5 @@
 // Package vaultcluster asks the nodes of one Vault cluster: it chooses a node, goes to the next one where a node does
 // not answer, leaves a node alone for a while that failed several times in a row, and reads answers within bounds. It
-// may import alert, display, report, secret and vaultclient; only it and vaultclient may import hashicorp/vault/api. It
 // must never keep an answer, get a token by itself, or say who acted.
 package vaultcluster
 

@@ -2,7 +2,6 @@
 // by bookmark: each whole line once, in the order of the files, across rotation, compression, restarts and crashes, and
 // what is lost as a counted [Gap] in the same stream.
 //
-// It may import the standard library, fsnotify, display, report, wait and journal (for the names of the hourly files).
 // It never interprets a line beyond its time stamp and whether it is whole, never writes, and never deletes anything
 // but what [Follower.Prune] is told to.
 package follow

@@ -2,9 +2,7 @@
 // reads: one line an alert, byte for byte as analysisd wrote it, so that a journal file reads like a piece of
 // alerts.json.
 //
-// It may import the standard library only, and as little of that as it can: the hook starts once an alert, and every
-// package it links is paid for each time. It must never make the folder, look into a line, read configuration, or wait
-// for anything but the lock and the disk.
+// It must never make the folder, look into a line, read configuration, or wait for anything but the lock and the disk.
 //
 // A file is named after its hour in UTC, YYYYMMDDHH.jsonl, has mode 0640, and only ever grows while it is that hour.
 // Writers take an exclusive flock(2), append with one write(2) and fdatasync(2). A reader needs no lock: what ends in a

@@ -1,7 +1,3 @@
-// MERGED wazuhrules is what Wazuh loads for this integration: the ids that our rules have on a manager, and who else
-// has one of them; and it installs our files. It may import the standard library, smallfile and the files of
-// ossec-snippets. It reads the folders that it is given, and must never write anywhere but where an installer tells it
-// to.
 package manager
 
 import (

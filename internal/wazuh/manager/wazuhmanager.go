@@ -1,6 +1,6 @@
-// Package manager finds out what a Wazuh manager is from its files: its version, its part in a cluster, where its
-// API listens, which agents it has. It may import ossecconf, smallfile, wazuh and wazuhrules. It only reads, and must
-// never start a program of the manager.
+// Package manager knows a Wazuh manager by its files: its version, its part in a cluster, its API, its agents, and the
+// ids that our rules have there. It installs our rules and decoders where the caller says, and never starts a program
+// of the manager.
 package manager
 
 import (

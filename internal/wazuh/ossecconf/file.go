@@ -1,7 +1,7 @@
 // Package ossecconf reads and changes Wazuh's ossec.conf and agent.conf. What is not changed stays byte for byte:
 // comments, order, blanks, ends of lines. It understands a file as Wazuh does, and refuses one that Wazuh would refuse.
 //
-// It imports the standard library only, and must never touch a file itself.
+// It must never touch a file itself.
 package ossecconf
 
 import (

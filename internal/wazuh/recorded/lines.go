@@ -1,6 +1,5 @@
 // Package recorded reads lines of alerts.json out of files of the past, in the order of their time: of one file or of
-// many, compressed or not. It may import the standard library, gjson, zstd, alert and smallfile, and must never change
-// a file.
+// many, compressed or not. It must never change a file.
 package recorded
 
 import (

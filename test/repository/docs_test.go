@@ -1,4 +1,4 @@
-package internal
+package repository
 
 import (
 	"os"
@@ -25,11 +25,11 @@ func anchors(page string) map[string]bool {
 // A link that leads nowhere is met by somebody in a hurry.
 func TestLinksInTheDocumentationLeadSomewhere(t *testing.T) {
 	t.Parallel()
-	pages, err := filepath.Glob("../docs/*.md")
+	pages, err := filepath.Glob("../../docs/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	pages = append(pages, "../README.md", "../CONTRIBUTING.md", "../SECURITY.md", "../CHANGELOG.md", "../ossec-snippets/README.md")
+	pages = append(pages, "../../README.md", "../../CONTRIBUTING.md", "../../SECURITY.md", "../../CHANGELOG.md", "../../ossec-snippets/README.md")
 	known := make(map[string]map[string]bool) // the anchors of each page
 	for _, page := range pages {
 		text, err := os.ReadFile(page)
@@ -66,11 +66,11 @@ func TestLinksInTheDocumentationLeadSomewhere(t *testing.T) {
 // Whoever has only the first page finds every other one.
 func TestTheFirstPageOfTheDocumentationNamesAllOthers(t *testing.T) {
 	t.Parallel()
-	first, err := os.ReadFile("../docs/README.md")
+	first, err := os.ReadFile("../../docs/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	pages, err := filepath.Glob("../docs/*.md")
+	pages, err := filepath.Glob("../../docs/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package internal
+package repository
 
 import (
 	"io/fs"
@@ -11,9 +11,9 @@ import (
 func TestNoFileHasANameThatWindowsReserves(t *testing.T) {
 	t.Parallel()
 	reserved := regexp.MustCompile(`(?i)^(con|prn|aux|nul|com\d|lpt\d)(\.|$)|[<>:"|?*\\]`)
-	err := filepath.WalkDir("..", func(path string, entry fs.DirEntry, err error) error {
+	err := filepath.WalkDir("../..", func(path string, entry fs.DirEntry, err error) error {
 		switch {
-		case path == "../build" || path == "../.git" && entry.IsDir():
+		case path == "../../build" || path == "../../.git" && entry.IsDir():
 			return fs.SkipDir
 		case err == nil && reserved.MatchString(entry.Name()):
 			t.Errorf("rename %s", path)
