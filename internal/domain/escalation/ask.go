@@ -25,15 +25,10 @@ type Past interface {
 type evaluator struct {
 	machine vm.VM
 	facts   Facts
-	at      addresses // of facts
 }
 
 // evaluators are used again: each alert needs two, of 4 kB each.
-var evaluators = sync.Pool{New: func() any {
-	e := new(evaluator)
-	e.at = addressesOf(&e.facts)
-	return e
-}}
+var evaluators = sync.Pool{New: func() any { return new(evaluator) }}
 
 // evaluatorOf gives an evaluator that the caller may put back into evaluators.
 func evaluatorOf(facts Facts) *evaluator {
@@ -48,11 +43,8 @@ func (e *evaluator) run(program *vm.Program) (any, error) {
 }
 
 // matches reports whether a condition is true.
-func (e *evaluator) matches(c *condition) (bool, error) {
-	if !c.precheck.passes(e.at) {
-		return false, nil
-	}
-	result, err := e.run(c.program)
+func (e *evaluator) matches(condition *vm.Program) (bool, error) {
+	result, err := e.run(condition)
 	return result == true, err
 }
 

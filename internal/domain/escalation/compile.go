@@ -128,18 +128,9 @@ func (m mending) Visit(node *ast.Node) {
 	}
 }
 
-// condition is an expression that is true or false.
-type condition struct {
-	program  *vm.Program
-	precheck precheck
-}
-
-func compileCondition(text string) (*condition, *wrong) {
-	program, err := compileExpression(text, expr.AsBool())
-	if err != nil {
-		return nil, err
-	}
-	return &condition{program, precheckOf(text)}, nil
+// compileCondition compiles an expression that is true or false.
+func compileCondition(text string) (*vm.Program, *wrong) {
+	return compileExpression(text, expr.AsBool())
 }
 
 func compileExpression(text string, more ...expr.Option) (*vm.Program, *wrong) {

@@ -4,6 +4,8 @@ import (
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
 
+	"github.com/expr-lang/expr/vm"
+
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/declared"
 )
@@ -54,7 +56,7 @@ func (s *RuleSet) MayActOnAnything(rule int) bool {
 }
 
 // mayOf compiles what of a condition can be told from an alert alone: it holds wherever the condition can.
-func mayOf(text string) (*condition, *wrong) {
+func mayOf(text string) (*vm.Program, *wrong) {
 	tree, err := parser.Parse(text)
 	if err != nil {
 		return nil, wrongOf(err)

@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"time"
+
+	"github.com/expr-lang/expr/vm"
 )
 
 // Rule asks for an action when its condition holds.
@@ -33,9 +35,9 @@ type RuleSet struct {
 
 type compiled struct {
 	Rule
-	when     *condition
-	may      *condition // see MayAct; nil for a rule that asks for no act
-	later    bool       // it looks at what other rules have found
+	when     *vm.Program
+	may      *vm.Program // see MayAct; nil for a rule that asks for no act
+	later    bool        // it looks at what other rules have found
 	reasons  []template
 	evidence []template
 }
