@@ -15,7 +15,7 @@ import (
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/platform/exit"
-	"custom-vault/internal/store/storemark"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
 
@@ -211,7 +211,7 @@ func TestALostOrRestoredStoreIsNoticed(t *testing.T) {
 	}
 }
 
-const markFile = "ossec/queue/custom-vault/journal/" + storemark.File
+const markFile = "ossec/queue/custom-vault/journal/" + sqlite.MarkFile
 
 // copyOver writes files into those that are there, which keep their inodes.
 func copyOver(p *past, from, to string) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
 
@@ -93,7 +93,7 @@ func TestAnIntruderIsToldOnceAcrossKills(t *testing.T) {
 		t.Errorf("%d intruders were told again", n)
 	}
 	terminate(t, cmd)
-	s, err := store.Open(t.Context(), filepath.Join(m.dir, "state"))
+	s, err := sqlite.Open(t.Context(), filepath.Join(m.dir, "state"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 func newLedger(opts *cli.Options) *cobra.Command {
@@ -46,7 +47,7 @@ func newLedgerVerify(flags *cli.StoreOptions) *cobra.Command {
 				return cli.Usage(errors.New("name files of alerts.json with --anchors"))
 			}
 			anchors = append(anchors, more...)
-			report, err := audit.Verify(cmd.Context(), kept, anchors, append(keys, audit.KeyIn(dir)...), store.InUse(dir))
+			report, err := audit.Verify(cmd.Context(), kept, anchors, append(keys, audit.KeyIn(dir)...), sqlite.InUse(dir))
 			if err != nil {
 				return cli.Coded(err)
 			}

@@ -22,6 +22,7 @@ import (
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
 
@@ -48,7 +49,7 @@ decide: {rules: article, seal: armed, halt_file: %[2]s/halt}`, fake.URL, m.dir))
 // and an event that was not sent.
 func interrupt(t *testing.T, dir string) {
 	t.Helper()
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	now := time.Now()
 	const decision = `{"action":"seal","wanted":"seal","rule":"article-exfiltration","severity":14}`

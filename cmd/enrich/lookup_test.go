@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
 
@@ -29,7 +30,7 @@ func TestASealedVaultIsAnsweredForByTheStore(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	fake := armMachine(t, m)
-	s, err := store.Open(t.Context(), m.path("state"))
+	s, err := sqlite.Open(t.Context(), m.path("state"))
 	must(t, err)
 	known := func(n byte, who identity.Identity) store.Alert {
 		text, err := json.Marshal(who)

@@ -12,7 +12,7 @@ import (
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
 
@@ -131,7 +131,7 @@ func TestASealThatWasUndoneIsNotRepeatedForOldReads(t *testing.T) {
 	if got := client.count(); got != 1 {
 		t.Errorf("%d orders", got)
 	}
-	s, err := store.Open(t.Context(), m.path("state"))
+	s, err := sqlite.Open(t.Context(), m.path("state"))
 	must(t, err)
 	t.Cleanup(func() { s.Close() })
 	if plans, err := s.LastPlans(t.Context(), escalation.Seal); err != nil || len(plans) != 1 || plans[0].Reopened.IsZero() {

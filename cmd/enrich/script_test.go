@@ -18,7 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/keptstory"
 	"custom-vault/test/vaultfake"
 )
@@ -158,7 +158,7 @@ func status(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 func own(ts *testscript.TestScript, _ bool, args []string) {
-	s, err := store.Open(context.Background(), ts.MkAbs(args[0]))
+	s, err := sqlite.Open(context.Background(), ts.MkAbs(args[0]))
 	ts.Check(err)
 	ts.Defer(func() { s.Close() })
 }

@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
 
@@ -91,7 +92,7 @@ func TestAPersonSealsWhileTheDaemonDoesNotRun(t *testing.T) {
 	m := newMachine(t)
 	m.arm(api, "armed", nodes...)
 	m.allow("seal")
-	s, err := store.Open(t.Context(), m.path("state"))
+	s, err := sqlite.Open(t.Context(), m.path("state"))
 	must(t, err)
 	waits := response.Intent{ID: "int-1", Cluster: "c2", Action: escalation.Seal, Severity: 14, Created: time.Now(), Detail: `{"decision":{"action":"seal","wanted":"seal"}}`}
 	must(t, errors.Join(s.Commit(t.Context(), store.Commit{At: time.Now(), Intents: []response.Intent{waits.Summed()}}), s.Close()))

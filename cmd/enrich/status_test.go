@@ -23,6 +23,7 @@ import (
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 // statusSays runs enrich status as a command, and gives its exit code and all that it prints.
@@ -44,7 +45,7 @@ func codesOf(faults []health.Fault) string {
 // planned leaves a plan in the store of a daemon that does not run, as its responder does.
 func (m *machine) planned(id, cluster, state string, ended time.Time, nodes string) {
 	m.t.Helper()
-	s, err := store.Open(m.t.Context(), m.path("state"))
+	s, err := sqlite.Open(m.t.Context(), m.path("state"))
 	must(m.t, err)
 	detail := `{"ground":{"name":"bob\u001b[2J","incident":"inc-7","alert_id":"1.7"},"ordered_by":"rule leaver","nodes":[` + nodes + `]}`
 	plan := response.Plan{ID: id, Intent: "int-" + id, Cluster: cluster, Action: escalation.Seal, Started: ended.Add(-time.Minute), Deadline: ended, Detail: detail}

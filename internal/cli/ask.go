@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 // Said is what the daemon has answered, or its store.
@@ -54,7 +55,7 @@ func (o *StoreOptions) Reads(do func(cmd *cobra.Command, kept *store.Reader, dir
 			}
 			dir = cfg.Store.Dir
 		}
-		kept, err := store.OpenReader(dir)
+		kept, err := sqlite.OpenReader(dir)
 		if err != nil {
 			return Coded(err)
 		}

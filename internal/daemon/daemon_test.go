@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 // patience bounds what a test waits for; a busy machine takes long.
@@ -146,7 +147,7 @@ func TestTheLastFaultsAreKept(t *testing.T) {
 	end()
 	must(t, <-ended)
 	must(t, d.Close())
-	kept, err := store.Open(t.Context(), m.path("state"))
+	kept, err := sqlite.Open(t.Context(), m.path("state"))
 	must(t, err)
 	defer kept.Close()
 	if faults, err := kept.Faults(t.Context()); err != nil || len(faults) != 1 || faults[0].Code != "halted" {

@@ -13,7 +13,7 @@ import (
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuhapi"
@@ -50,7 +50,7 @@ func CheckConfig(file config.File) (cfg config.Config, odd []string, err error) 
 // checkFiles reads every file that the configuration names, and gives all that is wrong with them. It warns of what is
 // odd. That Wazuh or the store is missing is a warning: a configuration may be checked before they are installed.
 func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
-	for _, err := range []error{checkHome(cfg), store.CheckDir(cfg.Store.Dir)} {
+	for _, err := range []error{checkHome(cfg), sqlite.CheckDir(cfg.Store.Dir)} {
 		if err != nil {
 			warn("enrich serve would not start here: " + err.Error())
 		}

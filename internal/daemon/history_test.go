@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"custom-vault/internal/store"
-	"custom-vault/internal/store/storemark"
+	"custom-vault/internal/store/sqlite"
 )
 
 func TestATimeInTheFutureIsTakenBack(t *testing.T) {
@@ -19,7 +19,7 @@ func TestATimeInTheFutureIsTakenBack(t *testing.T) {
 	if got := h.Began(now.Add(time.Hour)); !got.Equal(now) {
 		t.Errorf("and then %s", got)
 	}
-	b := beginningOf(storemark.Known, store.History{Store: "s", Began: now.Add(time.Hour)}, storemark.Mark{}, now)
+	b := beginningOf(sqlite.Known, store.History{Store: "s", Began: now.Add(time.Hour)}, sqlite.Mark{}, now)
 	if b.Began.After(now) {
 		t.Errorf("kept as %s", b.Began)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/sirupsen/logrus/hooks/test"
 
 	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 // A ledger has one key, until its store is another one: what the old key has signed may contradict the ledger of now.
@@ -19,7 +19,7 @@ func TestALedgerOfAReplacedStoreGetsAnotherKey(t *testing.T) {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	kept, err := store.Open(t.Context(), dir)
+	kept, err := sqlite.Open(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}

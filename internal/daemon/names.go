@@ -21,7 +21,7 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/wait"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/vaultlookup"
@@ -156,7 +156,7 @@ func entitiesSeen(ctx context.Context, dir, cluster string, ref identity.Ref, di
 	if known := directory[ref]; len(known) == 1 && len(known[0].Keys) > 0 {
 		text = path.Base(string(known[0].Keys[0]))
 	}
-	err = store.EachIdentity(ctx, dir, cluster, text, searchedAlerts, func(stored string, _ time.Time) (enough bool) {
+	err = sqlite.EachIdentity(ctx, dir, cluster, text, searchedAlerts, func(stored string, _ time.Time) (enough bool) {
 		var who identity.Identity
 		if json.Unmarshal([]byte(stored), &who) != nil || who.Entity == nil || who.Entity.Gone || !directory.Fits(ref, who) {
 			return false

@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
 )
 
@@ -55,7 +56,7 @@ func openSharedState(ctx context.Context, cfg config.Config, since time.Duration
 	if s.ownTokens, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
 		return nil, err
 	}
-	if s.store, err = store.Open(ctx, cfg.Store.Dir); err != nil {
+	if s.store, err = sqlite.Open(ctx, cfg.Store.Dir); err != nil {
 		return nil, err
 	}
 	if err = s.checkStore(ctx, cfg, since, log); err == nil {

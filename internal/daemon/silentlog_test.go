@@ -11,13 +11,14 @@ import (
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 func TestSilenceAfterARemovedAuditDeviceIsGraver(t *testing.T) {
 	t.Parallel()
 	dir, now := t.TempDir(), time.Now()
 	must(t, os.Chmod(dir, 0o700))
-	state, err := store.Open(t.Context(), dir)
+	state, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	defer state.Close()
 	inst := &instance{sharedState: &sharedState{store: state}}

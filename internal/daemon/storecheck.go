@@ -11,7 +11,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
-	"custom-vault/internal/store/storemark"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/wazuh/follow"
 )
@@ -24,17 +24,17 @@ func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since t
 	if err != nil {
 		return err
 	}
-	mark, there, err := storemark.Read(s.journal)
+	mark, there, err := sqlite.ReadMark(s.journal)
 	if err != nil {
 		log.WithError(err).Warn("serve: store.json cannot be read, so a store that was put back from a copy may not be noticed")
 	}
-	finding := storemark.Judge(storemark.Mark{Store: h.Store, Writes: h.Writes}, h.Used, mark, there)
-	if finding == storemark.Lost && since > 0 {
+	finding := sqlite.Judge(sqlite.Mark{Store: h.Store, Writes: h.Writes}, h.Used, mark, there)
+	if finding == sqlite.Lost && since > 0 {
 		mark.Place = "" // the operator says where to begin
 	}
 	now := time.Now()
 	b := beginningOf(finding, h, mark, now)
-	if finding == storemark.First && since > 0 {
+	if finding == sqlite.First && since > 0 {
 		b.Forgotten = now // there may be events of an earlier installation
 	}
 	if b.Store == "" {
@@ -62,16 +62,16 @@ func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since t
 }
 
 // beginningOf says where the store begins. What is older than a first start or a loss, nobody knows to be dealt with.
-func beginningOf(finding storemark.Finding, h store.History, mark storemark.Mark, now time.Time) store.Beginning {
+func beginningOf(finding sqlite.Finding, h store.History, mark sqlite.Mark, now time.Time) store.Beginning {
 	b := store.Beginning{At: now, History: h}
-	if finding != storemark.Known || h.Began.After(now) { // or the clock was wrong
+	if finding != sqlite.Known || h.Began.After(now) { // or the clock was wrong
 		b.Began = now
 	}
-	if finding != storemark.Known && finding != storemark.First {
+	if finding != sqlite.Known && finding != sqlite.First {
 		b.Forgotten = now
 	}
-	b.Doubt = finding == storemark.Unsure
-	if finding == storemark.Lost || finding == storemark.Copied {
+	b.Doubt = finding == sqlite.Unsure
+	if finding == sqlite.Lost || finding == sqlite.Copied {
 		b.Instead, b.Store, b.Writes = true, mark.Store, max(h.Writes, mark.Writes)+1
 		if place, err := follow.ParseBookmark(mark.Place); err == nil && place.Source == follow.Alerts {
 			b.Place = mark.Place
@@ -85,7 +85,7 @@ func nameStore(journal string, log logrus.FieldLogger) string {
 	var id [8]byte
 	rand.Read(id[:]) // never fails (crypto/rand, since Go 1.24)
 	name := hex.EncodeToString(id[:])
-	if err := storemark.Write(journal, storemark.Mark{Store: name}); err != nil {
+	if err := sqlite.WriteMark(journal, sqlite.Mark{Store: name}); err != nil {
 		log.WithError(err).Error("serve: store.json cannot be written, so a store that is lost or put back from a copy will not be noticed")
 		return ""
 	}
@@ -93,15 +93,15 @@ func nameStore(journal string, log logrus.FieldLogger) string {
 }
 
 // findingText says what the store mark shows; empty where all is as it should be.
-func findingText(finding storemark.Finding) string {
+func findingText(finding sqlite.Finding) string {
 	switch finding {
-	case storemark.Lost:
+	case sqlite.Lost:
 		return "The daemon's store was deleted or moved away: it is empty, and there was one."
-	case storemark.Copied:
+	case sqlite.Copied:
 		return "The daemon's store is an old copy that somebody put back."
-	case storemark.Unsure:
-		return "The daemon's store may be an old copy: the file " + storemark.File + " beside the hook's journal, which would tell, is missing or a copy itself."
-	case storemark.Known, storemark.First:
+	case sqlite.Unsure:
+		return "The daemon's store may be an old copy: the file " + sqlite.MarkFile + " beside the hook's journal, which would tell, is missing or a copy itself."
+	case sqlite.Known, sqlite.First:
 	}
 	return ""
 }
@@ -133,17 +133,13 @@ func (inst *instance) runStoreMark(ctx context.Context) error {
 
 // writeStoreMark brings the store mark up to date, if anything was written since.
 func (s *sharedState) writeStoreMark(ctx context.Context) error {
-	writes := s.store.Writes()
-	if writes == s.markedWrites {
-		return nil
-	}
 	h, err := s.store.History(ctx)
-	if err != nil || h.Store == "" {
+	if err != nil || h.Store == "" || h.Writes == s.markedWrites {
 		return err
 	}
-	if err := storemark.Write(s.journal, storemark.Mark{Store: h.Store, Writes: h.Writes, Place: h.Place}); err != nil {
+	if err := sqlite.WriteMark(s.journal, sqlite.Mark{Store: h.Store, Writes: h.Writes, Place: h.Place}); err != nil {
 		return err
 	}
-	s.markedWrites, s.markFailed = writes, false
+	s.markedWrites, s.markFailed = h.Writes, false
 	return nil
 }

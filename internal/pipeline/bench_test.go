@@ -20,6 +20,7 @@ import (
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -225,7 +226,7 @@ func openBare(b *testing.B) *bare {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		b.Fatal(err)
 	}
-	tables, err := store.Open(b.Context(), dir)
+	tables, err := sqlite.Open(b.Context(), dir)
 	if err != nil {
 		b.Fatal(err)
 	}

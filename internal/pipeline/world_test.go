@@ -23,6 +23,7 @@ import (
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vaultlookup"
 )
@@ -247,7 +248,7 @@ func newWorld(t testing.TB, change ...func(*config.Config)) *world {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}

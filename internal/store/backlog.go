@@ -67,7 +67,7 @@ func (s *Store) events(ctx context.Context) (map[event.Destination]Events, error
 
 // Backlog counts what waits. It reads past no more rows than there are waiting or given up, and keeps nobody waiting.
 func (s *Store) Backlog(ctx context.Context) (Backlog, error) {
-	if err := s.inPlace(); err != nil {
+	if err := s.engine.Check(); err != nil {
 		return Backlog{}, err
 	}
 	var b Backlog

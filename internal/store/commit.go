@@ -99,11 +99,7 @@ const (
 
 // Commit writes everything in one transaction. When it returns nil, all of it is on the disk.
 func (s *Store) Commit(ctx context.Context, c Commit) error {
-	write := s.writeRoutine
-	if len(c.Intents) > 0 {
-		write = s.write
-	}
-	err := write(ctx, func(w *transaction) error {
+	err := s.write(ctx, func(w *transaction) error {
 		if err := w.take(c.Alerts, c.At); err != nil {
 			return err
 		}
@@ -136,7 +132,6 @@ func (s *Store) Commit(ctx context.Context, c Commit) error {
 		}
 		return w.marks(c)
 	})
-	s.recent.note(c.Alerts, err == nil)
 	if err != nil {
 		return fmt.Errorf("store alerts (%d): %w", len(c.Alerts), err)
 	}

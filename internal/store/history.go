@@ -36,9 +36,6 @@ func (s *Store) History(ctx context.Context) (History, error) {
 	return h, nil
 }
 
-// Writes counts the transactions of this process.
-func (s *Store) Writes() int64 { return s.writes.Load() }
-
 // Beginning is where a store begins that is new, or that does not know what was done lately.
 type Beginning struct {
 	At      time.Time

@@ -2,32 +2,18 @@ package store
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 )
 
-// EachIdentity hands on identities of a cluster's alerts, the newest first, until each has enough, or most were. Their
-// text has a key in it somewhere: whose it is there is for each to find out. It takes no lock and writes nothing, so a
-// daemon may run; where there is no store, there are no identities.
-func EachIdentity(ctx context.Context, dir, cluster, key string, most int, each func(text string, kept time.Time) (enough bool)) (err error) {
-	s := &Store{path: filepath.Join(dir, "state.db")}
-	if _, err := os.Stat(s.path); errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	db, err := openToRead(s.path)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-	rows, err := db.QueryContext(ctx, `SELECT identity, kept FROM alerts WHERE cluster=$1 AND identity LIKE $2 ESCAPE '!' ORDER BY kept DESC LIMIT $3`,
+// EachIdentity calls each with the identities of a cluster's alerts whose JSON contains key, the newest first, until each
+// returns true or has had most of them.
+func (r *Reader) EachIdentity(ctx context.Context, cluster, key string, most int, each func(text string, kept time.Time) (enough bool)) error {
+	rows, err := r.db.QueryContext(ctx, `SELECT identity, kept FROM alerts WHERE cluster=$1 AND identity LIKE $2 ESCAPE '!' ORDER BY kept DESC LIMIT $3`,
 		cluster, "%"+strings.NewReplacer("!", "!!", "%", "!%", "_", "!_").Replace(key)+"%", most)
 	if err != nil {
-		return fmt.Errorf("read identities: %w", s.explain(err))
+		return fmt.Errorf("read identities: %w", err)
 	}
 	defer rows.Close()
 	for rows.Next() {

@@ -6,10 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
-	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,46 +18,8 @@ type Reader struct {
 	db *sql.DB
 }
 
-// OpenReader opens the store in a folder for reading.
-func OpenReader(dir string) (*Reader, error) {
-	path := filepath.Join(dir, "state.db")
-	if err := readable(path); err != nil {
-		return nil, fmt.Errorf("read the store: %w", err)
-	}
-	db, err := openToRead(path)
-	if err != nil {
-		return nil, err
-	}
-	r := &Reader{db}
-	if _, err := r.Kept(context.Background(), []alert.Key{{}}); err != nil {
-		if strings.Contains(err.Error(), "no such column") {
-			err = fmt.Errorf("an earlier release has written %s: restart the daemon, which brings it up to date", path)
-		}
-		return nil, errors.Join(err, r.Close())
-	}
-	return r, nil
-}
-
-// openToRead opens a store without a lock, and leaves no file beside it.
-func openToRead(path string) (*sql.DB, error) {
-	query := url.Values{"mode": {"ro"}, "_pragma": {"busy_timeout(5000)", "query_only(1)"}}
-	if _, err := os.Stat(path + "-wal"); errors.Is(err, fs.ErrNotExist) {
-		query.Set("immutable", "1") // nobody has it open, and SQLite would make files beside it
-	}
-	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: path}).EscapedPath()+"?"+query.Encode())
-	if err != nil {
-		return nil, fmt.Errorf("read the store: %w", err)
-	}
-	return db, nil
-}
-
-func readable(path string) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return file.Close()
-}
+// NewReader reads a database, and closes it in Close.
+func NewReader(db *sql.DB) *Reader { return &Reader{db} }
 
 // Close closes the store.
 func (r *Reader) Close() error { return r.db.Close() }

@@ -6,6 +6,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"slices"
 
 	"custom-vault/internal/respond/response"
 )
@@ -46,10 +47,10 @@ func (s *Store) migrate(ctx context.Context, steps []string) error {
 	}
 	if version > len(steps) {
 		return fmt.Errorf("a newer release has written %s: its schema is version %d, and this release knows versions up to %d;"+
-			" install the newer release again, or put back a copy of the store folder that was made before the upgrade", s.path, version, len(steps))
+			" install the newer release again, or put back a copy of the store folder that was made before the upgrade", s.engine.Name(), version, len(steps))
 	}
 	for ; version < len(steps); version++ {
-		err := s.write(ctx, func(w *transaction) error {
+		err := s.transact(ctx, func(w *transaction) error {
 			if version == 1 {
 				if err := w.completeFirst(); err != nil {
 					return err
@@ -74,7 +75,7 @@ func (s *Store) migrate(ctx context.Context, steps []string) error {
 
 // schemaVersion is 0 for an empty database.
 func (s *Store) schemaVersion(ctx context.Context) (version int, err error) {
-	err = s.write(ctx, func(w *transaction) error {
+	err = s.transact(ctx, func(w *transaction) error {
 		if err := w.exec(`CREATE TABLE IF NOT EXISTS schema_version (version BIGINT NOT NULL)`); err != nil {
 			return err
 		}
@@ -90,11 +91,15 @@ func (s *Store) schemaVersion(ctx context.Context) (version int, err error) {
 // completeFirst brings a database of version 1 to what 0001.sql describes. Before the steps were numbered, the tables
 // changed four times under that number. A database of those days lacks a column, a table or an index.
 func (w *transaction) completeFirst() error {
-	var kept int
-	if err := w.row(`SELECT COUNT(*) FROM pragma_table_info('alerts') WHERE name='kept'`).Scan(&kept); err != nil {
+	rows, err := w.rows(`SELECT * FROM alerts LIMIT 0`)
+	if err != nil {
 		return err
 	}
-	if kept == 0 {
+	columns, err := rows.Columns()
+	if err := errors.Join(err, rows.Err(), rows.Close()); err != nil {
+		return err
+	}
+	if !slices.Contains(columns, "kept") {
 		if err := w.exec(`ALTER TABLE alerts ADD COLUMN kept BIGINT NOT NULL DEFAULT 0; UPDATE alerts SET kept=at`); err != nil {
 			return err
 		}

@@ -12,7 +12,6 @@ import (
 // (their due is 0, so that a clock that was set back keeps none waiting), sent ones when their time has come.
 
 const (
-	selectSeq = `SELECT COALESCE(MAX(seq), 0) FROM outbox WHERE state IN ('pending', 'sent')`
 	selectDue = `SELECT event_id, body, attempts, created FROM outbox
   WHERE destination=$1 AND state IN ('pending', 'sent') AND due<=$2 ORDER BY due, seq LIMIT $3`
 	markSent = `UPDATE outbox SET state='sent', attempts=attempts+1, sent=$3, due=$4
@@ -75,7 +74,7 @@ func (o Outbox) GiveUp(ctx context.Context, before time.Time, most int) (late, o
 	if _, err = o.store.find(ctx, "the outbox", []any{&oldest}, selectOldest, string(o.to)); err != nil || !full && (oldest == 0 || oldest >= millis(before)) {
 		return 0, 0, err
 	}
-	err = o.store.writeRoutine(ctx, func(w *transaction) error {
+	err = o.store.write(ctx, func(w *transaction) error {
 		lost, err := w.changed(giveUp+`created<$3`, string(o.to), string(event.LossLate), millis(before))
 		if late = int(lost); err != nil || !full {
 			return err
@@ -93,7 +92,7 @@ func (o Outbox) MarkLost(ctx context.Context, id string, loss event.Loss) error 
 }
 
 func (o Outbox) mark(ctx context.Context, ids []string, query string, args ...any) error {
-	return o.store.writeRoutine(ctx, func(w *transaction) error {
+	return o.store.write(ctx, func(w *transaction) error {
 		for _, id := range ids {
 			if err := w.exec(query, append([]any{id, string(o.to)}, args...)...); err != nil {
 				return fmt.Errorf("mark event %s: %w", id, err)

@@ -179,17 +179,12 @@ const selectPlanState = `SELECT
 
 // PlanState tells how a cluster stands with an action. Used counts the plans that began since a time.
 func (s *Store) PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (PlanState, error) {
-	type question struct {
-		cluster string
-		action  escalation.Action
-	}
-	return remembered(&s.answers, question{cluster, action}, since, func() (state PlanState, lasts bool, err error) {
-		var running, waiting int
-		_, err = s.find(ctx, "how plans of "+cluster+" stand", []any{&running, &state.Used, (*unixMillis)(&state.Closed), (*unixMillis)(&state.Began), &waiting},
-			selectPlanState, cluster, action.String(), millis(since))
-		state.Running, state.Waiting = running > 0, waiting > 0
-		return state, state.Used == 0, err
-	})
+	var state PlanState
+	var running, waiting int
+	fields := []any{&running, &state.Used, (*unixMillis)(&state.Closed), (*unixMillis)(&state.Began), &waiting}
+	_, err := s.find(ctx, "how plans of "+cluster+" stand", fields, selectPlanState, cluster, action.String(), millis(since))
+	state.Running, state.Waiting = running > 0, waiting > 0
+	return state, err
 }
 
 // Ordered tells how a response stands, by the id of its plan: also one that a person has ordered, and that has none

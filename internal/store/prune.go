@@ -55,12 +55,3 @@ func (s *Store) Prune(ctx context.Context, table string, before time.Time) (rows
 	}
 	return 0, fmt.Errorf("forget old rows: %q is none of the tables that forget", table)
 }
-
-// Size is how many bytes of the database are in use. Deleted rows leave room that is used again; the file itself does
-// not shrink.
-func (s *Store) Size(ctx context.Context) (int64, error) {
-	var size int64
-	_, err := s.find(ctx, "the size of the store", []any{&size}, `SELECT (c.page_count - f.freelist_count) * s.page_size
-  FROM pragma_page_count() AS c, pragma_freelist_count() AS f, pragma_page_size() AS s`)
-	return size, err
-}

@@ -11,13 +11,17 @@ import (
 	"custom-vault/internal/domain/escalation"
 )
 
-// query asks the reader. A prepared query is not broken off when ctx ends: it takes microseconds, and to watch ctx
-// would take two goroutines.
+// query runs a query on the reader. Each text is prepared once: compiling takes longer than most queries do.
 func (s *Store) query(ctx context.Context, query string, args []any) (*sql.Rows, error) {
-	if prepared := s.reads[query]; prepared != nil && ctx.Err() == nil {
-		return prepared.QueryContext(context.WithoutCancel(ctx), args...)
+	statement, ok := s.statements.Load(query)
+	if !ok {
+		prepared, err := s.reader.PrepareContext(ctx, query)
+		if err != nil {
+			return nil, err
+		}
+		statement, _ = s.statements.LoadOrStore(query, prepared) // the pool closes the loser of a race, too
 	}
-	return s.reader.QueryContext(ctx, query, args...)
+	return statement.(*sql.Stmt).QueryContext(ctx, args...)
 }
 
 // list reads rows. fields says where the columns of a row go, and what names the rows in an error.
@@ -64,7 +68,7 @@ func (s *Store) find(ctx context.Context, what string, fields []any, query strin
 }
 
 func (s *Store) unread(what string, err error) error {
-	return fmt.Errorf("read %s: %w", what, s.explain(err))
+	return fmt.Errorf("read %s: %w", what, s.engine.Explain(err))
 }
 
 // unixMillis is a time that a column holds as Unix milliseconds; 0 is the zero time.

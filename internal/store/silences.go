@@ -57,13 +57,6 @@ const selectSilences = `SELECT detail FROM silences WHERE until>$1 ORDER BY unti
 
 // Silences gives those that are not over, the first to end first.
 func (s *Store) Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error) {
-	return remembered(&s.answers, selectSilences, now, func() ([]escalation.Silence, bool, error) {
-		all, err := s.readSilences(ctx, now)
-		return all, len(all) == 0, err
-	})
-}
-
-func (s *Store) readSilences(ctx context.Context, now time.Time) ([]escalation.Silence, error) {
 	details, err := list(ctx, s, "silences", func(detail *string) []any { return []any{detail} },
 		selectSilences, millis(now))
 	all := make([]escalation.Silence, len(details))

@@ -1,154 +1,67 @@
-// Package store is the daemon's state: one SQLite database (WAL, synchronous FULL) in a folder that one process owns at
-// a time. It must never decide anything: what a row means is its consumer's affair, and each consumer declares the few
-// methods that it needs.
+// Package store is the daemon's state, in SQL that SQLite and PostgreSQL both understand. What differs between databases
+// is behind Engine; package sqlite opens a store, and package storetest is the suite for every engine.
+//
+// The store caches no data, so every answer is the database's. It never decides anything: each consumer declares the few
+// methods that it needs, and knows what a row means.
 package store
 
 import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
-	"maps"
-	"math"
-	"net/url"
-	"os"
-	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
-
-	"modernc.org/sqlite" // and the driver called "sqlite"
 
 	"custom-vault/internal/domain/event"
 )
 
-// Store is the open database.
-type Store struct {
-	writing    sync.Mutex // of writer: SQLite has one writer, and waiting for it in Go is fairer than in SQLite
-	writer     *sql.Conn
-	writerPool *sql.DB // has no other connection
-	reader     *sql.DB
-	path       string
-	files      []openedFile
-	locks      []*os.File
-
-	answers  answers
-	recent   recent
-	writes   atomic.Int64
-	routes   atomic.Pointer[[]event.Route]
-	prepared map[string]*sql.Stmt // of writer, by their text: what is run for every alert
-	reads    map[string]*sql.Stmt // of reader, likewise
-	seq      int64                // of the last event put into the outbox; whoever holds the writer's connection owns it
+// Engine is an open database. Its methods are safe for concurrent use.
+type Engine interface {
+	// Name identifies the database in messages, such as by its path.
+	Name() string
+	// Pools returns the connections for transactions and those for queries; they may be the same. Transactions of the
+	// writer must be serializable, and durable when Commit returns.
+	Pools() (writer, reader *sql.DB)
+	// Check fails if a write would be lost although the database reports success. The store calls it before each one.
+	Check() error
+	// Explain adds to an error of the driver what the operator can do. It returns other errors unchanged.
+	Explain(err error) error
+	// Size returns how many bytes of the database are in use.
+	Size(ctx context.Context) (int64, error)
+	// Close closes the pools, and releases all else that the engine holds.
+	Close() error
 }
 
-// Open takes the folder's lock and opens the database, which it makes if need be. The folder must be there, and nobody
-// else's.
-func Open(ctx context.Context, dir string) (*Store, error) {
-	if err := CheckDir(dir); err != nil {
-		return nil, err
+// Store is the open database. It is safe for concurrent use.
+type Store struct {
+	engine         Engine
+	writer, reader *sql.DB
+	statements     sync.Map // query text → *sql.Stmt of reader
+	routes         atomic.Pointer[[]event.Route]
+}
+
+// New migrates the engine's database to the newest schema. The store owns the engine, and closes it also if New fails.
+func New(ctx context.Context, engine Engine) (*Store, error) {
+	s := &Store{engine: engine}
+	s.writer, s.reader = engine.Pools()
+	all, err := steps()
+	if err == nil {
+		err = s.migrate(ctx, all)
 	}
-	held, err := takeLocks(ctx, dir)
 	if err != nil {
-		return nil, err
-	}
-	s := &Store{path: filepath.Join(dir, "state.db"), locks: held, recent: recent{size: generationSize}}
-	if err := s.open(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("open the store: %w", s.explain(err)), s.Close())
+		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
-func (s *Store) open(ctx context.Context) (err error) {
-	// As SQLite of every Linux distribution does: the same durability, without waiting for timestamps.
-	if _, err = sqlite.Fdatasync(true); err != nil {
-		return err
-	}
-	if s.writerPool, err = connect(s.path, "rwc", 1, writerCache); err != nil {
-		return err
-	}
-	if s.writer, err = s.writerPool.Conn(context.WithoutCancel(ctx)); err != nil {
-		return err
-	}
-	if s.reader, err = connect(s.path, "rw", 4, readerCache); err != nil {
-		return err
-	}
-	all, err := steps()
+// Size returns how many bytes of the database are in use.
+func (s *Store) Size(ctx context.Context) (int64, error) {
+	size, err := s.engine.Size(ctx)
 	if err != nil {
-		return err
+		return 0, s.unread("the size of the store", err)
 	}
-	if err = s.migrate(ctx, all); err != nil {
-		return err
-	}
-	if err = s.remember(); err != nil {
-		return err
-	}
-	if err = s.reader.QueryRowContext(ctx, selectSeq).Scan(&s.seq); err != nil {
-		return err
-	}
-	if s.reader.QueryRowContext(ctx, selectLatest).Scan(&s.recent.after) != nil {
-		s.recent.after = math.MaxInt64 // Known asks the database then, and reports what is wrong with it
-	}
-	s.prepared, err = prepare(context.WithoutCancel(ctx), s.writer.PrepareContext, beginWrite, commitWrite,
-		insertAlert, insertEvent, insertIntent, upsertIncident, upsertBookmark, upsertWait, deleteWait, upsertMemory, markSeen, markSent, markUnsent, markArrived, countWrite, selectThread, upsertThread,
-		selectEntryID, selectSize, selectHashes, insertEntry)
-	if err != nil {
-		return err
-	}
-	s.reads, err = prepare(ctx, s.reader.PrepareContext, selectKnown, selectLastIncident, selectPlanState, selectSilences, selectDue, selectThread)
-	return err
+	return size, nil
 }
 
-// prepare has SQLite compile queries once: that takes longer than to run them. Beside an error it returns those that
-// the caller has to close.
-func prepare(ctx context.Context, compile func(context.Context, string) (*sql.Stmt, error), queries ...string) (map[string]*sql.Stmt, error) {
-	prepared := make(map[string]*sql.Stmt, len(queries))
-	for _, query := range queries {
-		statement, err := compile(ctx, query)
-		if err != nil {
-			return prepared, err
-		}
-		prepared[query] = statement
-	}
-	return prepared, nil
-}
-
-// Most that SQLite's page cache of each connection holds, in KiB. Readers look up keys, which are hashes and hit no
-// page twice but the upper ones; the kernel holds the rest, and a page is not in memory five times.
-const (
-	writerCache = 2000
-	readerCache = 500
-)
-
-// connect opens the database. Only in mode rwc it makes one where none is.
-func connect(path, mode string, connections, cache int) (*sql.DB, error) {
-	query := url.Values{
-		"mode":    {mode},
-		"_pragma": {"busy_timeout(5000)", "journal_mode(WAL)", "synchronous(FULL)", fmt.Sprintf("cache_size(-%d)", cache)},
-	}
-	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: path}).EscapedPath()+"?"+query.Encode())
-	if err != nil {
-		return nil, err
-	}
-	db.SetMaxOpenConns(connections)
-	db.SetMaxIdleConns(connections)
-	return db, nil
-}
-
-// Close closes the database and gives the lock back.
-func (s *Store) Close() error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
-	var errs []error
-	for _, statement := range slices.AppendSeq(slices.Collect(maps.Values(s.prepared)), maps.Values(s.reads)) {
-		errs = append(errs, statement.Close())
-	}
-	if s.writer != nil {
-		_ = s.writer.Close() // this only gives it back to its pool
-	}
-	for _, db := range []*sql.DB{s.reader, s.writerPool} {
-		if db != nil {
-			errs = append(errs, db.Close())
-		}
-	}
-	return errors.Join(append(errs, closeAll(s.locks))...)
-}
+// Close closes the engine, and with it all prepared statements.
+func (s *Store) Close() error { return s.engine.Close() }

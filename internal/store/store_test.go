@@ -2,41 +2,41 @@ package store
 
 import (
 	"context"
-	"crypto/sha256"
+	"database/sql"
 	"errors"
+	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/google/go-cmp/cmp"
+	_ "modernc.org/sqlite"
 
-	"custom-vault/internal/domain/alert"
-	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/domain/event"
-	"custom-vault/internal/domain/incident"
-	"custom-vault/internal/respond/approval"
-	"custom-vault/internal/respond/response"
-	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/notify/publish"
+	"custom-vault/internal/respond/ledger"
 )
 
-var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
+// Tests of behaviour are in package storetest. These need the texts of queries, or the steps of the schema.
 
-// folder is one that a store may be in.
-func folder(t testing.TB) string {
+var _ publish.Outbox = Outbox{}
+
+// bare is an engine with nothing but a database in memory.
+type bare struct{ *sql.DB }
+
+func (bare) Name() string                        { return "memory" }
+func (b bare) Pools() (writer, reader *sql.DB)   { return b.DB, b.DB }
+func (bare) Check() error                        { return nil }
+func (bare) Explain(err error) error             { return err }
+func (bare) Size(context.Context) (int64, error) { return 0, errors.ErrUnsupported }
+
+func openBare(t *testing.T) *Store {
 	t.Helper()
-	dir := filepath.Join(t.TempDir(), "state")
-	if err := os.Mkdir(dir, 0o700); err != nil {
+	db, err := sql.Open("sqlite", ":memory:")
+	if err != nil {
 		t.Fatal(err)
 	}
-	return dir
-}
-
-func openIn(t testing.TB, dir string) *Store {
-	t.Helper()
-	s, err := Open(t.Context(), dir)
+	db.SetMaxOpenConns(1) // each connection would have a database of its own
+	s, err := New(t.Context(), bare{db})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,383 +44,95 @@ func openIn(t testing.TB, dir string) *Store {
 	return s
 }
 
-func keyOf(text string) alert.Key { return sha256.Sum256([]byte(text)) }
-
-// parts is how many parts commitOf has.
-const parts = 7
-
-// commitOf is a commit with one of everything, all of it named after id.
-func commitOf(id string) Commit {
-	return Commit{
-		At:        now,
-		Bookmarks: map[string]string{"alerts": "mark-" + id},
-		Alerts:    []Alert{{Key: keyOf(id), AlertID: id, At: now, Source: "alerts", Outcome: "decided", Incident: "inc-" + id}},
-		Incidents: []incident.Incident{{ID: "inc-" + id, Cluster: "prod", Subject: "entity:" + id, Opened: now, Last: now, Alerts: 1, Highest: escalation.Watch}},
-		Events:    []event.Message{{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte(`{"id":"` + id + `"}`)}},
-		Intents:   []response.Intent{{ID: "int-" + id, Cluster: "cluster-" + id, Action: escalation.Seal, Severity: 14, Created: now, Detail: "{}"}},
-		Approvals: []approval.Approval{{
-			ID: "apr-" + id, Proposal: response.Proposal{Cluster: "cluster-" + id, Action: escalation.Seal, AlertKey: keyOf(id).String()},
-			State: approval.Denied, Asked: now, Deadline: now, Ended: now,
-		}},
-		Suspects:  []Suspect{{Key: keyOf("suspect-" + id), Until: now, Alert: "{}"}},
-		Memories:  []Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
-		Offspring: []revoke.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
-	}
-}
-
-// kept tells which parts of commitOf(id) are in the store.
-func kept(t *testing.T, s *Store, id string) []string {
+func column(t *testing.T, s *Store, query string) []string {
 	t.Helper()
-	ctx := t.Context()
-	var there []string
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	mark, _, err := s.Bookmark(ctx, "alerts")
-	must(err)
-	if mark == "mark-"+id {
-		there = append(there, "bookmark")
-	}
-	known, err := s.Known(ctx, undated(keyOf(id)))
-	must(err)
-	if known[keyOf(id)] {
-		there = append(there, "alert")
-	}
-	last, err := s.LastIncident(ctx, "prod", "entity:"+id)
-	must(err)
-	if last != nil {
-		there = append(there, "incident")
-	}
-	for part, query := range map[string]string{
-		"event": `SELECT COUNT(*) FROM outbox WHERE event_id='event-` + id + `'`, "intent": `SELECT COUNT(*) FROM intents WHERE id='int-` + id + `'`,
-		"approval": `SELECT COUNT(*) FROM approvals WHERE id='apr-` + id + `'`,
-		"suspect":  `SELECT COUNT(*) FROM suspects WHERE key=x'` + keyOf("suspect-"+id).String() + `'`,
-	} {
-		var n int
-		must(s.reader.QueryRowContext(ctx, query).Scan(&n))
-		if n > 0 {
-			there = append(there, part)
-		}
-	}
-	return there
-}
-
-func TestACommitIsThereWhole(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	if err := s.Commit(t.Context(), commitOf("a")); err != nil {
-		t.Fatal(err)
-	}
-	if got := kept(t, s, "a"); len(got) != parts {
-		t.Errorf("kept %v", got)
-	}
-	if other, err := s.LastIncident(t.Context(), "staging", "entity:a"); err != nil || other != nil {
-		t.Errorf("incident of another cluster: %+v, %v", other, err)
-	}
-}
-
-// Whichever row fails, nothing of its commit stays, and the same commit succeeds once the fault is gone.
-func TestACommitThatFailsLeavesNothing(t *testing.T) {
-	t.Parallel()
-	for _, table := range []string{"alerts", "incidents", "outbox", "intents", "approvals", "suspects", "bookmarks"} {
-		t.Run(table, func(t *testing.T) {
-			t.Parallel()
-			s := openIn(t, folder(t))
-			ctx := t.Context()
-			refuse := `CREATE TRIGGER refuse BEFORE INSERT ON ` + table + ` BEGIN SELECT RAISE(ABORT, 'refused by the test'); END`
-			if _, err := s.writer.ExecContext(ctx, refuse); err != nil {
-				t.Fatal(err)
-			}
-			err := s.Commit(ctx, commitOf("a"))
-			if err == nil || !strings.Contains(err.Error(), "refused by the test") {
-				t.Fatalf("error %v", err)
-			}
-			if got := kept(t, s, "a"); got != nil {
-				t.Errorf("kept %v", got)
-			}
-			if _, err := s.writer.ExecContext(ctx, `DROP TRIGGER refuse`); err != nil {
-				t.Fatal(err)
-			}
-			if err := s.Commit(ctx, commitOf("a")); err != nil {
-				t.Fatal(err)
-			}
-			if got := kept(t, s, "a"); len(got) != parts {
-				t.Errorf("kept in the end %v", got)
-			}
-		})
-	}
-}
-
-// A batch in doubt is committed again: what is there already stays as it is, down to an event that was sent and an
-// intent that was planned.
-func TestTheSameCommitAgainChangesNothing(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	ctx := t.Context()
-	if err := s.Commit(ctx, commitOf("a")); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Outbox(event.Analysisd).MarkSent(ctx, []string{"event-a"}, now, now.Add(time.Minute)); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.DropIntent(ctx, "int-a", "test", now); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Commit(ctx, commitOf("a")); err != nil {
-		t.Fatal(err)
-	}
-	if due, err := s.Outbox(event.Analysisd).Due(ctx, now, 10); err != nil || len(due) != 0 {
-		t.Errorf("due again: %v, %v", due, err)
-	}
-	if intent, ok, err := s.NextIntent(ctx, response.SealsOf("prod")); err != nil || ok {
-		t.Errorf("waits again: %+v, %v", intent, err)
-	}
-}
-
-// Two processes may both find that a line is new. The first one to keep it has decided about it.
-func TestAnAlertThatSomebodyHasTakenLeadsToNothingMore(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	ctx := t.Context()
-	if err := s.Commit(ctx, Commit{At: now, Alerts: []Alert{{Key: keyOf("a"), Decision: "first"}}}); err != nil {
-		t.Fatal(err)
-	}
-	late := Commit{
-		At: now, Bookmarks: map[string]string{"alerts": "behind both"},
-		Alerts:   []Alert{{Key: keyOf("a"), Decision: "second"}, {Key: keyOf("b")}},
-		Events:   []event.Message{{Destination: event.Analysisd, EventID: "of a", Alert: keyOf("a"), Body: []byte("{}")}, {Destination: event.Analysisd, EventID: "of-b", Alert: keyOf("b"), Body: []byte("{}")}, {Destination: event.Analysisd, EventID: "of-none", Body: []byte("{}")}},
-		Intents:  []response.Intent{{ID: "of a", Alert: keyOf("a"), Cluster: "prod", Action: escalation.Seal}, {ID: "of-b", Alert: keyOf("b"), Cluster: "staging", Action: escalation.Seal}},
-		Suspects: []Suspect{{Key: keyOf("a")}, {Key: keyOf("b")}},
-	}
-	for range 2 { // the second time nothing is new
-		if err := s.Commit(ctx, late); err != nil {
-			t.Fatal(err)
-		}
-		if got := ask(t, s.reader, `SELECT decision FROM alerts ORDER BY decision`); !slices.Equal(got, []string{"", "first"}) {
-			t.Errorf("decisions %q", got)
-		}
-		if got := dueIDs(t, s, now, 10); got != "of-b of-none" {
-			t.Errorf("events %s", got)
-		}
-		if lanes, err := s.Lanes(ctx); err != nil || !slices.Equal(lanes, []response.Lane{response.SealsOf("staging")}) {
-			t.Errorf("intents for %v, %v", lanes, err)
-		}
-		if waiting, err := s.Suspects(ctx); err != nil || len(waiting) != 1 {
-			t.Errorf("suspects %v, %v", waiting, err)
-		}
-	}
-}
-
-// Whichever copy of an incident is kept last, the row knows what each of them knew.
-func TestAStaleCopyTakesNothingFromAnIncident(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	for low := escalation.Record; low <= escalation.Seal; low++ {
-		for high := low; high <= escalation.Seal; high++ {
-			id := low.String() + " " + high.String()
-			stale := incident.Incident{ID: id, Cluster: "prod", Subject: id, Name: "?", Opened: now, Last: now, Alerts: 1, Highest: low, Rule: "low"}
-			grown := incident.Incident{ID: id, Cluster: "prod", Subject: id, Name: "bob", Opened: now, Last: now.Add(time.Minute), Alerts: 3, Highest: high, Rule: "high"}
-			if low == high {
-				grown.Rule = stale.Rule
-			}
-			for _, order := range [][]incident.Incident{{stale, grown}, {grown, stale}} {
-				if _, err := s.writer.ExecContext(t.Context(), `DELETE FROM incidents`); err != nil {
-					t.Fatal(err)
-				}
-				for _, copied := range order {
-					if err := s.Commit(t.Context(), Commit{Incidents: []incident.Incident{copied}}); err != nil {
-						t.Fatal(err)
-					}
-				}
-				got, err := s.LastIncident(t.Context(), "prod", id)
-				if diff := cmp.Diff(&grown, got); diff != "" || err != nil {
-					t.Errorf("%s: %v\n%s", id, err, diff)
-				}
-			}
-		}
-	}
-}
-
-func TestAnEndedContextCommitsNothing(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := s.Commit(ctx, commitOf("a")); !errors.Is(err, context.Canceled) {
-		t.Errorf("error %v", err)
-	}
-	if got := kept(t, s, "a"); got != nil {
-		t.Errorf("kept %v", got)
-	}
-}
-
-func TestKnownTellsHandledAlertsHoweverManyAreAsked(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	var keys []alert.Key
-	var c Commit
-	for i := range 3*knownAtOnce + 1 {
-		key := keyOf(string(rune('a' + i)))
-		keys = append(keys, key)
-		if i%2 == 0 {
-			c.Alerts = append(c.Alerts, Alert{Key: key})
-		}
-	}
-	if err := s.Commit(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
-	for n := range len(keys) + 1 {
-		known, err := s.Known(t.Context(), undated(keys[:n]...))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if want := (n + 1) / 2; len(known) != want {
-			t.Fatalf("of %d keys %d are known, want %d", n, len(known), want)
-		}
-		for i, key := range keys[:n] {
-			if known[key] != (i%2 == 0) {
-				t.Fatalf("key %d of %d: known %t", i, n, known[key])
-			}
-		}
-	}
-}
-
-func TestBookmarksAreOnePerSource(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	ctx := t.Context()
-	if mark, ok, err := s.Bookmark(ctx, "alerts"); mark != "" || ok || err != nil {
-		t.Errorf("before the first: %q, %t, %v", mark, ok, err)
-	}
-	for _, c := range []Commit{
-		{Bookmarks: map[string]string{"alerts": "1"}}, {Bookmarks: map[string]string{"journal": "j"}}, {Bookmarks: map[string]string{"alerts": "2"}},
-	} {
-		if err := s.Commit(ctx, c); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for source, want := range map[string]string{"alerts": "2", "journal": "j"} {
-		if mark, ok, err := s.Bookmark(ctx, source); mark != want || !ok || err != nil {
-			t.Errorf("%s: %q, %t, %v", source, mark, ok, err)
-		}
-	}
-}
-
-func TestAnIncidentIsUpdatedAndTheLatestOneReturned(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	old := incident.Incident{ID: "inc-1", Cluster: "prod", Subject: "entity:bob", Name: "bob", Opened: now, Last: now, Alerts: 1, Highest: escalation.Watch, Rule: "notable"}
-	grown := old
-	grown.Last, grown.Alerts, grown.Highest, grown.Rule = now.Add(time.Minute), 2, escalation.Seal, "article-exfiltration"
-	later := old
-	later.ID, later.Opened, later.Last = "inc-2", now.Add(3*time.Hour), now.Add(3*time.Hour)
-	for _, n := range []incident.Incident{old, later, grown} {
-		if err := s.Commit(t.Context(), Commit{Incidents: []incident.Incident{n}}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	got, err := s.LastIncident(t.Context(), "prod", "entity:bob")
+	all, err := list(t.Context(), s, "a column", func(text *string) []any { return []any{text} }, query)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(&later, got); diff != "" {
-		t.Error(diff)
-	}
-	if _, err := s.writer.ExecContext(t.Context(), `DELETE FROM incidents WHERE id='inc-2'`); err != nil {
-		t.Fatal(err)
-	}
-	if got, err = s.LastIncident(t.Context(), "prod", "entity:bob"); err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(&grown, got); diff != "" {
-		t.Error(diff)
+	return all
+}
+
+func TestAnEntryIsNotKeptWithoutWhatItTells(t *testing.T) {
+	t.Parallel()
+	s := openBare(t)
+	failed := errors.New("failed")
+	err := s.write(t.Context(), func(w *transaction) error {
+		return errors.Join(w.record(ledger.Entry{Kind: ledger.Closed, Incident: "inc-a"}), failed)
+	})
+	if !errors.Is(err, failed) || len(column(t, s, `SELECT kind FROM ledger`)) > 0 {
+		t.Errorf("%v; the ledger has %q", err, column(t, s, `SELECT kind FROM ledger`))
 	}
 }
 
-func TestOneProcessOwnsTheStore(t *testing.T) {
+// A ledger is kept for years, and no entry may take longer for that.
+func TestWritingAnEntryReadsNoWholeTable(t *testing.T) {
 	t.Parallel()
-	dir := folder(t)
-	first := openIn(t, dir)
-	second, err := Open(t.Context(), dir)
-	if !errors.Is(err, ErrLocked) || second != nil {
-		t.Fatalf("a second opening: %v", err)
+	s := openBare(t)
+	for _, query := range []string{selectEntryID, selectSize, selectHashes, selectEntries + `WHERE kind IN ($1) ORDER BY seq DESC LIMIT 1`} {
+		rows, err := s.reader.QueryContext(context.Background(), `EXPLAIN QUERY PLAN `+query, 1)
+		steps, err := scanned(rows, err, func(step *string) []any { var id, parent, unused int; return []any{&id, &parent, &unused, step} })
+		if err != nil || strings.Contains(strings.Join(steps, "; "), "SCAN") {
+			t.Errorf("%s: %s, %v", query, steps, err)
+		}
 	}
-	if !strings.Contains(err.Error(), "enrich serve") {
-		t.Errorf("the error does not say who may hold it: %v", err)
-	}
-	if err := first.Close(); err != nil {
-		t.Fatal(err)
-	}
-	openIn(t, dir)
 }
 
-func TestTheFolderMustBeOurs(t *testing.T) {
+// However many events there are, those that wait are found without scanning the others, and the next ones without
+// sorting.
+func TestWhatWaitsIsFoundByTheIndex(t *testing.T) {
 	t.Parallel()
-	file := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(file, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for _, mode := range []os.FileMode{0o755, 0o750, 0o701, 0o770} {
-		dir := folder(t)
-		if err := os.Chmod(dir, mode); err != nil {
+	s := openBare(t)
+	for query, args := range map[string][]any{selectDue: {"analysisd", 1, 1}, countOnTheWay: nil} {
+		plan, err := list(t.Context(), s, "the plan", func(detail *string) []any { return []any{new(int), new(int), new(int), detail} }, `EXPLAIN QUERY PLAN `+query, args...)
+		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Open(t.Context(), dir); err == nil || !strings.Contains(err.Error(), "chmod 0700") {
-			t.Errorf("mode %04o: %v", mode, err)
-		}
-	}
-	for name, dir := range map[string]string{"missing": filepath.Join(t.TempDir(), "none"), "a file": file} {
-		if _, err := Open(t.Context(), dir); err == nil || !strings.Contains(err.Error(), "store folder") {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
-	// Root can open every folder, and would leave files behind that the daemon cannot.
-	if err := checkOwner("dir", 998, 0); err == nil || !strings.Contains(err.Error(), "sudo -u") {
-		t.Errorf("root in the daemon's folder: %v", err)
-	}
-	if err := checkOwner("dir", 998, 998); err != nil {
-		t.Error(err)
-	}
-}
-
-func TestEveryConnectionIsDurable(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	for pragma, want := range map[string]string{"journal_mode": "wal", "synchronous": "2"} {
-		var got string
-		if err := s.writer.QueryRowContext(t.Context(), "PRAGMA "+pragma).Scan(&got); err != nil || got != want {
-			t.Errorf("%s = %q, %v; want %q", pragma, got, err, want)
+		if !slices.ContainsFunc(plan, func(step string) bool { return strings.Contains(step, "outbox_due") }) ||
+			slices.ContainsFunc(plan, func(step string) bool { return strings.Contains(step, "TEMP B-TREE") }) {
+			t.Errorf("%s: plan %q", query, plan)
 		}
 	}
 }
 
-func TestSuspectsWaitUntilTheyAreSettled(t *testing.T) {
+// Whoever adds a step to the schema keeps a database of the one before it.
+func TestEachSchemaHasItsDatabase(t *testing.T) {
 	t.Parallel()
-	dir := folder(t)
-	s := openIn(t, dir)
-	later := Suspect{Key: keyOf("later"), Until: now.Add(time.Minute), Alert: `{"ID":"2"}`}
-	first := Suspect{Key: keyOf("first"), Until: now, Alert: `{"ID":"1"}`}
-	for _, c := range []Commit{{Suspects: []Suspect{later, first}}, {Suspects: []Suspect{first}}} { // one comes again
-		if err := s.Commit(t.Context(), c); err != nil {
+	known, err := steps()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for version := 1; version < len(known); version++ {
+		if _, err := os.Stat(fmt.Sprintf("testdata/schema-%d.db.gz", version)); err != nil {
+			t.Errorf("%v: go doc ./test/storefixture says how it is made", err)
+		}
+	}
+}
+
+// A step runs once. One that fails leaves the schema before it, and is done when it can be.
+func TestAStepIsDoneOnceAndWhole(t *testing.T) {
+	t.Parallel()
+	s := openBare(t)
+	ctx := t.Context()
+	known, err := steps()
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := `CREATE TABLE later (n BIGINT NOT NULL); INSERT INTO later (n) VALUES (1)`
+	broken := `INSERT INTO later (n) VALUES (2); INSERT INTO nowhere (n) VALUES (3)`
+	if err := s.migrate(ctx, append(slices.Clip(known), first, broken)); err == nil || !strings.Contains(err.Error(), "nowhere") {
+		t.Fatalf("error %v", err)
+	}
+	if got := column(t, s, `SELECT n FROM later`); !slices.Equal(got, []string{"1"}) {
+		t.Errorf("after a step that failed: %v", got)
+	}
+	mended := `INSERT INTO later (n) VALUES (4)`
+	for range 2 {
+		if err := s.migrate(ctx, append(slices.Clip(known), first, mended)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
-	s = openIn(t, dir)
-	for _, want := range [][]Suspect{{first, later}, {later}, nil} {
-		got, err := s.Suspects(t.Context())
-		if diff := cmp.Diff(want, got); diff != "" || err != nil {
-			t.Errorf("%v\n%s", err, diff)
-		}
-		if len(want) > 0 {
-			if err := s.Commit(t.Context(), Commit{Settled: []alert.Key{want[0].Key}}); err != nil {
-				t.Fatal(err)
-			}
-		}
+	if got := column(t, s, `SELECT n FROM later ORDER BY n`); !slices.Equal(got, []string{"1", "4"}) {
+		t.Errorf("after the steps: %v", got)
 	}
 }

@@ -10,113 +10,107 @@ import (
 	"custom-vault/internal/domain/alert"
 )
 
-// transaction is one write under way.
+// transaction is a sql.Tx with the state that its statements share.
 type transaction struct {
-	s   *Store
-	ctx context.Context // never ends: see write
-	// failed is the first error of a statement. SQLite may have rolled back by itself then, as on a full disk, and
-	// would commit each further statement alone. So none is run.
+	s        *Store
+	tx       *sql.Tx
+	ctx      context.Context      // is never cancelled: see write
+	prepared map[string]*sql.Stmt // by query text; sql.Tx closes them
+	// failed is the first error of a statement, after which exec runs no other. On a full disk SQLite rolls back by
+	// itself, and would commit each further statement alone.
 	failed error
 
-	before map[alert.Key]bool // alerts of this commit that were handled already
+	seq    int64              // of the last event that this transaction has queued
+	before map[alert.Key]bool // alerts of this commit that were stored already
 }
 
-// write runs f in one transaction, which is on the disk when write returns nil, and of which nothing is there
-// otherwise. A transaction that has begun is not broken off when ctx ends: it is a matter of milliseconds, and a commit
-// that was interrupted would leave its caller in doubt.
+// write runs f in one transaction, which is durable when write returns nil and leaves nothing otherwise. ctx cannot
+// cancel a transaction that has begun: it takes milliseconds, and an interrupted commit would have no known outcome.
 func (s *Store) write(ctx context.Context, f func(*transaction) error) error {
-	defer s.answers.suspend()()
-	return s.writeRoutine(ctx, f)
+	return s.transact(ctx, func(w *transaction) error {
+		if err := f(w); err != nil {
+			return err
+		}
+		return w.exec(countWrite)
+	})
 }
 
-// writeRoutine is write for a transaction that changes no intent, plan or silence.
-func (s *Store) writeRoutine(ctx context.Context, f func(*transaction) error) error {
-	if err := errors.Join(ctx.Err(), s.inPlace()); err != nil {
+// transact is write without the count in table history, which a migration may have yet to create.
+func (s *Store) transact(ctx context.Context, f func(*transaction) error) error {
+	if err := errors.Join(ctx.Err(), s.engine.Check()); err != nil {
 		return err
 	}
-	s.writing.Lock()
-	defer s.writing.Unlock()
-	// No done channel: the driver would start a goroutine for each statement to watch it.
-	w := &transaction{s: s, ctx: context.WithoutCancel(ctx), before: make(map[alert.Key]bool)}
-	if err := w.whole(f); err != nil {
-		_, _ = s.writer.ExecContext(w.ctx, rollbackWrite) // it fails where SQLite has rolled back by itself
-		return err
-	}
-	s.writes.Add(1)
-	return nil
-}
-
-// These stand in place of sql.Tx, which wakes another thread twice for each transaction.
-const (
-	beginWrite    = `BEGIN IMMEDIATE`
-	commitWrite   = `COMMIT`
-	rollbackWrite = `ROLLBACK`
-)
-
-// whole runs f between begin and commit.
-func (w *transaction) whole(f func(*transaction) error) error {
-	if err := w.exec(beginWrite); err != nil {
-		return fmt.Errorf("begin: %w", w.s.explain(err))
-	}
-	err := f(w)
-	if _, counted := w.s.prepared[countWrite]; err == nil && counted { // not before the schema is there
-		err = w.exec(countWrite)
-	}
+	ctx = context.WithoutCancel(ctx)
+	tx, err := s.writer.BeginTx(ctx, nil)
 	if err != nil {
-		return w.s.explain(err)
+		return fmt.Errorf("begin: %w", s.engine.Explain(err))
 	}
-	if err := w.exec(commitWrite); err != nil {
-		return fmt.Errorf("commit: %w", w.s.explain(err))
+	defer func() { _ = tx.Rollback() }() // fails after Commit, and where the database has rolled back by itself
+	w := &transaction{s: s, tx: tx, ctx: ctx, prepared: make(map[string]*sql.Stmt), before: make(map[alert.Key]bool)}
+	if err := f(w); err != nil {
+		return s.engine.Explain(err)
+	}
+	if err := tx.Commit(); err != nil {
+		return fmt.Errorf("commit: %w", s.engine.Explain(err))
 	}
 	return nil
 }
 
-// exec runs a statement.
+// exec runs a statement. A text without arguments may have several.
 func (w *transaction) exec(query string, args ...any) error {
-	_, err := w.run(query, args)
+	_, err := w.changed(query, args...)
 	return err
 }
 
-// changed is exec with the number of rows that the statement changed.
+// changed is exec that returns the number of changed rows.
 func (w *transaction) changed(query string, args ...any) (int64, error) {
-	result, err := w.run(query, args)
-	if err != nil {
-		return 0, err
+	var result sql.Result
+	if w.failed == nil {
+		result, w.failed = w.run(query, args)
+	}
+	if w.failed != nil {
+		return 0, w.failed
 	}
 	return result.RowsAffected()
 }
 
-func (w *transaction) run(query string, args []any) (result sql.Result, err error) {
-	switch prepared := w.s.prepared[query]; {
-	case w.failed != nil:
-	case prepared != nil:
-		result, w.failed = prepared.ExecContext(w.ctx, args...)
-	default:
-		result, w.failed = w.s.writer.ExecContext(w.ctx, query, args...)
+// run prepares a statement once for each transaction: a commit runs the same one for hundreds of alerts.
+func (w *transaction) run(query string, args []any) (_ sql.Result, err error) {
+	if len(args) == 0 {
+		return w.tx.ExecContext(w.ctx, query)
 	}
-	return result, w.failed
+	statement := w.prepared[query]
+	if statement == nil {
+		if statement, err = w.tx.PrepareContext(w.ctx, query); err != nil {
+			return nil, err
+		}
+		w.prepared[query] = statement
+	}
+	return statement.ExecContext(w.ctx, args...)
 }
 
-// row asks for one row.
-func (w *transaction) row(query string, args ...any) (row *sql.Row) {
-	if prepared := w.s.prepared[query]; prepared != nil {
-		row = prepared.QueryRowContext(w.ctx, args...)
-	} else {
-		row = w.s.writer.QueryRowContext(w.ctx, query, args...)
-	}
+// row queries one row.
+func (w *transaction) row(query string, args ...any) *sql.Row {
+	row := w.tx.QueryRowContext(w.ctx, query, args...)
 	w.failed = cmp.Or(w.failed, row.Err())
 	return row
 }
 
-// rows asks for any number of rows.
+// rows queries any number of rows.
 func (w *transaction) rows(query string, args ...any) (*sql.Rows, error) {
-	rows, err := w.s.writer.QueryContext(w.ctx, query, args...)
+	rows, err := w.tx.QueryContext(w.ctx, query, args...)
 	w.failed = cmp.Or(w.failed, err)
 	return rows, err
 }
 
-// nextSeq gives the next place in the outbox. It does not go by the clock, which may be set back.
+// nextSeq returns the next position in the outbox: the number of the transaction, then 20 bits that count its events. It
+// depends neither on the clock nor on the process. An error fails the statement that uses the result.
 func (w *transaction) nextSeq() int64 {
-	w.s.seq++
-	return w.s.seq
+	if w.seq == 0 {
+		var writes int64
+		err := w.row(`SELECT writes FROM history`).Scan(&writes)
+		w.seq, w.failed = (writes+1)<<20, cmp.Or(w.failed, err)
+	}
+	w.seq++
+	return w.seq
 }

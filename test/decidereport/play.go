@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/sealwatch"
 )
@@ -55,7 +56,7 @@ func openStore(ctx context.Context, dir string) (*store.Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	return store.Open(ctx, dir)
+	return sqlite.Open(ctx, dir)
 }
 
 // play takes a story's alerts through the pipeline, one after the other.

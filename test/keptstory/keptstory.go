@@ -19,7 +19,7 @@ import (
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -43,7 +43,7 @@ func Keep(ctx context.Context, dir string, alerts []byte, sets ...string) error 
 	if err != nil {
 		return err
 	}
-	kept, err := store.Open(ctx, dir)
+	kept, err := sqlite.Open(ctx, dir)
 	if err != nil {
 		return err
 	}

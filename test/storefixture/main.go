@@ -13,7 +13,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 func main() {
@@ -34,7 +34,7 @@ func keep(ctx context.Context, file string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	s, err := store.Open(ctx, dir)
+	s, err := sqlite.Open(ctx, dir)
 	if err != nil {
 		return err
 	}

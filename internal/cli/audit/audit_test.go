@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -34,7 +35,7 @@ func newBook(t *testing.T) *book {
 		t.Fatal(err)
 	}
 	var err error
-	if b.store, err = store.Open(t.Context(), b.dir); err != nil {
+	if b.store, err = sqlite.Open(t.Context(), b.dir); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { b.store.Close() })
@@ -127,7 +128,7 @@ func (b *book) remake(from int64, change func(rows []ledger.Row) []ledger.Row) {
 
 func (b *book) look(f func(*store.Reader)) {
 	b.t.Helper()
-	r, err := store.OpenReader(b.dir)
+	r, err := sqlite.OpenReader(b.dir)
 	if err != nil {
 		b.t.Fatal(err)
 	}

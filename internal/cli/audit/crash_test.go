@@ -26,6 +26,7 @@ import (
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/sealwatch"
 )
 
@@ -65,7 +66,7 @@ func (v *vault) Words(string) map[string]sealwatch.Word { return nil }
 // sealClusters decides to seal the cluster, has it done, and unseals it, again and again.
 func sealClusters(dir string) error {
 	ctx := context.Background()
-	s, err := store.Open(ctx, filepath.Join(dir, "state"))
+	s, err := sqlite.Open(ctx, filepath.Join(dir, "state"))
 	if err != nil {
 		return err
 	}
@@ -134,11 +135,11 @@ func TestAKilledProcessLeavesASoundLedgerThatNamesWhatIsInDoubt(t *testing.T) {
 			steps = 1
 		}
 		killSealer(t, dir, steps)
-		kept, err := store.OpenReader(filepath.Join(dir, "state"))
+		kept, err := sqlite.OpenReader(filepath.Join(dir, "state"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		report, err := Verify(t.Context(), kept, nil, nil, store.InUse(filepath.Join(dir, "state")))
+		report, err := Verify(t.Context(), kept, nil, nil, sqlite.InUse(filepath.Join(dir, "state")))
 		if err != nil || !report.Sound() {
 			t.Fatalf("%+v, %v", report.Problems, err)
 		}

@@ -9,7 +9,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 // ErrNoSocket says that the daemon cannot be asked, since the configuration wants it so.
@@ -112,7 +112,7 @@ func (f *Finder) whyNobodyListens(err error) error {
 		dir = config.Default().Store.Dir
 	}
 	switch {
-	case store.InUse(dir):
+	case sqlite.InUse(dir):
 		return fmt.Errorf("the daemon runs (%s is in use), but %w: reload it with systemctl reload custom-vault, or name its socket with --socket", dir, err)
 	case f.broken != nil:
 		return fmt.Errorf("the daemon does not run, or has another socket: %w. If it runs, name its socket with --socket. Before it can start, correct its configuration: %w", err, f.broken)

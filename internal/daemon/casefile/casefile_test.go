@@ -20,6 +20,7 @@ import (
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/keptstory"
 )
 
@@ -50,7 +51,7 @@ func kept(t *testing.T, alerts []byte) (dir string, from *store.Reader) {
 
 func look(t *testing.T, dir string) *store.Reader {
 	t.Helper()
-	from, err := store.OpenReader(dir)
+	from, err := sqlite.OpenReader(dir)
 	must(t, err)
 	t.Cleanup(func() { _ = from.Close() })
 	return from
@@ -219,7 +220,7 @@ func TestIncidentsAreFound(t *testing.T) {
 func TestAnIncidentOfWhichOnlyTheLedgerIsLeft(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	at := now.AddDate(-1, 0, 0)
 	must(t, s.Record(t.Context(),
@@ -241,7 +242,7 @@ func TestAnIncidentOfWhichOnlyTheLedgerIsLeft(t *testing.T) {
 func TestAFloodHidesNothing(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	commit := store.Commit{At: now, Incidents: []incident.Incident{{ID: "inc-1", Cluster: "prod", Subject: "entity:e", Name: "e", Opened: now, Last: now, Alerts: 100, Highest: escalation.Notify, Rule: "r"}}}
 	for i := range 100 {

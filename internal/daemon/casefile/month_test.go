@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 var november = time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC)
@@ -78,7 +79,7 @@ func TestTheTimesOfAMonth(t *testing.T) {
 func TestWhichIncidentsBelongToAMonth(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	end := november.AddDate(0, 1, 0)
 	var rows []incident.Incident
@@ -126,7 +127,7 @@ func TestTheFirstAlertOfAnIncident(t *testing.T) {
 	var out bytes.Buffer
 	must(t, month.Write(&out, now))
 	checkLines(t, out.String())
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	for rows := store.PruneRows; rows == store.PruneRows; {
 		rows, err = s.Prune(t.Context(), "alerts", now)

@@ -11,22 +11,22 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 // daemonRuns finds out whether the daemon runs and answers.
 func (i *Installation) daemonRuns(context.Context) ([]health.Found, error) {
 	switch {
 	case errors.Is(i.statusErr, api.ErrNoSocket):
-		if store.InUse(i.Config.Store.Dir) {
+		if sqlite.InUse(i.Config.Store.Dir) {
 			return nil, i.statusErr
 		}
 		return fault(health.DaemonDown, "", nil, "the daemon does not run: nobody uses %s", i.Config.Store.Dir), nil
 	case errors.Is(i.statusErr, api.ErrStarting), errors.Is(i.statusErr, api.ErrNotPermitted):
 		return nil, i.statusErr
-	case i.statusErr != nil && !errors.Is(i.statusErr, api.ErrNotListening) && store.InUse(i.Config.Store.Dir):
+	case i.statusErr != nil && !errors.Is(i.statusErr, api.ErrNotListening) && sqlite.InUse(i.Config.Store.Dir):
 		return fault(health.WorkerStuck, "", nil, "%s", firstLine(i.statusErr)), nil
-	case i.statusErr != nil && store.InUse(i.Config.Store.Dir):
+	case i.statusErr != nil && sqlite.InUse(i.Config.Store.Dir):
 		return fault(health.NotListening, "control", nil, "the daemon runs, and does not answer: %s", firstLine(i.statusErr)), nil
 	case i.statusErr != nil:
 		return fault(health.DaemonDown, "", nil, "the daemon does not run: nobody answers at its socket, and nobody uses %s", i.Config.Store.Dir), nil

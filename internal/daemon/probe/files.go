@@ -20,7 +20,7 @@ import (
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/platform/strictyaml"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/wazuhapi"
 )
@@ -158,14 +158,14 @@ func (i *Installation) store(context.Context) ([]health.Found, error) {
 	if found := i.storeAccess(); len(found) > 0 {
 		return found, nil
 	}
-	if store.InUse(i.Config.Store.Dir) {
+	if sqlite.InUse(i.Config.Store.Dir) {
 		return i.openStore(), nil
 	}
-	kept, err := store.OpenReader(i.Config.Store.Dir)
+	kept, err := sqlite.OpenReader(i.Config.Store.Dir)
 	switch {
 	case err == nil:
 		return nil, kept.Close()
-	case store.Damaged(err):
+	case sqlite.Damaged(err):
 		return fault(health.StoreDamaged, "", nil, "the database in %s is damaged: %s", i.Config.Store.Dir, firstLine(err)), nil
 	}
 	return nil, nil // the daemon makes a missing database, and upgrades an old one
@@ -174,7 +174,7 @@ func (i *Installation) store(context.Context) ([]health.Found, error) {
 // storeAccess looks whether the daemon may write its folder, and its files in it.
 func (i *Installation) storeAccess() []health.Found {
 	dir := i.Config.Store.Dir
-	if err := store.CheckDir(dir); err != nil {
+	if err := sqlite.CheckDir(dir); err != nil {
 		if owner := ownerOf(dir); owner.uid >= 0 && owner.uid != i.daemon.uid {
 			return fault(health.StoreUnusable, "", i.with(dir), "%s belongs to %s, and the daemon runs as %s", dir, owner.user, i.daemon.user)
 		}

@@ -20,7 +20,7 @@ import (
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/platform/strictyaml"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/ossecconf"
 )
@@ -78,7 +78,7 @@ func (i *Installation) becomeDaemon(configDenied bool) error {
 		daemon = other
 	}
 	if packaged, ok := lookUp("custom-vault"); ok {
-		standard := i.Config.Store.Dir == config.Default().Store.Dir && !store.InUse(i.Config.Store.Dir)
+		standard := i.Config.Store.Dir == config.Default().Store.Dir && !sqlite.InUse(i.Config.Store.Dir)
 		if daemon.uid == packaged.uid || ownerOf(secrets).uid == packaged.uid || standard && i.ConfigPath == config.DefaultPath {
 			daemon = packaged
 		}

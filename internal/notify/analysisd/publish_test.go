@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 var _ publish.Sender = (*Socket)(nil)
@@ -21,7 +22,7 @@ func filled(t *testing.T, n int) (*store.Store, []string) {
 	if err := os.Chmod(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/rules"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/wazuh/manager"
 )
 
@@ -38,7 +38,7 @@ func NewTrial(cfg config.Config, lists []string) (Trial, error) {
 // AskStore has the store of a daemon, which may run, tell who acted, until it is closed. Where there is no store, or
 // none that this user may read, the records alone tell it. That there is none is no error.
 func (t *Trial) AskStore() (done func(), err error) {
-	kept, err := store.OpenReader(t.Config.Store.Dir)
+	kept, err := sqlite.OpenReader(t.Config.Store.Dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return func() {}, nil

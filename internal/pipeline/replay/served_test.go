@@ -25,6 +25,7 @@ import (
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -139,7 +140,7 @@ func serve(t testing.TB, cfg config.Config, set *escalation.RuleSet, lines []str
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "state")
 	must(t, os.Mkdir(dir, 0o700))
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	var now atomic.Int64
 	for len(lines) > 0 {
@@ -204,7 +205,7 @@ func TestAReplayDecidesAsTheDaemonThatServedTheDay(t *testing.T) {
 			for again := 0; again == 0; again = decidedAgain(t, kept, lines) { // another day, if the daemon learnt nothing late on this one
 				lines = randomDay(t, random, dayAlerts(t))
 				var err error
-				kept, err = store.OpenReader(serve(t, cfg, set, lines, random))
+				kept, err = sqlite.OpenReader(serve(t, cfg, set, lines, random))
 				must(t, err)
 				defer kept.Close()
 			}
@@ -239,7 +240,7 @@ func TestAReplayDecidesAsTheDaemonInAnyMode(t *testing.T) {
 		cfg.Decide.Revoke, cfg.Decide.Disable, cfg.Decide.Seal = mode.Draw(r, "revoke"), mode.Draw(r, "disable"), mode.Draw(r, "seal")
 		const most = 120
 		lines := day[rapid.IntRange(0, len(day)-most).Draw(r, "from"):][:rapid.IntRange(most/4, most).Draw(r, "lines")]
-		kept, err := store.OpenReader(serve(t, cfg, set, lines, rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "batches and kills"), 0))))
+		kept, err := sqlite.OpenReader(serve(t, cfg, set, lines, rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "batches and kills"), 0))))
 		must(t, err)
 		defer kept.Close()
 		got := try(t, Trial{Config: cfg, Rules: []*escalation.RuleSet{set}, Kept: kept, AsSet: true}, lines).Results[0]
@@ -252,7 +253,7 @@ func TestAReplayDecidesAsTheDaemonInAnyMode(t *testing.T) {
 // servedUnarmed is the store of a daemon that has only observed the story of the stolen token.
 func servedUnarmed(t *testing.T, set *escalation.RuleSet) Kept {
 	t.Helper()
-	kept, err := store.OpenReader(serve(t, oneCluster(), set, stolen(t), rand.New(rand.NewPCG(1, 0))))
+	kept, err := sqlite.OpenReader(serve(t, oneCluster(), set, stolen(t), rand.New(rand.NewPCG(1, 0))))
 	must(t, err)
 	t.Cleanup(func() { _ = kept.Close() })
 	return kept

@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/grounds"
+	"custom-vault/internal/store/sqlite"
 )
 
 // ErrNoAlert says that there is no alert of that name.
@@ -36,7 +37,7 @@ type StoredAlert struct {
 // ExplainStored reads what the store has kept of an alert, by its id or its key: who acted, what was counted, and the rules
 // and the configuration of then. The daemon may run.
 func ExplainStored(ctx context.Context, cfg config.Config, id string) (kept StoredAlert, err error) {
-	reader, err := store.OpenReader(cfg.Store.Dir)
+	reader, err := sqlite.OpenReader(cfg.Store.Dir)
 	if err != nil {
 		return kept, err
 	}

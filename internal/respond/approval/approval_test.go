@@ -22,6 +22,7 @@ import (
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 const aliceID, bobID, carolID, oncall = 1001, 1002, 1003, 500
@@ -79,7 +80,7 @@ func (w *world) open(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s, err := store.Open(t.Context(), w.dir)
+	s, err := sqlite.Open(t.Context(), w.dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -398,7 +399,7 @@ func TestTheLedgerHasEachAnswer(t *testing.T) {
 	}
 	w.now = w.now.Add(time.Hour)
 	w.reviewWaiting(t)
-	reader, err := store.OpenReader(w.dir)
+	reader, err := sqlite.OpenReader(w.dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/domain/event"
 	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 )
 
 func TestEveryNodeIsSealedByOneOrder(t *testing.T) {
@@ -529,7 +530,7 @@ func TestAfterTheStoreWasLostOrAnOldCopyPutBackTheClusterIsStillSealed(t *testin
 				sealAgain("first")
 				restore(t, w, dir)
 				sealAgain("second")
-				other, err := store.Open(t.Context(), dir)
+				other, err := sqlite.Open(t.Context(), dir)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -16,7 +16,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/wazuh"
 	. "custom-vault/internal/respond/response"
-	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/sealwatch"
 )
 
@@ -81,7 +81,7 @@ func TestWhatAnEarlierReleaseLeftUnderWayIsCarriedThrough(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "state.db"), text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := store.Open(t.Context(), dir)
+	s, err := sqlite.Open(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}

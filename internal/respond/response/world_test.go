@@ -24,6 +24,7 @@ import (
 	signing "custom-vault/internal/respond/order"
 	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/sealwatch"
 )
 
@@ -269,7 +270,7 @@ func in(t *testing.T, agents []*agent, f func(t *testing.T, w *world)) {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		s, err := store.Open(t.Context(), dir)
+		s, err := sqlite.Open(t.Context(), dir)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,7 +12,7 @@ package journal
 
 import "time"
 
-// StoreMark is the daemon's own file in the folder: see package storemark. The hook leaves it alone.
+// StoreMark is the daemon's own file in the folder: see package sqlite. The hook leaves it alone.
 const StoreMark = "store.json"
 
 // hourLayout and extension make up a file's name.

@@ -1,4 +1,4 @@
-package store
+package sqlite
 
 import (
 	"os"
@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/store"
 )
 
 // The programs are new, and the daemon was not restarted yet.
@@ -35,8 +36,8 @@ func TestAStoreIsReadBesideItsDaemonAndAfterIt(t *testing.T) {
 	}
 	s, err := Open(t.Context(), dir)
 	must(t, err)
-	row := Alert{Key: alert.KeyOf([]byte("a")), AlertID: "1.1", At: time.UnixMilli(1).UTC(), Outcome: "decided", Identity: "{}", Grounds: []byte{1, 2}}
-	must(t, s.Commit(t.Context(), Commit{At: time.Now(), Alerts: []Alert{row}}))
+	row := store.Alert{Key: alert.KeyOf([]byte("a")), AlertID: "1.1", At: time.UnixMilli(1).UTC(), Outcome: "decided", Identity: "{}", Grounds: []byte{1, 2}}
+	must(t, s.Commit(t.Context(), store.Commit{At: time.Now(), Alerts: []store.Alert{row}}))
 	look := func(when string) {
 		t.Helper()
 		r, err := OpenReader(dir)

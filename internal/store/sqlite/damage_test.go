@@ -1,4 +1,4 @@
-package store
+package sqlite
 
 import (
 	"bytes"
@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"custom-vault/internal/store/storetest"
 )
 
 func TestWhatIsWrongWithTheDatabaseIsSaidWithWhatToDo(t *testing.T) {
@@ -36,7 +38,7 @@ func TestWhatIsWrongWithTheDatabaseIsSaidWithWhatToDo(t *testing.T) {
 			t.Parallel()
 			dir := folder(t)
 			s := openIn(t, dir)
-			if err := s.Commit(t.Context(), commitOf("a")); err != nil {
+			if err := s.Commit(t.Context(), storetest.CommitOf("a")); err != nil {
 				t.Fatal(err)
 			}
 			if err := s.Close(); err != nil {

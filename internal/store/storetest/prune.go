@@ -1,4 +1,4 @@
-package store
+package storetest
 
 import (
 	"fmt"
@@ -12,14 +12,15 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store"
 )
 
-// forgetAll takes steps until nothing older is left, and counts rows by their table.
-func forgetAll(t *testing.T, s *Store, before time.Time) map[string]int {
+// ForgetAll takes steps until nothing older is left, and counts rows by their table.
+func ForgetAll(t *testing.T, s DB, before time.Time) map[string]int {
 	t.Helper()
 	gone := make(map[string]int)
-	for _, table := range Tables() {
-		for n := PruneRows; n == PruneRows; {
+	for _, table := range store.Tables() {
+		for n := store.PruneRows; n == store.PruneRows; {
 			var err error
 			if n, err = s.Prune(t.Context(), table, before); err != nil {
 				t.Fatal(err)
@@ -30,10 +31,9 @@ func forgetAll(t *testing.T, s *Store, before time.Time) map[string]int {
 	return gone
 }
 
-func TestWhatIsDoneWithIsForgotten(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	old := commitOf("old")
+func testWhatIsDoneWithIsForgotten(t *testing.T, open Open) {
+	s := open(t)
+	old := CommitOf("old")
 	if err := s.Commit(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
@@ -45,35 +45,34 @@ func TestWhatIsDoneWithIsForgotten(t *testing.T) {
 	sent(t, s, now, "event-old", "event-plan-old", "event-plan-old-closed")
 	seen(t, s, "event-old", "event-plan-old", "event-plan-old-closed")
 
-	if err := s.write(t.Context(), func(w *transaction) error { return w.exec(upsertThread, "chat", "inc-old", "171.5", millis(now)) }); err != nil {
+	if err := s.Outbox("chat").KeepThread(t.Context(), "inc-old", "171.5", now); err != nil {
 		t.Fatal(err)
 	}
 
-	if gone := forgetAll(t, s, now); cmp.Diff(gone, map[string]int{"alerts": 0, "outbox": 0, "approvals": 0, "incidents": 0, "plans": 0, "intents": 0, "memories": 0, "told": 0, "offspring": 0, "disabled": 0}) != "" {
+	if gone := ForgetAll(t, s, now); cmp.Diff(gone, map[string]int{"alerts": 0, "outbox": 0, "approvals": 0, "incidents": 0, "plans": 0, "intents": 0, "memories": 0, "told": 0, "offspring": 0, "disabled": 0}) != "" {
 		t.Fatalf("what is no older than the time was forgotten: %v", gone)
 	}
 	want := map[string]int{"alerts": 1, "outbox": 3, "approvals": 1, "incidents": 1, "plans": 1, "intents": 1, "memories": 1, "told": 1, "offspring": 1, "disabled": 0}
-	if diff := cmp.Diff(want, forgetAll(t, s, now.Add(time.Second))); diff != "" {
+	if diff := cmp.Diff(want, ForgetAll(t, s, now.Add(time.Second))); diff != "" {
 		t.Error(diff)
 	}
-	left := kept(t, s, "old")
+	left := Kept(t, s, "old")
 	slices.Sort(left)
 	if !slices.Equal(left, []string{"bookmark", "suspect"}) { // a suspect waits until it is judged
 		t.Errorf("left: %v", left)
 	}
 }
 
-func TestNothingThatIsPendingIsForgotten(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	keepEvents(t, s, now, "pending", "sent")
+func testNothingThatIsPendingIsForgotten(t *testing.T, open Open) {
+	s := open(t)
+	KeepEvents(t, s, now, "pending", "sent")
 	sent(t, s, now, "sent")
 	keepIntent(t, s, "int-waiting", "prod", 14, now)
 	running := planOf(keepIntent(t, s, "int-running", "staging", 14, now), "plan-running")
 	if refusal := begin(t, s, running, 1); refusal != "" {
 		t.Fatal(refusal)
 	}
-	for table, n := range forgetAll(t, s, now.Add(365*24*time.Hour)) {
+	for table, n := range ForgetAll(t, s, now.Add(365*24*time.Hour)) {
 		if n != 0 {
 			t.Errorf("%d rows of %s were forgotten", n, table)
 		}
@@ -92,29 +91,27 @@ func TestNothingThatIsPendingIsForgotten(t *testing.T) {
 }
 
 // An alert whose own time is long past, or cannot be read, may come a second time as soon as any other.
-func TestAgeIsWhenAnAlertWasHandled(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	err := s.Commit(t.Context(), Commit{At: now, Alerts: []Alert{
+func testAgeIsWhenAnAlertWasHandled(t *testing.T, open Open) {
+	s := open(t)
+	err := s.Commit(t.Context(), store.Commit{At: now, Alerts: []store.Alert{
 		{Key: keyOf("a year old"), At: now.Add(-365 * 24 * time.Hour)}, {Key: keyOf("without a time")},
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	forgetAll(t, s, now.Add(-48*time.Hour))
+	ForgetAll(t, s, now.Add(-48*time.Hour))
 	keys := []alert.Key{keyOf("a year old"), keyOf("without a time")}
 	if known, err := s.Known(t.Context(), undated(keys...)); len(known) != 2 || err != nil {
 		t.Errorf("known: %v, %v", known, err)
 	}
 }
 
-func TestForgettingGoesInSmallSteps(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testForgettingGoesInSmallSteps(t *testing.T, open Open) {
+	s := open(t)
 	for i := range 2 {
-		c := Commit{At: now.Add(time.Duration(i) * time.Second)}
-		for j := range PruneRows {
-			c.Alerts = append(c.Alerts, Alert{Key: keyOf(fmt.Sprint(i, j))})
+		c := store.Commit{At: now.Add(time.Duration(i) * time.Second)}
+		for j := range store.PruneRows {
+			c.Alerts = append(c.Alerts, store.Alert{Key: keyOf(fmt.Sprint(i, j))})
 		}
 		if err := s.Commit(t.Context(), c); err != nil {
 			t.Fatal(err)
@@ -122,14 +119,14 @@ func TestForgettingGoesInSmallSteps(t *testing.T) {
 	}
 	later := now.Add(time.Hour)
 	n, err := s.Prune(t.Context(), "alerts", later)
-	if n != PruneRows || err != nil {
+	if n != store.PruneRows || err != nil {
 		t.Fatalf("the first step took %d: %v", n, err)
 	}
 	first, second := keyOf(fmt.Sprint(0, 0)), keyOf(fmt.Sprint(1, 0))
 	if known, err := s.Known(t.Context(), undated(first, second)); known[first] || !known[second] || err != nil {
 		t.Errorf("%v, %v: the oldest go first", known, err)
 	}
-	if gone := forgetAll(t, s, later); gone["alerts"] != PruneRows {
+	if gone := ForgetAll(t, s, later); gone["alerts"] != store.PruneRows {
 		t.Errorf("the rest: %v", gone)
 	}
 	if _, err := s.Prune(t.Context(), "bookmarks", later); err == nil {
@@ -137,24 +134,23 @@ func TestForgettingGoesInSmallSteps(t *testing.T) {
 	}
 }
 
-func TestBacklogCountsWhatWaits(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testBacklogCountsWhatWaits(t *testing.T, open Open) {
+	s := open(t)
 	empty, err := s.Backlog(t.Context())
 	if err != nil || empty.Bytes <= 0 {
 		t.Fatalf("%+v, %v", empty, err)
 	}
-	if diff := cmp.Diff(Backlog{Bytes: empty.Bytes}, empty); diff != "" {
+	if diff := cmp.Diff(store.Backlog{Bytes: empty.Bytes}, empty); diff != "" {
 		t.Error(diff)
 	}
-	keepEvents(t, s, now, "p1")
-	keepEvents(t, s, now.Add(time.Second), "p2", "s1", "seen", "bad")
+	KeepEvents(t, s, now, "p1")
+	KeepEvents(t, s, now.Add(time.Second), "p2", "s1", "seen", "bad")
 	sent(t, s, now.Add(time.Minute), "s1", "seen", "bad")
 	seen(t, s, "seen")
 	if err := s.Outbox(event.Analysisd).MarkLost(t.Context(), "bad", event.LossUnseen); err != nil {
 		t.Fatal(err)
 	}
-	elsewhere := Commit{At: now.Add(time.Minute), Events: []event.Message{{Destination: "other", EventID: "p1", Body: []byte("{}")}}}
+	elsewhere := store.Commit{At: now.Add(time.Minute), Events: []event.Message{{Destination: "other", EventID: "p1", Body: []byte("{}")}}}
 	if err := s.Commit(t.Context(), elsewhere); err != nil {
 		t.Fatal(err)
 	}
@@ -166,8 +162,8 @@ func TestBacklogCountsWhatWaits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := Backlog{
-		Events: map[event.Destination]Events{
+	want := store.Backlog{
+		Events: map[event.Destination]store.Events{
 			event.Analysisd: {Pending: 3, OldestPending: now, Sent: 1, OldestSent: now.Add(time.Second), Faults: 1, NewestFault: now.Add(time.Second)},
 			"other":         {Pending: 1, OldestPending: now.Add(time.Minute)},
 		},
@@ -175,32 +171,5 @@ func TestBacklogCountsWhatWaits(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
-	}
-}
-
-// Room that was given free is used again: a store that forgets as fast as it takes does not grow.
-func TestForgottenRoomIsUsedAgain(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	sizes := make([]int64, 2)
-	for i := range sizes {
-		c := Commit{At: now}
-		for j := range PruneRows {
-			c.Alerts = append(c.Alerts, Alert{Key: keyOf(fmt.Sprint(i, j)), Decision: fmt.Sprintf("%02000d", j)})
-		}
-		if err := s.Commit(t.Context(), c); err != nil {
-			t.Fatal(err)
-		}
-		var err error
-		if sizes[i], err = s.Size(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		forgetAll(t, s, now.Add(time.Second))
-	}
-	if small, err := s.Size(t.Context()); err != nil || small > sizes[0]/4 {
-		t.Errorf("%d bytes in use after everything was forgotten, %d before: %v", small, sizes[0], err)
-	}
-	if sizes[1] > sizes[0]*5/4 {
-		t.Errorf("grew from %d to %d bytes", sizes[0], sizes[1])
 	}
 }

@@ -1,9 +1,8 @@
-package store
+package sqlite
 
 import (
 	"compress/gzip"
 	"database/sql"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,28 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store/storetest"
 )
-
-func ask(t *testing.T, db *sql.DB, query string) []string {
-	t.Helper()
-	rows, err := db.QueryContext(t.Context(), query)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer rows.Close()
-	var all []string
-	for rows.Next() {
-		var text string
-		if err := rows.Scan(&text); err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, text)
-	}
-	if err := rows.Err(); err != nil {
-		t.Fatal(err)
-	}
-	return all
-}
 
 // plain opens a database without this program.
 func plain(t *testing.T, dir string) *sql.DB {
@@ -52,7 +31,7 @@ func plain(t *testing.T, dir string) *sql.DB {
 // unpack puts a kept database into a folder of its own.
 func unpack(t *testing.T, name string) (dir string) {
 	t.Helper()
-	file, err := os.Open(filepath.Join("testdata", name))
+	file, err := os.Open(filepath.Join("../testdata", name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,58 +63,44 @@ var dropped = []string{"own_requests", "outbox.agent_id", "outbox.agent_name", "
 // commit-*.db.gz were made by those commits, schema-*.db.gz by the last commit with that number.
 func TestAnUpgradeLosesNothing(t *testing.T) {
 	t.Parallel()
-	databases, err := filepath.Glob("testdata/*.db.gz")
+	databases, err := filepath.Glob("../testdata/*.db.gz")
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := ask(t, openIn(t, folder(t)).reader, structure)
+	want := storetest.Ask(t, openIn(t, folder(t)).SQL, structure)
 	for _, path := range databases {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Parallel()
 			old, s := plain(t, unpack(t, filepath.Base(path))), openIn(t, unpack(t, filepath.Base(path)))
-			if diff := cmp.Diff(want, ask(t, s.reader, structure)); diff != "" {
+			if diff := cmp.Diff(want, storetest.Ask(t, s.SQL, structure)); diff != "" {
 				t.Errorf("the schema is another one than that of a new database (-new +upgraded):\n%s", diff)
 			}
-			for _, table := range ask(t, old, `SELECT name FROM sqlite_master WHERE type='table' AND name<>'schema_version'`) {
+			for _, table := range storetest.Ask(t, old, `SELECT name FROM sqlite_master WHERE type='table' AND name<>'schema_version'`) {
 				if slices.Contains(dropped, table) {
 					continue
 				}
 				var columns []string
-				for _, column := range ask(t, old, `SELECT name FROM pragma_table_info('`+table+`')`) {
+				for _, column := range storetest.Ask(t, old, `SELECT name FROM pragma_table_info('`+table+`')`) {
 					if !slices.Contains(dropped, table+"."+column) {
 						columns = append(columns, `quote(`+column+`)`)
 					}
 				}
 				rows := `SELECT ` + strings.Join(columns, ` || ' ' || `) + ` FROM ` + table + ` ORDER BY 1`
-				before := ask(t, old, rows)
+				before := storetest.Ask(t, old, rows)
 				if len(before) == 0 {
 					t.Errorf("the kept database has no rows in %s", table)
 				}
-				if diff := cmp.Diff(before, ask(t, s.reader, rows)); diff != "" {
+				if diff := cmp.Diff(before, storetest.Ask(t, s.SQL, rows)); diff != "" {
 					t.Errorf("rows of %s (-before +after):\n%s", table, diff)
 				}
 			}
-			if err := s.Commit(t.Context(), commitOf("new")); err != nil {
+			if err := s.Commit(t.Context(), storetest.CommitOf("new")); err != nil {
 				t.Error(err)
 			}
-			if got := kept(t, s, "new"); len(got) != parts {
+			if got := storetest.Kept(t, s, "new"); len(got) != storetest.Parts {
 				t.Errorf("kept after the upgrade: %v", got)
 			}
 		})
-	}
-}
-
-// Whoever adds a step to the schema keeps a database of the one before it.
-func TestEachSchemaHasItsDatabase(t *testing.T) {
-	t.Parallel()
-	known, err := steps()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for version := 1; version < len(known); version++ {
-		if _, err := os.Stat(fmt.Sprintf("testdata/schema-%d.db.gz", version)); err != nil {
-			t.Errorf("%v: go doc ./test/storefixture says how it is made", err)
-		}
 	}
 }
 
@@ -153,13 +118,13 @@ func TestAnUpgradedStoreGoesOn(t *testing.T) {
 	}
 	for _, id := range []string{"waiting", "planned", "ended", "dropped"} {
 		for _, part := range []string{"alert", "incident", "event", "intent", "suspect"} {
-			if got := kept(t, s, id); !slices.Contains(got, part) {
+			if got := storetest.Kept(t, s, id); !slices.Contains(got, part) {
 				t.Errorf("%s: %s is not kept: %v", id, part, got)
 			}
 		}
 	}
-	keepEvents(t, s, now, "new")
-	if due := dueIDs(t, s, now.Add(time.Second), 10); !strings.HasSuffix(due, " new") {
+	storetest.KeepEvents(t, s, now, "new")
+	if due := storetest.DueIDs(t, s, now.Add(time.Second), 10); !strings.HasSuffix(due, " new") {
 		t.Errorf("due %s: the new event is not behind the old ones", due)
 	}
 }
@@ -168,7 +133,7 @@ func TestANewerSchemaIsRefusedAndLeftAlone(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	s := openIn(t, dir)
-	if _, err := s.writer.ExecContext(t.Context(), `UPDATE schema_version SET version=99`); err != nil {
+	if _, err := s.SQL.ExecContext(t.Context(), `UPDATE schema_version SET version=99`); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Close(); err != nil {
@@ -188,33 +153,5 @@ func TestANewerSchemaIsRefusedAndLeftAlone(t *testing.T) {
 	is, err := os.ReadFile(path)
 	if err != nil || !slices.Equal(was, is) {
 		t.Errorf("the database was changed: %v", err)
-	}
-}
-
-// A step runs once. One that fails leaves the schema before it, and is done when it can be.
-func TestAStepIsDoneOnceAndWhole(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	ctx := t.Context()
-	known, err := steps()
-	if err != nil {
-		t.Fatal(err)
-	}
-	first := `CREATE TABLE later (n BIGINT NOT NULL); INSERT INTO later (n) VALUES (1)`
-	broken := `INSERT INTO later (n) VALUES (2); INSERT INTO nowhere (n) VALUES (3)`
-	if err := s.migrate(ctx, append(slices.Clip(known), first, broken)); err == nil || !strings.Contains(err.Error(), "nowhere") {
-		t.Fatalf("error %v", err)
-	}
-	if got := ask(t, s.reader, `SELECT n FROM later`); !slices.Equal(got, []string{"1"}) {
-		t.Errorf("after a step that failed: %v", got)
-	}
-	mended := `INSERT INTO later (n) VALUES (4)`
-	for range 2 {
-		if err := s.migrate(ctx, append(slices.Clip(known), first, mended)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got := ask(t, s.reader, `SELECT n FROM later ORDER BY n`); !slices.Equal(got, []string{"1", "4"}) {
-		t.Errorf("after the steps: %v", got)
 	}
 }

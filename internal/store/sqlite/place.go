@@ -1,4 +1,4 @@
-package store
+package sqlite
 
 import (
 	"context"
@@ -136,22 +136,22 @@ func inodeAt(path string) (inode, error) {
 	return inode{whole.Dev, whole.Ino}, nil
 }
 
-// remember notes which files the database consists of.
-func (s *Store) remember() error {
-	for _, path := range []string{s.path, s.path + "-wal"} {
+// recordInodes notes which files the database consists of, for Check.
+func (e *engine) recordInodes() error {
+	for _, path := range []string{e.path, e.path + "-wal"} {
 		is, err := inodeAt(path)
 		if err != nil {
 			return err
 		}
-		s.files = append(s.files, openedFile{path, is})
+		e.files = append(e.files, openedFile{path, is})
 	}
 	return nil
 }
 
-// inPlace returns ErrMoved where the files are not at their place any more. SQLite does not notice that: it goes on
+// Check returns ErrMoved where the files are not at their place any more. SQLite does not notice that: it goes on
 // with the files that it has open, and what it writes would be lost with the process.
-func (s *Store) inPlace() error {
-	for _, f := range s.files {
+func (e *engine) Check() error {
+	for _, f := range e.files {
 		if now, err := inodeAt(f.path); err != nil || now != f.is {
 			return fmt.Errorf("%w (%s): move the store folder back with all its files, or restart the daemon, which then begins with what is there now", ErrMoved, f.path)
 		}
@@ -176,14 +176,14 @@ func Damaged(err error) bool {
 	return errors.As(err, &failed) && (failed.Code()&0xff == sqlite3.SQLITE_CORRUPT || failed.Code()&0xff == sqlite3.SQLITE_NOTADB)
 }
 
-// explain makes an error of SQLite's one that helps its reader.
-func (s *Store) explain(err error) error {
+// Explain makes an error of SQLite's one that helps its reader.
+func (e *engine) Explain(err error) error {
 	var failed *sqlite.Error
 	var explained *unusable
 	if !errors.As(err, &failed) || errors.As(err, &explained) {
 		return err
 	}
-	if moved := s.inPlace(); moved != nil {
+	if moved := e.Check(); moved != nil {
 		return fmt.Errorf("%w (%w)", moved, err)
 	}
 	advice := ""
@@ -194,5 +194,5 @@ func (s *Store) explain(err error) error {
 	case sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR, sqlite3.SQLITE_READONLY, sqlite3.SQLITE_CANTOPEN:
 		advice = lookAtDisk
 	}
-	return &unusable{path: s.path, advice: advice, err: err}
+	return &unusable{path: e.path, advice: advice, err: err}
 }

@@ -1,4 +1,4 @@
-package store
+package sqlite
 
 import (
 	"context"
@@ -11,6 +11,9 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/store/storetest"
 )
 
 // Whoever removes the lock's file, or all files, still finds the store in use.
@@ -71,14 +74,14 @@ func TestNothingIsWrittenIntoAStoreThatWasMoved(t *testing.T) {
 			t.Parallel()
 			dir := folder(t)
 			s := openIn(t, dir)
-			if err := s.Commit(t.Context(), commitOf("a")); err != nil {
+			if err := s.Commit(t.Context(), storetest.CommitOf("a")); err != nil {
 				t.Fatal(err)
 			}
 			if err := os.Rename(dir+c.from, dir+c.to); err != nil {
 				t.Fatal(err)
 			}
 			_, failed := s.Backlog(t.Context())
-			for _, err := range []error{s.Commit(t.Context(), commitOf("b")), failed} {
+			for _, err := range []error{s.Commit(t.Context(), storetest.CommitOf("b")), failed} {
 				if !errors.Is(err, ErrMoved) || !strings.Contains(err.Error(), filepath.Join(dir, "state.db")) || !strings.Contains(err.Error(), "back") {
 					t.Errorf("error %v", err)
 				}
@@ -89,7 +92,7 @@ func TestNothingIsWrittenIntoAStoreThatWasMoved(t *testing.T) {
 			if err := os.Rename(dir+c.to, dir+c.from); err != nil {
 				t.Fatal(err)
 			}
-			if err := s.Commit(t.Context(), commitOf("b")); err != nil {
+			if err := s.Commit(t.Context(), storetest.CommitOf("b")); err != nil {
 				t.Errorf("moved back: %v", err)
 			}
 		})
@@ -108,16 +111,16 @@ func TestADatabaseThatWasReplacedIsLeftAlone(t *testing.T) {
 	if err := errors.Join(os.WriteFile(copied, text, 0o600), os.Rename(copied, filepath.Join(dir, "state.db"))); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Commit(t.Context(), commitOf("a")); !errors.Is(err, ErrMoved) {
+	if err := s.Commit(t.Context(), storetest.CommitOf("a")); !errors.Is(err, ErrMoved) {
 		t.Errorf("error %v", err)
 	}
 }
 
 // uses are some of the ways to use a store.
-func uses(ctx context.Context, s *Store) map[string]error {
-	_, notKnown := s.Known(ctx, undated(keyOf("a")))
+func uses(ctx context.Context, s storetest.DB) map[string]error {
+	_, notKnown := s.Known(ctx, []*alert.Alert{{}})
 	_, notForgotten := s.Prune(ctx, "alerts", now.Add(time.Hour))
-	return map[string]error{"Commit": s.Commit(ctx, commitOf("b")), "Known": notKnown, "Forget": notForgotten}
+	return map[string]error{"Commit": s.Commit(ctx, storetest.CommitOf("b")), "Known": notKnown, "Forget": notForgotten}
 }
 
 // The daemon starts, since only a table is damaged, and finds that out when it uses it.
@@ -125,10 +128,10 @@ func TestADamagedTableIsToldWithWhatToDo(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	s := openIn(t, dir)
-	if err := s.Commit(t.Context(), commitOf("a")); err != nil {
+	if err := s.Commit(t.Context(), storetest.CommitOf("a")); err != nil {
 		t.Fatal(err)
 	}
-	pages := ask(t, s.reader, `SELECT rootpage FROM sqlite_master WHERE tbl_name='alerts'`)
+	pages := storetest.Ask(t, s.SQL, `SELECT rootpage FROM sqlite_master WHERE tbl_name='alerts'`)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -158,16 +161,16 @@ func TestAFullDiskIsToldWithWhatToDo(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
 	s := openIn(t, dir)
-	if _, err := s.writer.ExecContext(t.Context(), `PRAGMA max_page_count=1`); err != nil { // it stays as large as it is
+	if _, err := s.SQL.ExecContext(t.Context(), `PRAGMA max_page_count=1`); err != nil { // it stays as large as it is
 		t.Fatal(err)
 	}
-	big := commitOf("a")
+	big := storetest.CommitOf("a")
 	big.Events[0].Body = make([]byte, 1<<20)
 	err := s.Commit(t.Context(), big)
 	if err == nil || !strings.Contains(err.Error(), filepath.Join(dir, "state.db")) || strings.Count(err.Error(), "look at its disk: space") != 1 {
 		t.Errorf("error %v", err)
 	}
-	if got := kept(t, s, "a"); got != nil {
+	if got := storetest.Kept(t, s, "a"); got != nil {
 		t.Errorf("kept %v", got)
 	}
 }

@@ -1,9 +1,9 @@
-package store
+package storetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -14,13 +14,40 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store"
 )
 
-func keepIntent(t testing.TB, s *Store, id, cluster string, severity int, at time.Time) response.Intent {
+func testGuardsSeeEachChangeOfPlansAndSilencesAtOnce(t *testing.T, open Open) {
+	s := open(t)
+	check := func(when string, at time.Time, waiting bool, used, silences int) {
+		t.Helper()
+		state, err := s.PlanState(t.Context(), "prod", escalation.Seal, at)
+		if err != nil || state.Waiting != waiting || state.Used != used {
+			t.Errorf("%s: %+v, %v", when, state, err)
+		}
+		if all, err := s.Silences(t.Context(), at); err != nil || len(all) != silences {
+			t.Errorf("%s: %+v, %v", when, all, err)
+		}
+	}
+	check("at first", now, false, 0, 0)
+	intent := keepIntent(t, s, "i", "prod", 14, now)
+	check("with an intent", now, true, 0, 0)
+	begin(t, s, planOf(intent, "p"), 1)
+	check("with its plan", now, false, 1, 0)
+	if err := s.AddSilence(t.Context(), escalation.Silence{ID: "s", Begin: now, Until: now.Add(time.Hour)}, ledger.Entry{Kind: ledger.Silenced, At: now}); err != nil {
+		t.Fatal(err)
+	}
+	check("with a silence", now, false, 1, 1)
+	check("an hour later", now.Add(time.Hour), false, 0, 0)
+	check("the clock is set back", now, false, 1, 1)
+}
+
+func keepIntent(t testing.TB, s DB, id, cluster string, severity int, at time.Time) response.Intent {
 	t.Helper()
 	n := response.Intent{ID: id, Cluster: cluster, Action: escalation.Seal, Severity: severity, Created: at, Detail: `{"of":"` + id + `"}`}
-	if err := s.Commit(t.Context(), Commit{At: at, Intents: []response.Intent{n}}); err != nil {
+	if err := s.Commit(t.Context(), store.Commit{At: at, Intents: []response.Intent{n}}); err != nil {
 		t.Fatal(err)
 	}
 	return n
@@ -41,7 +68,7 @@ func eventOf(id string) event.Message {
 	return event.Message{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte("{}")}
 }
 
-func begin(t *testing.T, s *Store, plan response.Plan, max int) string {
+func begin(t *testing.T, s DB, plan response.Plan, max int) string {
 	t.Helper()
 	refusal, err := s.BeginPlan(t.Context(), plan, budget(max), eventOf(plan.ID))
 	if err != nil {
@@ -50,7 +77,7 @@ func begin(t *testing.T, s *Store, plan response.Plan, max int) string {
 	return refusal
 }
 
-func end(t *testing.T, s *Store, plan response.Plan, state string) {
+func end(t *testing.T, s DB, plan response.Plan, state string) {
 	t.Helper()
 	plan.State, plan.Ended = state, now
 	if err := s.SavePlan(t.Context(), plan, now, eventOf(plan.ID+"-"+state)); err != nil {
@@ -58,9 +85,8 @@ func end(t *testing.T, s *Store, plan response.Plan, state string) {
 	}
 }
 
-func TestTheGravestIntentComesFirstAmongEqualsTheOldest(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testTheGravestIntentComesFirstAmongEqualsTheOldest(t *testing.T, open Open) {
+	s := open(t)
 	keepIntent(t, s, "late", "prod", 14, now.Add(time.Second))
 	keepIntent(t, s, "mild", "prod", 9, now.Add(-time.Hour))
 	early := keepIntent(t, s, "early", "prod", 14, now)
@@ -87,7 +113,7 @@ func TestTheGravestIntentComesFirstAmongEqualsTheOldest(t *testing.T) {
 	if got := strings.Join(order, " "); got != "early late mild" {
 		t.Errorf("order: %s", got)
 	}
-	if got := dueIDs(t, s, now, 10); got != "event-early event-late event-mild" {
+	if got := DueIDs(t, s, now, 10); got != "event-early event-late event-mild" {
 		t.Errorf("events: %s", got)
 	}
 	if lanes, err := s.Lanes(t.Context()); err != nil || !slices.Equal(lanes, []response.Lane{response.SealsOf("staging")}) {
@@ -95,7 +121,7 @@ func TestTheGravestIntentComesFirstAmongEqualsTheOldest(t *testing.T) {
 	}
 }
 
-func stateOfPlans(t *testing.T, s *Store, cluster string) PlanState {
+func stateOfPlans(t *testing.T, s DB, cluster string) store.PlanState {
 	t.Helper()
 	state, err := s.PlanState(t.Context(), cluster, escalation.Seal, now.Add(-time.Hour))
 	if err != nil {
@@ -104,11 +130,10 @@ func stateOfPlans(t *testing.T, s *Store, cluster string) PlanState {
 	return state
 }
 
-func TestABegunPlanTakesItsIntentAndTellsIt(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testABegunPlanTakesItsIntentAndTellsIt(t *testing.T, open Open) {
+	s := open(t)
 	plan := planOf(keepIntent(t, s, "int", "prod", 14, now), "plan")
-	if got := stateOfPlans(t, s, "prod"); got != (PlanState{Waiting: true}) {
+	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Waiting: true}) {
 		t.Errorf("an intent waits: %+v", got)
 	}
 	if refusal := begin(t, s, plan, 1); refusal != "" {
@@ -117,24 +142,23 @@ func TestABegunPlanTakesItsIntentAndTellsIt(t *testing.T) {
 	if _, ok, err := s.NextIntent(t.Context(), response.SealsOf("prod")); ok || err != nil {
 		t.Errorf("the intent still waits: %t, %v", ok, err)
 	}
-	if got := dueIDs(t, s, now, 10); got != "event-plan" {
+	if got := DueIDs(t, s, now, 10); got != "event-plan" {
 		t.Errorf("events: %s", got)
 	}
-	if got := stateOfPlans(t, s, "prod"); got != (PlanState{Running: true, Used: 1, Began: now}) {
+	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Running: true, Used: 1, Began: now}) {
 		t.Errorf("it runs: %+v", got)
 	}
 	end(t, s, plan, "closed")
-	if got := stateOfPlans(t, s, "prod"); got != (PlanState{Used: 1, Closed: now, Began: now}) {
+	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Used: 1, Closed: now, Began: now}) {
 		t.Errorf("it ended: %+v", got)
 	}
-	if got := stateOfPlans(t, s, "staging"); got != (PlanState{}) {
+	if got := stateOfPlans(t, s, "staging"); got != (store.PlanState{}) {
 		t.Errorf("another cluster: %+v", got)
 	}
 }
 
-func TestAPlanIsRefusedWhileOneRunsOrTheBudgetIsUsedUp(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testAPlanIsRefusedWhileOneRunsOrTheBudgetIsUsedUp(t *testing.T, open Open) {
+	s := open(t)
 	first := planOf(keepIntent(t, s, "int-1", "prod", 14, now), "plan-1")
 	second := planOf(keepIntent(t, s, "int-2", "prod", 14, now), "plan-2")
 	if refusal := begin(t, s, first, 1); refusal != "" {
@@ -147,7 +171,7 @@ func TestAPlanIsRefusedWhileOneRunsOrTheBudgetIsUsedUp(t *testing.T) {
 	if refusal := begin(t, s, second, 1); refusal != response.RefusedBudget {
 		t.Errorf("with the budget used up: %q", refusal)
 	}
-	if got := dueIDs(t, s, now, 10); got != "event-plan-1 event-plan-1-partly" {
+	if got := DueIDs(t, s, now, 10); got != "event-plan-1 event-plan-1-partly" {
 		t.Errorf("a refusal wrote something: %s", got)
 	}
 	later := second
@@ -158,13 +182,12 @@ func TestAPlanIsRefusedWhileOneRunsOrTheBudgetIsUsedUp(t *testing.T) {
 }
 
 // Where the API was away and nothing was sealed, there was no outage: the next alert must not be refused for it.
-func TestAFailedPlanTakesNothingOffTheBudget(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testAFailedPlanTakesNothingOffTheBudget(t *testing.T, open Open) {
+	s := open(t)
 	first := planOf(keepIntent(t, s, "int-1", "prod", 14, now), "plan-1")
 	begin(t, s, first, 1)
 	end(t, s, first, response.PlanFailed)
-	if got := stateOfPlans(t, s, "prod"); got != (PlanState{Began: now}) {
+	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Began: now}) {
 		t.Errorf("%+v", got)
 	}
 	if refusal := begin(t, s, planOf(keepIntent(t, s, "int-2", "prod", 14, now), "plan-2"), 1); refusal != "" {
@@ -172,9 +195,8 @@ func TestAFailedPlanTakesNothingOffTheBudget(t *testing.T) {
 	}
 }
 
-func TestAnIntentNeverGetsASecondPlan(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testAnIntentNeverGetsASecondPlan(t *testing.T, open Open) {
+	s := open(t)
 	intent := keepIntent(t, s, "int", "prod", 14, now)
 	plan := planOf(intent, "plan-1")
 	begin(t, s, plan, 9)
@@ -193,9 +215,8 @@ func TestAnIntentNeverGetsASecondPlan(t *testing.T) {
 	}
 }
 
-func TestOfManyAtOnceExactlyOnePlanBegins(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testOfManyAtOnceExactlyOnePlanBegins(t *testing.T, open Open) {
+	s := open(t)
 	const many = 16
 	var intents []response.Intent
 	for i := range many {
@@ -238,10 +259,8 @@ func TestOfManyAtOnceExactlyOnePlanBegins(t *testing.T) {
 	}
 }
 
-func TestRunningPlansAreThereAfterAReopening(t *testing.T) {
-	t.Parallel()
-	dir := folder(t)
-	s := openIn(t, dir)
+func testRunningPlansAreThereAfterAReopening(t *testing.T, open Open) {
+	s := open(t)
 	want := planOf(keepIntent(t, s, "int", "prod", 14, now), "plan")
 	begin(t, s, want, 1)
 	want.Detail = `{"told":true}`
@@ -251,7 +270,7 @@ func TestRunningPlansAreThereAfterAReopening(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s = openIn(t, dir)
+	s = s.Reopen(t)
 	plans, err := s.RunningPlans(t.Context(), response.SealsOf("prod"))
 	if err != nil {
 		t.Fatal(err)
@@ -265,18 +284,10 @@ func TestRunningPlansAreThereAfterAReopening(t *testing.T) {
 	}
 }
 
-func TestTheFencingNumberRisesOverRestartsAndWhenTheClockIsPutBack(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	if err := os.Chmod(dir, 0o700); err != nil {
-		t.Fatal(err)
-	}
+func testTheFencingNumberRisesOverRestartsAndWhenTheClockIsPutBack(t *testing.T, open Open) {
+	s := open(t)
 	var last int64
 	for _, clock := range []int64{5_000, 5_000, 1_000, 9_000} {
-		s, err := Open(t.Context(), dir)
-		if err != nil {
-			t.Fatal(err)
-		}
 		next, err := s.NextFence(t.Context(), time.UnixMilli(clock))
 		if err != nil || next <= last || next < clock {
 			t.Errorf("at %d after %d: %d, %v", clock, last, next, err)
@@ -285,5 +296,44 @@ func TestTheFencingNumberRisesOverRestartsAndWhenTheClockIsPutBack(t *testing.T)
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
+		s = s.Reopen(t)
+	}
+}
+
+func testSilencesAreBoundedAndEndByThemselves(t *testing.T, open Open) {
+	s := open(t)
+	add := func(id string, at time.Time) error {
+		return s.AddSilence(t.Context(), escalation.Silence{ID: id, Begin: at, Until: at.Add(time.Hour)}, ledger.Entry{Kind: ledger.Silenced, At: at, Text: id})
+	}
+	count := func(at time.Time) int {
+		all, err := s.Silences(t.Context(), at)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(all)
+	}
+	for i := range escalation.MaxSilences {
+		if err := add(fmt.Sprint(i), now); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := add("more", now); !errors.Is(err, store.ErrSilences) {
+		t.Errorf("one too many: %v", err)
+	}
+	end := func(id string) error {
+		return s.EndSilence(t.Context(), id, ledger.Entry{Kind: ledger.Silenced, At: now, Text: "ended"})
+	}
+	if err := end("7"); err != nil || count(now) != escalation.MaxSilences-1 {
+		t.Errorf("%d are left: %v", count(now), err)
+	}
+	if err := end("7"); !errors.Is(err, store.ErrNoSilence) {
+		t.Errorf("ended twice: %v", err)
+	}
+	later := now.Add(time.Hour)
+	if n := count(later); n != 0 {
+		t.Errorf("%d go on when they are over", n)
+	}
+	if err := add("later", later); err != nil || count(now) != 1 {
+		t.Errorf("%d are kept: %v", count(now), err)
 	}
 }

@@ -1,4 +1,4 @@
-package storemark
+package sqlite
 
 import (
 	"errors"
@@ -13,14 +13,14 @@ import (
 func TestTheMarkIsReadAsItWasWritten(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if m, found, err := Read(dir); found || err != nil {
+	if m, found, err := ReadMark(dir); found || err != nil {
 		t.Fatalf("nothing was written, and read is %+v, %v", m, err)
 	}
 	for _, want := range []Mark{{Store: "a"}, {Store: "a", Writes: 7, Place: `{"source":"alerts"}`}} {
-		if err := Write(dir, want); err != nil {
+		if err := WriteMark(dir, want); err != nil {
 			t.Fatal(err)
 		}
-		if got, found, err := Read(dir); got != want || !found || err != nil {
+		if got, found, err := ReadMark(dir); got != want || !found || err != nil {
 			t.Errorf("%+v, %v, %v; want %+v", got, found, err, want)
 		}
 	}
@@ -46,19 +46,19 @@ func TestWhatIsNoMarkIsRefused(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			if err := put(filepath.Join(dir, File)); err != nil {
+			if err := put(filepath.Join(dir, MarkFile)); err != nil {
 				t.Fatal(err)
 			}
-			if m, found, err := Read(dir); found || err == nil {
+			if m, found, err := ReadMark(dir); found || err == nil {
 				t.Errorf("read as %+v", m)
 			}
 			if name == "a folder" {
 				return // nobody but a person removes it
 			}
-			if err := Write(dir, Mark{Store: "a"}); err != nil {
+			if err := WriteMark(dir, Mark{Store: "a"}); err != nil {
 				t.Error(err)
 			}
-			if _, found, err := Read(dir); !found || err != nil {
+			if _, found, err := ReadMark(dir); !found || err != nil {
 				t.Errorf("after it was written anew: %v", err)
 			}
 		})
@@ -104,8 +104,8 @@ func TestAMarkFromABackupIsNoMark(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			path := filepath.Join(dir, File)
-			if err := Write(dir, Mark{Store: "a", Writes: 7}); err != nil {
+			path := filepath.Join(dir, MarkFile)
+			if err := WriteMark(dir, Mark{Store: "a", Writes: 7}); err != nil {
 				t.Fatal(err)
 			}
 			if born(path) == 0 {
@@ -115,25 +115,25 @@ func TestAMarkFromABackupIsNoMark(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := Write(dir, Mark{Store: "a", Writes: 9}); err != nil {
+			if err := WriteMark(dir, Mark{Store: "a", Writes: 9}); err != nil {
 				t.Fatal(err)
 			}
 			if err := putBack(path, backup); err != nil {
 				t.Fatal(err)
 			}
-			if m, found, err := Read(dir); found || err == nil || !strings.Contains(err.Error(), "copy") {
+			if m, found, err := ReadMark(dir); found || err == nil || !strings.Contains(err.Error(), "copy") {
 				t.Errorf("%+v, %t, %v", m, found, err)
 			}
 			if err := os.Chmod(path, 0o640); err != nil { // which makes nothing a copy
 				t.Fatal(err)
 			}
-			if err := Write(dir, Mark{Store: "a", Writes: 10}); err != nil {
+			if err := WriteMark(dir, Mark{Store: "a", Writes: 10}); err != nil {
 				t.Fatal(err)
 			}
 			if err := os.Chtimes(path, time.Now(), time.Unix(1, 0)); err != nil {
 				t.Fatal(err)
 			}
-			if _, found, err := Read(dir); !found || err != nil {
+			if _, found, err := ReadMark(dir); !found || err != nil {
 				t.Errorf("written anew: %v", err)
 			}
 		})

@@ -1,8 +1,4 @@
-// Package storemark finds out that the store was lost, or put back from a copy. Beside the hook's journal, where no
-// copy of the store's folder brings it along, it keeps which store there was and how far it had come.
-//
-// It never decides what follows.
-package storemark
+package sqlite
 
 import (
 	"encoding/json"
@@ -19,10 +15,11 @@ import (
 	"custom-vault/internal/wazuh/journal"
 )
 
-// File is the mark's name in the journal's folder.
-const File = journal.StoreMark
+// MarkFile is the mark's name in the journal's folder.
+const MarkFile = journal.StoreMark
 
-// Mark is how far a store had come.
+// Mark says which store there was and how far it had come. It lies beside the hook's journal, where no copy of the store's
+// folder brings it along, so that Judge can tell a store that was lost or restored.
 type Mark struct {
 	Store  string `json:"store"`
 	Writes int64  `json:"writes"`
@@ -49,12 +46,12 @@ func born(path string) int64 {
 // maxMark bounds the file, in bytes. A place has at most 16 kB.
 const maxMark = 64 << 10
 
-// Read reads the mark in the journal's folder; found is false where there is none. Other daemons of the manager can
+// ReadMark reads the mark in the journal's folder; found is false where there is none. Other daemons of the manager can
 // write there: the file is bounded, and followed nowhere.
 //
 // A mark that was put back from a backup itself tells nothing: then found is false, and the error says so.
-func Read(dir string) (m Mark, found bool, err error) {
-	path := filepath.Join(dir, File)
+func ReadMark(dir string) (m Mark, found bool, err error) {
+	path := filepath.Join(dir, MarkFile)
 	text, err := smallfile.Read(path, smallfile.Want{What: "store mark", Most: maxMark, Guard: smallfile.State})
 	if errors.Is(err, fs.ErrNotExist) {
 		return Mark{}, false, nil
@@ -73,9 +70,9 @@ func Read(dir string) (m Mark, found bool, err error) {
 	return w.Mark, true, nil
 }
 
-// Write replaces the mark in one step. It must never be ahead of the store: what it says is on the disk there.
-func Write(dir string, m Mark) error {
-	err := smallfile.ReplaceBy(filepath.Join(dir, File), func(fresh *os.File) error {
+// WriteMark replaces the mark in one step. It must never be ahead of the store: what it says is on the disk there.
+func WriteMark(dir string, m Mark) error {
+	err := smallfile.ReplaceBy(filepath.Join(dir, MarkFile), func(fresh *os.File) error {
 		return json.NewEncoder(fresh).Encode(written{m, born(fresh.Name())})
 	})
 	if err != nil {

@@ -1,4 +1,4 @@
-package store
+package storetest
 
 import (
 	"testing"
@@ -10,18 +10,18 @@ import (
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/store"
 )
 
-func TestWhatWasMadeWithATokenIsFound(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testWhatWasMadeWithATokenIsFound(t *testing.T, open Open) {
+	s := open(t)
 	made := []revoke.Offspring{
 		{Cluster: "prod", Parent: "a", Child: "b", At: now}, {Cluster: "prod", Parent: "b", Child: "c", At: now.Add(time.Second)},
 		{Cluster: "prod", Parent: "b", Child: "database/creds/x/1", Lease: true, At: now.Add(2 * time.Second)},
 	}
 	elsewhere := revoke.Offspring{Cluster: "staging", Parent: "a", Child: "d", At: now}
 	for range 2 { // a line that comes twice
-		if err := s.Commit(t.Context(), Commit{At: now, Offspring: append(made, elsewhere)}); err != nil {
+		if err := s.Commit(t.Context(), store.Commit{At: now, Offspring: append(made, elsewhere)}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -37,10 +37,8 @@ func TestWhatWasMadeWithATokenIsFound(t *testing.T) {
 }
 
 // What has to be enabled again is known to the next process.
-func TestWhoIsDisabledIsKeptUntilThatEnds(t *testing.T) {
-	t.Parallel()
-	dir := folder(t)
-	s := openIn(t, dir)
+func testWhoIsDisabledIsKeptUntilThatEnds(t *testing.T, open Open) {
+	s := open(t)
 	late := revoke.Disabled{Plan: "plan-2", Cluster: "prod", Entity: "e-2", Until: now.Add(2 * time.Hour), Changed: "x"}
 	soon := revoke.Disabled{Plan: "plan-1", Cluster: "prod", Entity: "e-1", Name: "bob", Until: now.Add(time.Hour)}
 	for _, d := range []revoke.Disabled{late, soon} {
@@ -51,7 +49,7 @@ func TestWhoIsDisabledIsKeptUntilThatEnds(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s = openIn(t, dir)
+	s = s.Reopen(t)
 	wants := func(plan string, want ...revoke.Disabled) {
 		t.Helper()
 		if got, err := s.Disabled(t.Context(), plan); err != nil || cmp.Diff(want, got) != "" {
@@ -67,13 +65,12 @@ func TestWhoIsDisabledIsKeptUntilThatEnds(t *testing.T) {
 	wants("plan-1", soon, late)
 }
 
-func TestRevocationsAreKnownToTheNextProcess(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testRevocationsAreKnownToTheNextProcess(t *testing.T, open Open) {
+	s := open(t)
 	for i, action := range []escalation.Action{escalation.Revoke, escalation.Disable} {
 		id := action.String()
 		plan := response.Plan{ID: "plan-" + id, Intent: "int-" + id, Cluster: "prod", Action: action, Started: now, Deadline: now, Detail: "{}"}
-		if err := s.Commit(t.Context(), Commit{At: now, Intents: []response.Intent{{ID: plan.Intent, Cluster: "prod", Action: action, Created: now, Detail: "{}"}}}); err != nil {
+		if err := s.Commit(t.Context(), store.Commit{At: now, Intents: []response.Intent{{ID: plan.Intent, Cluster: "prod", Action: action, Created: now, Detail: "{}"}}}); err != nil {
 			t.Fatal(err)
 		}
 		if refusal, err := s.BeginPlan(t.Context(), plan.Summed(), escalation.Budget{Hour: 1, Day: 1}); err != nil || refusal != "" {

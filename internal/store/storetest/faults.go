@@ -1,4 +1,4 @@
-package store
+package storetest
 
 import (
 	"testing"
@@ -9,13 +9,13 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store"
 )
 
-func TestFaultsAreReplacedAsAWhole(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
-	away := Fault{Code: "vault-unreachable", Of: "prod", Text: "away", Since: now}
-	for _, want := range [][]Fault{{{Code: "halted", Text: "halted", Since: now}, away}, {away}, nil} {
+func testFaultsAreReplacedAsAWhole(t *testing.T, open Open) {
+	s := open(t)
+	away := store.Fault{Code: "vault-unreachable", Of: "prod", Text: "away", Since: now}
+	for _, want := range [][]store.Fault{{{Code: "halted", Text: "halted", Since: now}, away}, {away}, nil} {
 		if err := s.KeepFaults(t.Context(), want); err != nil {
 			t.Fatal(err)
 		}
@@ -27,26 +27,25 @@ func TestFaultsAreReplacedAsAWhole(t *testing.T) {
 }
 
 // What the daemon has told is known as long as its row is there, also once the event was seen and its body is gone.
-func TestTheLastOfEachKindIsKnown(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testTheLastOfEachKindIsKnown(t *testing.T, open Open) {
+	s := open(t)
 	for i, e := range []event.Message{
 		{Destination: event.Analysisd, EventID: "1", Kind: "intruder", Cluster: "prod"}, {Destination: event.Analysisd, EventID: "2", Kind: "intruder", Cluster: "prod"}, {Destination: event.Analysisd, EventID: "3", Kind: "intruder", Cluster: "staging"},
 		{Destination: event.Analysisd, EventID: "4", Kind: "gap"}, {Destination: event.Analysisd, EventID: "5"},
 	} {
 		e.Body = []byte("{}")
-		if err := s.Commit(t.Context(), Commit{At: now.Add(time.Duration(i) * time.Hour), Events: []event.Message{e}}); err != nil {
+		if err := s.Commit(t.Context(), store.Commit{At: now.Add(time.Duration(i) * time.Hour), Events: []event.Message{e}}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if err := s.Outbox(event.Analysisd).MarkSent(t.Context(), []string{"2"}, now, now); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Commit(t.Context(), Commit{At: now, Seen: []string{"2"}}); err != nil {
+	if err := s.Commit(t.Context(), store.Commit{At: now, Seen: []string{"2"}}); err != nil {
 		t.Fatal(err)
 	}
 	got, err := s.LastEvents(t.Context(), now.Add(time.Hour))
-	want := []LastEvent{
+	want := []store.LastEvent{
 		{Kind: "gap", At: now.Add(3 * time.Hour)}, {Kind: "intruder", Cluster: "prod", At: now.Add(time.Hour)},
 		{Kind: "intruder", Cluster: "staging", At: now.Add(2 * time.Hour)},
 	}
@@ -55,9 +54,8 @@ func TestTheLastOfEachKindIsKnown(t *testing.T) {
 	}
 }
 
-func TestTheLastPlanOfEachClusterIsKnown(t *testing.T) {
-	t.Parallel()
-	s := openIn(t, folder(t))
+func testTheLastPlanOfEachClusterIsKnown(t *testing.T, open Open) {
+	s := open(t)
 	for i, c := range []struct{ id, cluster, state string }{
 		{"plan-1", "prod", "closed"}, {"plan-2", "prod", response.PlanFailed}, {"plan-3", "staging", "closed"}, {"plan-4", "staging", response.PlanRunning},
 	} {
