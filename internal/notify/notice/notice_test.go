@@ -17,7 +17,7 @@ import (
 	"custom-vault/internal/domain/identity"
 )
 
-var update = flag.Bool("update", false, "write the samples into docs/notify-*.md")
+var update = flag.Bool("update", false, "write the samples into docs/notify.md")
 
 var at = time.Date(2026, 11, 24, 14, 0, 3, 0, time.UTC)
 
@@ -109,7 +109,7 @@ func messages(t *testing.T, n Notice) map[string][]byte {
 // pageTemplate is the one that the documentation shows.
 func pageTemplate(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/notify-template.md")
+	page, err := os.ReadFile("../../../docs/notify.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +133,7 @@ func TestThePagesShowTheMessages(t *testing.T) {
 	t.Parallel()
 	for kind, body := range messages(t, told(t, bob())) {
 		sample := indented(t, body)
-		page := "../../../docs/notify-" + kind + ".md"
+		page := "../../../docs/notify.md"
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

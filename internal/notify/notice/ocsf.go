@@ -6,7 +6,7 @@ import (
 	"custom-vault/internal/domain/event"
 )
 
-// ocsfVersion is that of the schema at https://schema.ocsf.io/1.8.0. docs/notify-ocsf.md lists each attribute that is
+// ocsfVersion is that of the schema at https://schema.ocsf.io/1.8.0. docs/notify.md lists each attribute that is
 // used.
 const ocsfVersion = "1.8.0"
 
