@@ -202,3 +202,13 @@ func TestADrillIsKnownByItsText(t *testing.T) {
 		t.Error("what is no order is a drill")
 	}
 }
+
+func TestAnOrderOfTheReleaseIsVerified(t *testing.T) {
+	t.Parallel()
+	const signedBy010 = "v1:plan-1:1:production:001:seal:1797508860:1797508800000:" +
+		"3Cb8ywmAwuKc1pgzWSxxzinVob3E_TgY5R2QYFVldz98KOwaGVbrI7gkIaQQXTzUccQRWG7GNA8D8F3TY6BYBQ"
+	_, public := newKey("a")
+	if got, err := Verify(signedBy010, []ed25519.PublicKey{public}); err != nil || got != sample() {
+		t.Errorf("read as %+v, %v", got, err)
+	}
+}

@@ -1,0 +1,133 @@
+package compat
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/tidwall/gjson"
+)
+
+var (
+	record  = flag.String("record", "", "a built checkout of a release, which TestRecord records")
+	version = flag.String("version", "", "the version of that release")
+)
+
+func tar(t *testing.T, args ...string) {
+	t.Helper()
+	if out, err := exec.CommandContext(t.Context(), "tar", args...).CombinedOutput(); err != nil {
+		t.Fatalf("tar: %v: %s", err, out)
+	}
+}
+
+// listOf makes one JSON list of lines of JSON.
+func listOf(lines string) string {
+	return "[" + strings.ReplaceAll(strings.TrimSpace(lines), "\n", ",") + "]"
+}
+
+// stored runs the commands that read the store, and gives their JSON by the name of a file.
+func stored(t *testing.T, s installation) map[string]string {
+	t.Helper()
+	list := s.must(t, "incident", "list", "--least", "seal", "--json")
+	incident := gjson.Get(list, "incidents.0.id").String()
+	alerts := s.must(t, "incident", "show", incident, "--raw")
+	certificate := s.Path("certificate")
+	must(t, os.WriteFile(certificate, []byte(s.must(t, "incident", "certificate", incident)), 0o600))
+	// A store that comes from a copy gets a new ledger key, so the certificate is checked with the first one.
+	ledger := listOf(s.must(t, "ledger", "show", "--json"))
+	printed := map[string]string{
+		"list.json":        list,
+		"incident.json":    s.must(t, "incident", "show", incident, "--all", "--json"),
+		"alerts.json":      listOf(alerts),
+		"ledger.json":      ledger,
+		"certificate.json": s.must(t, "verify", certificate, "--key", gjson.Get(ledger, "0.key").String(), "--json"),
+	}
+	var explained []string
+	for _, id := range gjson.Get(alerts, "..#.alert_id").Array() {
+		explained = append(explained, s.must(t, "explain", id.String(), "--json"))
+	}
+	printed["explained.json"] = "[" + strings.Join(explained, ",") + "]"
+	return printed
+}
+
+// wantValues fails for each value of want that got lacks, or has otherwise. got may have more.
+func wantValues(t *testing.T, path string, want, got gjson.Result) {
+	t.Helper()
+	switch {
+	case !want.Exists():
+		t.Errorf("%s: nothing is recorded", path)
+	case want.IsArray():
+		items := got.Array()
+		if len(items) < len(want.Array()) {
+			t.Errorf("%s has %d items, the release had %d", path, len(items), len(want.Array()))
+			return
+		}
+		for i, item := range want.Array() {
+			wantValues(t, path+"."+strconv.Itoa(i), item, items[i])
+		}
+	case want.IsObject():
+		fields := got.Map()
+		for key, field := range want.Map() {
+			wantValues(t, path+"."+key, field, fields[key])
+		}
+	case want.Type != got.Type || want.String() != got.String():
+		t.Errorf("%s is %s, the release had %s", path, got.Raw, want.Raw)
+	}
+}
+
+func TestTheStoreOfEachReleaseLoadsWhole(t *testing.T) {
+	t.Parallel()
+	for _, release := range releases(t) {
+		t.Run(filepath.Base(release), func(t *testing.T) {
+			t.Parallel()
+			s := install(t, today)
+			must(t, os.MkdirAll(s.Store(), 0o700))
+			tar(t, "--no-same-owner", "-xzf", filepath.Join(release, "store.tar.gz"), "-C", s.Store())
+			must(t, s.Daemon.Start(t.Context()))
+			must(t, s.Daemon.Stop())
+			if log := s.Daemon.Log(); strings.Contains(log, "cannot be read") {
+				t.Errorf("the daemon did not load all: %s", log)
+			}
+			for file, got := range stored(t, s) {
+				wantValues(t, file, gjson.Parse(read(t, release, "stored", file)), gjson.Parse(got))
+			}
+			s.must(t, "ledger", "verify")
+		})
+	}
+}
+
+// TestRecord writes a release's folder below testdata. Some fields depend on what comes first, so it keeps the lines of
+// the contract that each of three runs shows.
+func TestRecord(t *testing.T) {
+	if *record == "" || *version == "" {
+		t.Skip("only with -record and -version")
+	}
+	dir := filepath.Join("testdata", *version)
+	must(t, os.MkdirAll(filepath.Join(dir, "stored"), 0o755))
+	var s installation
+	var kept contract
+	for range 3 {
+		s = install(t, *record)
+		must(t, s.Daemon.Start(t.Context()))
+		found := playIncident(t, s)
+		must(t, s.Daemon.Stop())
+		if kept == nil {
+			kept = found
+		}
+		for line := range kept {
+			if !found[line] {
+				delete(kept, line)
+			}
+		}
+	}
+	kept.addReference(t, s, *record)
+	must(t, os.WriteFile(filepath.Join(dir, "contract.txt"), []byte(strings.Join(kept.lines(), "\n")+"\n"), 0o644))
+	tar(t, "--owner=0", "--group=0", "-czf", filepath.Join(dir, "store.tar.gz"), "-C", s.Store(), ".")
+	for file, text := range stored(t, s) {
+		must(t, os.WriteFile(filepath.Join(dir, "stored", file), []byte(gjson.Get(text, "@pretty").Raw), 0o644))
+	}
+}
