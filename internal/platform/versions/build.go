@@ -18,7 +18,9 @@ func OfProgram(linked string) string {
 
 // ofModule writes the version of a Go module as packaging/version.sh does.
 func ofModule(version string) string {
-	pseudo := regexp.MustCompile(`^v.*[-.](\d{14})-([0-9a-f]{10})[0-9a-f]{2}`)
-	version = pseudo.ReplaceAllString(version, "0.0.0~git$1.$2")
+	// Without any tag, Go counts from v0.0.0. The commit is later than release 0.1.0 all the same.
+	version = strings.Replace(version, "v0.0.0-", "v0.1.1-0.", 1)
+	pseudo := regexp.MustCompile(`([-.])0\.(\d{14})-([0-9a-f]{10})[0-9a-f]{2}`)
+	version = pseudo.ReplaceAllString(version, "${1}git$2.$3")
 	return strings.NewReplacer("+dirty", "+changed", "-", "~").Replace(strings.TrimPrefix(version, "v"))
 }
