@@ -1,5 +1,5 @@
 # make demo   bob's story on a real Vault, from beginning to end
-# make test   everything that the project claims, with the race detector
+# make test   the tests, in a few minutes; make test-all adds the slow ones
 # The other targets are listed by `make help`.
 
 SHELL := /bin/bash
@@ -9,11 +9,12 @@ SHELL := /bin/bash
 BIN := build/bin
 TOOLS := build/tools
 VERSION := $(shell sh packaging/version.sh 2>/dev/null || echo unknown)
-# Static, without paths of the machine that built them.
-GO_BUILD := CGO_ENABLED=0 go build -trimpath
 
 # A clone that belongs to somebody else is none that git describes, and nothing here reads what go would stamp.
-export GOFLAGS := $(strip $(filter-out -buildvcs=%,$(shell go env GOFLAGS 2>/dev/null)) -buildvcs=false)
+export GOFLAGS := $(strip $(filter-out -buildvcs=% -trimpath,$(shell go env GOFLAGS 2>/dev/null)) -buildvcs=false -trimpath)
+# Programs are static, and without paths of the machine that built them. Tests and linters use the same two settings,
+# so that Go compiles each package once. Only the race detector needs cgo.
+export CGO_ENABLED := 0
 # Unix sockets have short paths, of at most 107 bytes (unix(7)), and what Wazuh hands over has no spaces in it.
 ifneq ($(shell [[ $${TMPDIR-} != *[[:space:]]* && $${TMPDIR-} != ????????????????????????????????* ]] || echo unfit),)
 export TMPDIR := /tmp
@@ -44,13 +45,13 @@ help: ## show this list
 .PHONY: build
 build: ## build the three programs, into build/bin
 	@mkdir -p $(BIN)
-	$(GO_BUILD) -ldflags '-s -w -X main.version=$(VERSION)' -o $(BIN)/ ./cmd/enrich ./cmd/vault-seal ./integrations/custom-vault
+	go build -ldflags '-s -w -X main.version=$(VERSION)' -o $(BIN)/ ./cmd/enrich ./cmd/vault-seal ./integrations/custom-vault
 
 # Vault takes about a minute to build, so it is built once, as a binary of its own, and never with -race.
 $(BIN)/vaultserver: $(shell find lab/vaultserver -type f 2>/dev/null)
 	@mkdir -p $(BIN)
 	@echo "building a real Vault for the lab (about a minute, once)"
-	cd lab/vaultserver && $(GO_BUILD) -ldflags '-s -w' -o ../../$(BIN)/vaultserver .
+	cd lab/vaultserver && go build -ldflags '-s -w' -o ../../$(BIN)/vaultserver .
 
 .PHONY: vaultserver
 vaultserver: $(BIN)/vaultserver ## build the lab's Vault, into build/bin
@@ -63,7 +64,7 @@ lab-vault: $(if $(VAULT_BIN),,vaultserver)
 demo: ## play the main story on a real Vault. VAULT_BIN=PATH takes your vault and its CLI, MODE=observe seals nothing, MODE=approve asks a person first (as root), KEEP=1 leaves everything running
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
 	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
-	@cd lab && bash ../tools/progress.sh "building the demo" env $(GO_BUILD) -o ../$(BIN)/demo ./cmd/demo
+	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demo ./cmd/demo
 	@$(BIN)/demo -mode $(MODE) $(if $(filter-out 0,$(KEEP)),-keep)
 
 NODES ?= 3
@@ -76,12 +77,12 @@ KILL ?= 0
 demo-ha: ## the same on a raft cluster: [NODES=3] [RUNS=10] [KEEP=1]. RESTART=0: agents may not restart Vault, and one node is left (exit code 8). FREEZE=1: one hangs. KILL=1: the daemon is killed meanwhile
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
 	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
-	@cd lab && bash ../tools/progress.sh "building the demo" env $(GO_BUILD) -o ../$(BIN)/demo ./cmd/demo
+	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demo ./cmd/demo
 	@$(BIN)/demo -nodes $(NODES) -runs $(RUNS) $(if $(filter 0,$(RESTART)),-restart=false) $(if $(filter-out 0,$(FREEZE)),-freeze) $(if $(filter-out 0,$(KILL)),-kill) $(if $(filter-out 0,$(KEEP)),-keep)
 
 .PHONY: quickstart
 quickstart: vaultserver
-	@cd lab && $(GO_BUILD) -o ../$(BIN)/quickstart ./cmd/quickstart
+	@cd lab && go build -o ../$(BIN)/quickstart ./cmd/quickstart
 
 # Whether this machine can run the Debian systems of packaging/test.
 CAN_DEBIAN = [ "$$(id -u)" = 0 ] && hash debootstrap systemd-analyze 2>/dev/null && unshare --mount --net true
@@ -101,16 +102,35 @@ demo-setup: quickstart ## from the packages to a green check, in fresh Debian sy
 # goroutines of its own, and is up to 25 times slower when it is watched.
 RACE := -race $(foreach c,go.elara.ws/pcre/lib modernc.org/libc/... modernc.org/sqlite/lib,-gcflags=$(c)=-race=false)
 
+# A test that is slow by nature is named TestSlow...
+SLOW := ^TestSlow
+# make lint runs go vet.
+GO_TEST := go test -vet=off -timeout 60m
+# Lab tests mostly wait, so more of them run at once than there are processors. -count=1: what they read outside their
+# module is not in the key of Go's test cache. The programs under test are built without the race detector anyway.
+LAB_TEST := cd lab && $(GO_TEST) -count=1 -parallel 6
+
+.PHONY: test-fast
+test-fast: ## run the product's own tests, without a real Vault, a built program or the race detector
+	$(GO_TEST) -short -parallel 4 -skip '$(SLOW)' ./...
+
 .PHONY: test
-test: build vaultserver ## run all tests, with the race detector
-	go vet ./...
-	go test $(RACE) -timeout 60m ./...
-	cd packaging/packages && go vet . && go test -count=1 .
-	cd lab && go vet ./... && go test $(RACE) -timeout 60m -count=1 ./...  # -count=1: what they read outside the module is not in the cache's key
+test: build vaultserver ## run all tests but the slow ones: the product's with the race detector, the lab's on a real Vault
+	CGO_ENABLED=1 $(GO_TEST) $(RACE) -parallel 4 -skip '$(SLOW)' ./...
+	cd packaging/packages && $(GO_TEST) -count=1 .
+	$(LAB_TEST) -skip '$(SLOW)' ./...
+
+.PHONY: test-slow
+test-slow: build vaultserver ## run only the slow tests: the whole fault table, raft elections, kills, older releases
+	$(GO_TEST) -run '$(SLOW)' ./...
+	$(LAB_TEST) -run '$(SLOW)' ./...
+
+.PHONY: test-all
+test-all: test test-slow test-vault ## run make test, the slow tests, and the lab on a complete Vault from conda-forge
 
 .PHONY: e2e
-e2e: build lab-vault ## run the end-to-end tests alone, without the race detector: [VAULT_BIN=PATH] [RUN=NAME]
-	cd lab && go test -timeout 60m -count=1 -parallel 6 -run '$(RUN)' ./vault/provider ./scenario/story ./scenario/e2e
+e2e: build lab-vault ## run the end-to-end tests alone, the slow ones only by name: [VAULT_BIN=PATH] [RUN=NAME]
+	$(LAB_TEST) $(if $(RUN),-run '$(RUN)',-skip '$(SLOW)') ./vault/provider ./scenario/story ./scenario/e2e
 
 # The versions of Vault that the README names. CI plays the newest.
 VAULT_VERSIONS := 1.19.0 1.21.4 2.0.1
@@ -145,7 +165,8 @@ $(TOOLS)/deadcode: tools/go.mod tools/go.sum
 	cd tools && go build -o ../$(TOOLS)/deadcode golang.org/x/tools/cmd/deadcode
 
 .PHONY: lint
-lint: $(TOOLS)/golangci-lint $(TOOLS)/deadcode ## check style, mistakes, imports between packages, and unused functions
+lint: $(TOOLS)/golangci-lint $(TOOLS)/deadcode ## check style, mistakes and unused functions: golangci-lint, go vet, deadcode
+	for module in . lab packaging/packages; do (cd $$module && go vet ./...); done
 	$(TOOLS)/golangci-lint run ./...
 	cd lab && ../$(TOOLS)/golangci-lint run --config ../.golangci.yml ./...
 	cd packaging/packages && ../../$(TOOLS)/golangci-lint run --config ../../.golangci.yml ./...
@@ -155,21 +176,21 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/deadcode ## check style, mistakes, imports
 
 .PHONY: torture
 torture: build lab-vault ## kill the daemon for 10 minutes, and check that no alert is lost or handled twice: [SEED=] [MINUTES=] [BREAK=dedupe|bookmark|torn]
-	@cd lab && $(GO_BUILD) -o ../$(BIN)/torture ./cmd/torture
+	@cd lab && go build -o ../$(BIN)/torture ./cmd/torture
 	@$(BIN)/torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
 
 .PHONY: seal-faults
 seal-faults: build lab-vault ## respond on a real Vault with each fault of the table in lab/scenario/e2e/faults_test.go: [ROW=token]
-	cd lab && go test -count=1 -timeout 60m -parallel 6 -v -run "TestFaultTable/($(ROW))" ./scenario/e2e -all-faults
+	$(LAB_TEST) -v -run "FaultTable/($(ROW))" ./scenario/e2e
 
 .PHONY: cases
 cases: build lab-vault ## play reported cases, and compare the result with what is expected: [CASES=DIR] [CASE=NAME*] [KEEP=1] [VAULT_BIN=PATH]
-	@cd lab && $(GO_BUILD) -o ../$(BIN)/cases ./cmd/cases
+	@cd lab && go build -o ../$(BIN)/cases ./cmd/cases
 	@$(BIN)/cases -cases "$(or $(CASES),lab/scenario/cases/testdata)" $(if $(CASE),-case "$(CASE)") $(if $(filter-out 0,$(KEEP)),-keep)
 
 .PHONY: planted-faults
 planted-faults: build lab-vault ## break an installation in every known way: enrich check has to name the cause first, and its command to mend it: [FAULT=CODE*]
-	@cd lab && $(GO_BUILD) -o ../$(BIN)/planted ./cmd/planted
+	@cd lab && go build -o ../$(BIN)/planted ./cmd/planted
 	@$(BIN)/planted $(if $(FAULT),-fault "$(FAULT)")
 ifndef FAULT
 	@if $(CAN_DEBIAN); then $(MAKE) --no-print-directory quickstart host-packages && bash packaging/test/faults.sh; \
@@ -188,7 +209,7 @@ screenshots: build ## the pages of three incidents in a real browser, for docs/i
 .PHONY: oracle
 oracle: ## compare the simulated Wazuh with recordings of the real one: CASES=DIR [MUTATE=SEED]
 	@test -n "$(CASES)" || { echo 'usage: make oracle CASES=DIR [MUTATE=SEED]' >&2; exit 2; }
-	@cd lab && $(GO_BUILD) -o ../$(BIN)/oracle ./cmd/oracle
+	@cd lab && go build -o ../$(BIN)/oracle ./cmd/oracle
 	@$(BIN)/oracle -cases "$(CASES)" $(if $(MUTATE),-mutate $(MUTATE))
 
 SPEC ?=
@@ -203,14 +224,14 @@ contract: ## compare the requests to the Wazuh API, and the answers of the simul
 oracle-identity: ## compare who acted with recorded audit logs: CASES=DIR [SHUFFLE=1]
 	@test -n "$(CASES)" || { echo 'usage: make oracle-identity CASES=DIR [SHUFFLE=1]' >&2; exit 2; }
 	@mkdir -p $(BIN)
-	@$(GO_BUILD) -o $(BIN)/oracle-identity ./test/identityoracle
+	@go build -o $(BIN)/oracle-identity ./test/identityoracle
 	@$(BIN)/oracle-identity -cases "$(CASES)" $(if $(SHUFFLE),-shuffle)
 
 .PHONY: decide-report
 decide-report: ## show what the default rules decide about recorded breaches and innocent work: [CASES=DIR] [HASHED=1] [ARGS=-v]
 	@mkdir -p $(BIN)
-	@cd lab && $(GO_BUILD) -o ../$(BIN)/storyalerts ./cmd/storyalerts
-	@$(GO_BUILD) -o $(BIN)/decidereport ./test/decidereport
+	@cd lab && go build -o ../$(BIN)/storyalerts ./cmd/storyalerts
+	@go build -o $(BIN)/decidereport ./test/decidereport
 	@$(BIN)/decidereport -cases "$(or $(CASES),lab/scenario/recorded/testdata)" -alerts $(BIN)/storyalerts $(if $(filter-out 0,$(HASHED)),-hashed) $(ARGS)
 
 .PHONY: duel
@@ -270,7 +291,7 @@ ARCH ?= amd64,arm64
 .PHONY: packages
 packages: ## build what people install, into build/packages: deb, rpm, tar.gz, checksums, SBOM [ARCH=amd64]
 	@mkdir -p $(BIN)
-	@cd packaging/packages && $(GO_BUILD) -o ../../$(BIN)/packages .
+	@cd packaging/packages && go build -o ../../$(BIN)/packages .
 	@$(BIN)/packages -version '$(VERSION)' -arch '$(ARCH)'
 
 .PHONY: host-packages

@@ -106,7 +106,7 @@ func TestTranscriptsAgreeWithOtherWords(t *testing.T) {
 	}
 }
 
-func TestTamperedTranscriptsAreReported(t *testing.T) {
+func TestSlowTamperedTranscriptsAreReported(t *testing.T) {
 	t.Parallel()
 	text, _ := someTranscripts(t, "ar-minimal", "ar-wrong-method", "fail-ar-disabled", "limit-429-count")
 	changes := []struct{ about, old, new string }{

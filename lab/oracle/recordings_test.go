@@ -39,7 +39,7 @@ func TestLabAnswersAsRecorded(t *testing.T) {
 	}
 }
 
-func TestMutatedRecordingsAgreeAsWell(t *testing.T) {
+func TestSlowMutatedRecordingsAgreeAsWell(t *testing.T) {
 	t.Parallel()
 	plain, _ := replayAll(t, recordings, nil)
 	for seed := range int64(3) {

@@ -53,8 +53,8 @@ func managerOf(t *testing.T, dir string) *Manager {
 	return m
 }
 
-// TestRecordings passes every recording through the pack once, and asks different things of the counts.
-func TestRecordings(t *testing.T) {
+// TestSlowRecordings passes every recording through the pack once, and asks different things of the counts.
+func TestSlowRecordings(t *testing.T) {
 	t.Parallel()
 	m := managerOf(t, packDir)
 	tallies := map[string]Tally{}

@@ -323,7 +323,7 @@ func TestStartSaysWhyItFails(t *testing.T) {
 	}
 }
 
-func TestRaftClusterHandsOverWhenItsActiveNodeIsSealed(t *testing.T) {
+func TestSlowRaftClusterHandsOverWhenItsActiveNodeIsSealed(t *testing.T) {
 	t.Parallel()
 	binary, err := vault.Binary()
 	if err != nil {

@@ -68,7 +68,7 @@ func decidesAgain(t *testing.T, dir string) {
 
 // Three nodes of Vault, each with an agent that may restart it. Run itself fails where a secret is read after the end,
 // or the certificate is not genuine.
-func TestBobsStoryOnAClusterEndsClosed(t *testing.T) {
+func TestSlowBobsStoryOnAClusterEndsClosed(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("the nodes take 20 s to vote")

@@ -55,8 +55,8 @@ log: {file: ""}
 	return cluster, w, bob
 }
 
-// TestIdentityOutlivesFailover asks a raft cluster of three while its nodes are sealed one after the other.
-func TestIdentityOutlivesFailover(t *testing.T) {
+// TestSlowIdentityOutlivesFailover asks a raft cluster of three while its nodes are sealed one after the other.
+func TestSlowIdentityOutlivesFailover(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"flag"
 	"net/http"
 	"testing"
 	"time"
@@ -10,15 +9,16 @@ import (
 	"custom-vault/lab/vault/vaultproxy"
 )
 
-var allFaults = flag.Bool("all-faults", false, "also run the rows of TestFaultTable that take long")
-
-// TestFaultTable plants one fault in each row. Orders go from the daemon through the lab's Wazuh API and agent to
+// The fault table plants one fault in each row. Orders go from the daemon through the lab's Wazuh API and agent to
 // vault-seal, and a real Vault says what came of them. Revocations go from the daemon to Vault.
 //
-// make test runs the quick rows, make seal-faults all of them, and make seal-faults ROW=token some.
-func TestFaultTable(t *testing.T) {
+// make test runs the quick rows, make test-all and make seal-faults all of them, and make seal-faults ROW=token some.
+func TestFaultTable(t *testing.T)     { runFaultTable(t, false) }
+func TestSlowFaultTable(t *testing.T) { runFaultTable(t, true) }
+
+func runFaultTable(t *testing.T, slow bool) {
 	t.Parallel()
-	const quick, long = true, false
+	const quick, long = true, false // most long rows wait for the end of their plan
 	var (
 		one      = site.Config{}
 		restarts = site.Config{Restarts: true} // the agent may restart Vault
@@ -85,13 +85,11 @@ func TestFaultTable(t *testing.T) {
 		{"drill with clock behind", long, orderRefused("drill", "behind the manager's", clockAhead(-5*time.Minute))},
 		{"binary goes missing while armed", long, binaryGoesMissing},
 	} {
-		t.Run(row.name, func(t *testing.T) {
-			if *allFaults {
-				t.Parallel() // most of the long rows only wait for the end of their plan
-			} else if !row.quick {
-				t.Skip("make seal-faults runs this row")
-			}
-			row.run(t)
-		})
+		if row.quick != slow {
+			t.Run(row.name, func(t *testing.T) {
+				t.Parallel()
+				row.run(t)
+			})
+		}
 	}
 }

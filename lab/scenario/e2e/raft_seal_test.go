@@ -46,7 +46,7 @@ func (s *serving) burst(t *testing.T, accessor string, at time.Time) string {
 // Of three nodes the active one is sealed: another takes over, and Vault has never been closed. Then two are sealed,
 // which leaves nobody to serve, and are unsealed. Sealing is not armed, so the event tells which guards would have
 // held.
-func TestAFailoverIsNoSealOfTheCluster(t *testing.T) {
+func TestSlowAFailoverIsNoSealOfTheCluster(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()

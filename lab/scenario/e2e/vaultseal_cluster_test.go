@@ -80,7 +80,7 @@ func sealHosts(t *testing.T, hosts []*sealHost, plan string) []int {
 // In a raft cluster of three the leadership moves on when the active node is sealed, until no quorum is left: the third
 // node is a standby for good, which Vault refuses to seal. It serves nothing, and would go on as soon as one of the
 // others is unsealed.
-func TestVaultSealOnEachNodeOfACluster(t *testing.T) {
+func TestSlowVaultSealOnEachNodeOfACluster(t *testing.T) {
 	t.Parallel()
 	binary, err := vault.Binary()
 	fatalIf(t, err)

@@ -23,7 +23,7 @@ var (
 	seed     = flag.Uint64("seed", 0, "of the order in which things happen; 0 draws one")
 )
 
-func TestInAnOrdinaryHourTheProductAccusesNobodyAndFindsTheIntruderAfterIt(t *testing.T) {
+func TestSlowInAnOrdinaryHourTheProductAccusesNobodyAndFindsTheIntruderAfterIt(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), *playTime+10*time.Minute)
 	defer cancel()
