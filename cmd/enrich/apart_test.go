@@ -14,6 +14,7 @@ import (
 
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/test/vaultfake"
 )
 
@@ -117,7 +118,7 @@ func TestAStuckSocketDelaysNoSeal(t *testing.T) {
 		m.alerts(strings.ReplaceAll(alertLine(fmt.Sprintf("2.%d", i), 3), "100617", "100605")) // which seals nothing
 	}
 	full := func(s api.Status) bool {
-		away := func(fault health.Fault) bool { return fault.Code == health.AnalysisdAway }
+		away := func(fault health.Fault) bool { return fault.Code == catalog.AnalysisdAway }
 		return slices.ContainsFunc(s.Faults, away) && s.Outbox.Pending > 50
 	}
 	m.until("analysisd's queue is full", full)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"custom-vault/internal/daemon/texts"
+	"custom-vault/internal/domain/catalog"
 )
 
 // shown finds commands in running text and in indented blocks.
@@ -29,7 +29,7 @@ func unknownIn(line string) string {
 	if err != nil || !command.HasParent() || command.HasSubCommands() && len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
 		return "enrich " + line
 	}
-	if command.Name() == "texts" && len(rest) > 0 && rest[0] == strings.ToLower(rest[0]) && len(texts.Of(rest[0])) == 0 {
+	if command.Name() == "texts" && len(rest) > 0 && rest[0] == strings.ToLower(rest[0]) && len(catalog.Of(rest[0])) == 0 {
 		return "the code " + rest[0]
 	}
 	for _, word := range rest {
@@ -59,7 +59,7 @@ func TestCommandsThatPeopleAreToldExist(t *testing.T) {
 			}
 		}
 	}
-	for _, text := range texts.All() {
+	for _, text := range catalog.All() {
 		for _, found := range told.FindAllStringSubmatch(text.Do, -1) {
 			words := strings.Fields(found[1])
 			if command, _, _ := newRoot().Find(words[:1]); !command.HasSubCommands() && command.Name() != "texts" {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/api"
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/test/vaultfake"
 )
 
@@ -37,7 +37,7 @@ func TestWhereverTheDaemonIsKilledThereIsOnePlanAndItCloses(t *testing.T) {
 			_ = daemon.Wait()
 			daemon = m.startProcess()
 			m.until("the cluster is known to be sealed by us", func(s api.Status) bool { // the event may come late, since it may have left
-				return s.Responses.Running+s.Responses.Waiting == 0 && strings.Contains(codesOf(s.Faults), string(health.SealedByUs))
+				return s.Responses.Running+s.Responses.Waiting == 0 && strings.Contains(codesOf(s.Faults), string(catalog.SealedByUs))
 			})
 			must(t, daemon.Process.Signal(syscall.SIGTERM))
 			must(t, daemon.Wait())

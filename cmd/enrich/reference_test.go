@@ -15,7 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/daemon/texts"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/sealer"
 )
@@ -91,8 +91,8 @@ func eventReference(t *testing.T) string {
 	t.Helper()
 	var page strings.Builder
 	page.WriteString("\n## Events\n\nThe first word is the value of `custom_vault.event`. A second one is that of `custom_vault.response.state`.\n\n| event | what happened | why it matters | what to do |\n|---|---|---|---|\n")
-	for _, text := range texts.All() {
-		if text.Kind == texts.Event {
+	for _, text := range catalog.All() {
+		if text.Kind == catalog.KindEvent {
 			page.WriteString(tableRow("`"+text.Code+"`", text.What, text.Why, text.Do))
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/test/vaultfake"
 )
 
@@ -244,7 +245,7 @@ func TestARefusedConfigurationHurtsNothing(t *testing.T) {
 		r.hears("RELOADING=1")
 		r.hears("READY=1")
 		s := r.works(round)
-		at := slices.IndexFunc(s.Faults, func(f health.Fault) bool { return f.Code == health.ConfigRefused })
+		at := slices.IndexFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.ConfigRefused })
 		if at < 0 || !strings.Contains(s.Faults[at].Text, refused.says) {
 			t.Errorf("%s: status says %+v, want a refusal with %q", name, s.Faults, refused.says)
 		}
@@ -262,7 +263,7 @@ func TestARefusedConfigurationHurtsNothing(t *testing.T) {
 	r.signals(syscall.SIGHUP)
 	r.hears("RELOADING=1")
 	r.hears("READY=1")
-	if s := r.works(round + 1); slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == health.ConfigRefused }) {
+	if s := r.works(round + 1); slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.ConfigRefused }) {
 		t.Errorf("after a good one: %+v", s.Faults)
 	}
 	r.ends()
@@ -323,7 +324,7 @@ func TestAPortThatIsTakenAtTheStartIsNoReasonNotToServe(t *testing.T) {
 			r.hears("READY=1")
 		}
 		s := r.works(round)
-		if slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == health.NotListening }) != there {
+		if slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.NotListening }) != there {
 			t.Errorf("round %d: %+v", round, s.Faults)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/daemon/api"
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
@@ -114,7 +114,7 @@ func TestASealThatWasUndoneIsNotRepeatedForOldReads(t *testing.T) {
 	m.responded("sealed")
 	node.Seal(false)
 	m.until("the node is known to serve again, and that is kept", func(s api.Status) bool {
-		return strings.Contains(m.said.String(), "closed=false") && !strings.Contains(codesOf(s.Faults), string(health.SealedByUs))
+		return strings.Contains(m.said.String(), "closed=false") && !strings.Contains(codesOf(s.Faults), string(catalog.SealedByUs))
 	})
 	for i, line := range late {
 		m.alerts(line)

@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/response"
@@ -254,7 +255,7 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 	r.cmd = r.startProcess()
 	r.alerts(alertLine("1.1", 12))
 	sealed := func(s api.Status) bool {
-		return slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == health.SealedByUs && f.Of == "prod" })
+		return slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.SealedByUs && f.Of == "prod" })
 	}
 	r.until("the cluster is sealed by us", sealed)
 	for range 2 {

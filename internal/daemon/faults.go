@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/probe"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
 )
@@ -24,7 +24,7 @@ const (
 type inspection struct {
 	mu    sync.Mutex // held while the probes run
 	at    time.Time
-	found atomic.Pointer[[]health.Found]
+	found atomic.Pointer[[]catalog.Finding]
 }
 
 // refresh runs the probes again, unless their result is younger than age.
@@ -43,7 +43,7 @@ func (i *inspection) refresh(ctx context.Context, cfg config.Config, age time.Du
 func (i *inspection) done() bool { return i.found.Load() != nil }
 
 // last never waits for the probes: the metrics and a daemon that ends have no time for them.
-func (i *inspection) last() []health.Found {
+func (i *inspection) last() []catalog.Finding {
 	if found := i.found.Load(); found != nil {
 		return *found
 	}

@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/metrics"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/pipeline"
@@ -276,9 +277,9 @@ func (m *monitor) refresh(ctx context.Context, log logrus.FieldLogger) (health.S
 	for _, fault := range now.Raised {
 		entry := log.WithFields(logrus.Fields{"fault": fault.Code, "do": fault.Do, "run": fault.Run})
 		switch fault.Severity {
-		case health.Error:
+		case catalog.Error:
 			entry.Error("health: " + fault.Text)
-		case health.Warning:
+		case catalog.Warning:
 			entry.Warn("health: " + fault.Text)
 		default:
 			entry.Info("health: " + fault.Text)
@@ -324,7 +325,7 @@ func (m *monitor) restoreFaults(ctx context.Context, kept *store.Store) error {
 	faults, err := kept.Faults(ctx)
 	var known []health.Saved
 	for _, f := range faults {
-		known = append(known, health.Saved{Fault: health.Fault{Code: health.Code(f.Code), Of: f.Of, Text: f.Text, Since: f.Since}, Shown: f.Shown})
+		known = append(known, health.Saved{Fault: health.Fault{Code: catalog.Code(f.Code), Of: f.Of, Text: f.Text, Since: f.Since}, Shown: f.Shown})
 	}
 	m.board.Restore(known)
 	return err

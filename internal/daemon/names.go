@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/platform/display"
@@ -85,7 +86,7 @@ func (r *resolvers) directory(cluster string) identity.Directory {
 }
 
 // nameFaults are the declarations that fit nobody, or several identities.
-func (inst *instance) nameFaults(now time.Time) []health.Found {
+func (inst *instance) nameFaults(now time.Time) []catalog.Finding {
 	clusters := make(map[string]health.Resolution)
 	for _, cluster := range inst.cfg.Clusters {
 		clusters[cluster.Name] = health.Resolution{NoToken: true}

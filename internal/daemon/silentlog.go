@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
@@ -20,7 +20,7 @@ const (
 // weighSilence raises the event about a silent audit log if somebody has just removed an audit device of the cluster,
 // or has taken its keys. If the store cannot say, the event leaves as it is.
 func (inst *instance) weighSilence(ctx context.Context, e event.Event, now time.Time) event.Event {
-	if e.Kind != event.KindSilentLog || e.Fault.Code != string(health.SilentLog) {
+	if e.Kind != event.KindSilentLog || e.Fault.Code != string(catalog.SilentLog) {
 		return e
 	}
 	memories, _ := inst.store.Memories(ctx, pipeline.MemoryOfFindings, now.Add(-blindedWithin))

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
@@ -35,7 +35,7 @@ func TestSilenceAfterARemovedAuditDeviceIsGraver(t *testing.T) {
 		detail, err := json.Marshal(observe.Kept{Signals: []observe.KeptSignal{{Signal: signal, At: now.Add(-c.ago)}}})
 		must(t, err)
 		must(t, state.Commit(t.Context(), store.Commit{At: now, Memories: []store.Memory{{Kind: pipeline.MemoryOfFindings, Cluster: c.cluster, Last: now, Detail: string(detail)}}}))
-		e := event.Event{Kind: event.KindSilentLog, Cluster: c.cluster, Fault: &event.Fault{Code: string(health.SilentLog)}}
+		e := event.Event{Kind: event.KindSilentLog, Cluster: c.cluster, Fault: &event.Fault{Code: string(catalog.SilentLog)}}
 		if got := inst.weighSilence(t.Context(), e, now).WazuhLevel(); got != c.level {
 			t.Errorf("%s: level %d, want %d", c.cluster, got, c.level)
 		}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/process"
 	"custom-vault/test/vaultfake"
 )
@@ -49,7 +50,7 @@ clusters:
     sources: [{agent: "001", location: /var/log/vault_audit.log, kind: audit}]
 decide: {seal: armed, halt_file: %[1]s/halt}
 `, m.dir, api.URL, vault.URL))
-	refused := func(f health.Fault) bool { return f.Code == health.APILoginRefused }
+	refused := func(f health.Fault) bool { return f.Code == catalog.APILoginRefused }
 	m.serve(func(d *Daemon) {
 		for { // more than once only on a machine that takes seconds for the check
 			s, err := d.Status(t.Context())
@@ -80,7 +81,7 @@ func TestKeptFaultsEndOnAQuietSystem(t *testing.T) {
 	m := newManager(t)
 	m.configure("")
 	m.serve(func(d *Daemon) {
-		for code, of := range map[health.Code]string{health.SourceUnreadable: "journal", health.AnalysisdAway: "", health.EntityOverdue: "", health.APIUnreachable: ""} {
+		for code, of := range map[catalog.Code]string{catalog.SourceUnreadable: "journal", catalog.AnalysisdAway: "", catalog.EntityOverdue: "", catalog.APIUnreachable: ""} {
 			d.monitor.board.Restore([]health.Saved{{Fault: health.Fault{Code: code, Of: of}}})
 		}
 		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(checkingPoll) {

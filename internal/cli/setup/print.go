@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/cli/changeset"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/wazuh/manager"
 )
@@ -36,7 +37,7 @@ func (s *Setup) vaultCommands(clusters []config.Cluster) string {
 		}
 		if usesOwnDevice(cluster) && s.openBao {
 			out.WriteString("# Add this to OpenBao's configuration file on every node, and send SIGHUP to each:\n")
-			for line := range strings.Lines(health.OpenBaoDevice(ownDevice, s.auditLog(cluster))) {
+			for line := range strings.Lines(catalog.OpenBaoDevice(ownDevice, s.auditLog(cluster))) {
 				out.WriteString("#   " + line)
 			}
 		} else if usesOwnDevice(cluster) {
@@ -96,7 +97,7 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 		step("A raft cluster cannot be closed unless vault-seal may restart Vault. If no earlier run has named the unit, run this before you copy the files:",
 			"enrich setup --vault-unit vault\n")
 	}
-	step("The Wazuh indexer refuses many alerts about Vault without this template. Its administrator installs it once:", health.InstallTemplate+"\n")
+	step("The Wazuh indexer refuses many alerts about Vault without this template. Its administrator installs it once:", catalog.InstallTemplate+"\n")
 	if s.starts() == nil {
 		step("Start the daemon with your service manager, as user custom-vault, or restart it:", "enrich serve --config "+s.Config+"\n")
 	} else if inVault != "" {

@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/cli/changeset"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/vault/vaultclient"
@@ -295,7 +296,7 @@ func suits(options map[string]string) bool {
 func (s *Setup) addDevice(devices map[string]map[string]string, file string) error {
 	if s.openBao {
 		return fmt.Errorf("OpenBao has no audit device that custom-vault can use, and takes one from its configuration file only. "+
-			"Add this there on every node, send SIGHUP to each, and run this again:\n%s", health.OpenBaoDevice(ownDevice, file))
+			"Add this there on every node, send SIGHUP to each, and run this again:\n%s", catalog.OpenBaoDevice(ownDevice, file))
 	}
 	if devices[ownDevice] != nil {
 		return fmt.Errorf("the audit device %s has options that custom-vault cannot use, and Vault cannot change them. If nothing else needs it: vault audit disable %[1]s", ownDevice)

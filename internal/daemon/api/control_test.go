@@ -15,6 +15,7 @@ import (
 
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/report"
@@ -139,7 +140,7 @@ func serve(t *testing.T, handler http.Handler) (socket string) {
 func TestTheStatusArrivesAsItWasSaid(t *testing.T) {
 	t.Parallel()
 	want := Status{
-		Healthy: true, Faults: []health.Fault{{Code: health.Halted, Text: "a <b> & c", Since: time.Unix(1795500000, 0).UTC()}}, Version: "1", PID: 7,
+		Healthy: true, Faults: []health.Fault{{Code: catalog.Halted, Text: "a <b> & c", Since: time.Unix(1795500000, 0).UTC()}}, Version: "1", PID: 7,
 		Sources: []Source{{"alerts", 9}}, Outbox: Outbox{Pending: 1}, Responses: Responses{Running: 2},
 		Clusters: []Cluster{{Name: "prod", Nodes: 3, Silent: []string{"timeout"}}}, Workers: map[string]int64{"publisher": 5},
 	}

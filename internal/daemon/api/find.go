@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/store/sqlite"
 )
 
@@ -124,10 +125,10 @@ func (f *Finder) whyNobodyListens(err error) error {
 func (s *Status) refuse(broken error) {
 	s.Healthy = false
 	for _, fault := range s.Faults {
-		if fault.Code == health.ConfigRefused {
+		if fault.Code == catalog.ConfigRefused {
 			return
 		}
 	}
 	text := "the daemon would not start again with its configuration file: " + broken.Error()
-	s.Faults = append(health.FaultsOf(time.Now(), []health.Found{{Code: health.ConfigRefused, Text: text}}), s.Faults...)
+	s.Faults = append(health.FaultsOf(time.Now(), []catalog.Finding{{Code: catalog.ConfigRefused, Text: text}}), s.Faults...)
 }

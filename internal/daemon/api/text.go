@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/terminal"
 )
@@ -14,7 +14,7 @@ import (
 // Write tells a person how the daemon is, what is wrong first.
 func (s Status) Write(w io.Writer, now time.Time) error {
 	var out strings.Builder
-	colour := map[string]string{"healthy": terminal.Green, string(health.Error): terminal.Red, string(health.Warning): terminal.Yellow}
+	colour := map[string]string{"healthy": terminal.Green, string(catalog.Error): terminal.Red, string(catalog.Warning): terminal.Yellow}
 	say := func(name, format string, args ...any) {
 		label := fmt.Sprintf("%-10s", name)
 		if colour[name] != "" {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/activeresponse"
@@ -36,29 +37,18 @@ const (
 	enoughLines = 10
 )
 
-// Found is a fault that the facts show, before it is known since when.
-type Found struct {
-	Code  Code
-	Of    string // the cluster, source or worker; empty where there is but one
-	Text  string
-	Since time.Time // zero: not known
-
-	Looked string // what was looked at; empty: the daemon itself
-	With   With   // for the command that mends it
-}
-
 // Assess judges the facts.
-func Assess(f Standing) []Found {
-	var found []Found
-	add := func(code Code, of, format string, args ...any) *Found {
-		found = append(found, Found{Code: code, Of: of, Text: fmt.Sprintf(format, args...)})
+func Assess(f Standing) []catalog.Finding {
+	var found []catalog.Finding
+	add := func(code catalog.Code, of, format string, args ...any) *catalog.Finding {
+		found = append(found, catalog.Finding{Code: code, Of: of, Text: fmt.Sprintf(format, args...)})
 		return &found[len(found)-1]
 	}
 	assessStore(f, add)
 	assessSources(f, add)
 	for _, cluster := range f.Sealed {
 		if !f.sealedByUs(cluster) {
-			add(VaultUnreachable, cluster, "Vault cluster %s is sealed, and custom-vault did not seal it", cluster)
+			add(catalog.VaultUnreachable, cluster, "Vault cluster %s is sealed, and custom-vault did not seal it", cluster)
 		}
 	}
 	for _, cluster := range slices.Concat(f.Clusters, f.Unasked) {
@@ -67,21 +57,21 @@ func Assess(f Standing) []Found {
 		}
 	}
 	for _, name := range f.NoSources {
-		add(NoSources, name, "cluster %s has no sources in the configuration, so it is never sealed", name)
+		add(catalog.NoSources, name, "cluster %s has no sources in the configuration, so it is never sealed", name)
 	}
 	assessClocks(f, add)
 	assessPublishing(f, add)
 	assessResponding(f, add)
 	for _, worker := range f.Workers {
 		if worker.Stuck(f.At) {
-			add(WorkerStuck, worker.Name, "the %s has been stuck for %s", worker.Name, round(f.At.Sub(worker.Last)))
+			add(catalog.WorkerStuck, worker.Name, "the %s has been stuck for %s", worker.Name, round(f.At.Sub(worker.Last)))
 		}
 	}
 	for _, endpoint := range f.Closed {
-		add(NotListening, endpoint.Name, "the %s does not answer: %s", endpoint.Name, endpoint.Why)
+		add(catalog.NotListening, endpoint.Name, "the %s does not answer: %s", endpoint.Name, endpoint.Why)
 	}
 	if f.Refused != "" {
-		add(ConfigRefused, "", "the daemon refuses the new configuration, and keeps the old one: %s", f.Refused)
+		add(catalog.ConfigRefused, "", "the daemon refuses the new configuration, and keeps the old one: %s", f.Refused)
 	}
 	found = slices.Concat(found, f.Inspected, f.Names, assessLosses(f.Losses, f.Undated, f.At))
 	for _, cluster := range f.Clusters {
@@ -93,41 +83,41 @@ func Assess(f Standing) []Found {
 }
 
 // adder adds a fault to what was found. The caller may say since when it is so.
-type adder func(code Code, of, format string, args ...any) *Found
+type adder func(code catalog.Code, of, format string, args ...any) *catalog.Finding
 
 func assessStore(f Standing, add adder) {
 	if f.StoreFailing != "" {
-		add(StoreFailing, "", "the store cannot be written or read: %s", f.StoreFailing)
+		add(catalog.StoreFailing, "", "the store cannot be written or read: %s", f.StoreFailing)
 	}
 	if f.Retention.Over {
-		add(StoreTooBig, "", "the database uses %d MiB of %d MiB, and nothing in it is old enough to be forgotten", f.Store.Bytes>>20, f.StoreMost>>20)
+		add(catalog.StoreTooBig, "", "the database uses %d MiB of %d MiB, and nothing in it is old enough to be forgotten", f.Store.Bytes>>20, f.StoreMost>>20)
 	}
 }
 
 func assessSources(f Standing, add adder) {
 	for _, source := range f.Sources {
 		if source.Trouble != "" && f.At.Sub(source.Since) >= passing {
-			add(SourceUnreadable, source.Name, "%s cannot be read: %s", source.Name, source.Trouble).Since = source.Since
+			add(catalog.SourceUnreadable, source.Name, "%s cannot be read: %s", source.Name, source.Trouble).Since = source.Since
 		}
 		if source.Unread > behindBytes {
-			add(SourceBehind, source.Name, "%d MiB of %s are not read yet", source.Unread>>20, source.Name)
+			add(catalog.SourceBehind, source.Name, "%d MiB of %s are not read yet", source.Unread>>20, source.Name)
 		}
 	}
 	if f.Stray.All > 0 {
-		add(JournalForeign, "", "%s", strayText(f.Stray))
+		add(catalog.JournalForeign, "", "%s", strayText(f.Stray))
 	}
 	if all := len(f.Clashes); all > 0 {
-		add(RuleIDsTaken, "", "other rules have the same ids as rules of custom-vault (%d); %s", all, f.Clashes[0])
+		add(catalog.RuleIDsTaken, "", "other rules have the same ids as rules of custom-vault (%d); %s", all, f.Clashes[0])
 	}
 	switch arrivals := f.Arrivals; {
 	case arrivals.Both > 0:
 	case arrivals.AlertsOnly >= enoughLines && arrivals.JournalOnly == 0:
-		add(HookSilent, "", "integratord handed over none of the last hour's alerts; alerts.json had %d", arrivals.AlertsOnly)
+		add(catalog.HookSilent, "", "integratord handed over none of the last hour's alerts; alerts.json had %d", arrivals.AlertsOnly)
 	case arrivals.JournalOnly >= enoughLines && arrivals.AlertsOnly == 0:
-		add(AlertsSilent, "", "alerts.json had none of the last hour's alerts; integratord handed over %d", arrivals.JournalOnly)
+		add(catalog.AlertsSilent, "", "alerts.json had none of the last hour's alerts; integratord handed over %d", arrivals.JournalOnly)
 	}
 	for _, cluster := range slices.Sorted(maps.Keys(f.Unread)) {
-		add(NotUnderstood, cluster, "%s in the logs of cluster %s could not be understood", display.Count(f.Unread[cluster], "line"), cluster)
+		add(catalog.NotUnderstood, cluster, "%s in the logs of cluster %s could not be understood", display.Count(f.Unread[cluster], "line"), cluster)
 	}
 	for _, last := range f.LastEvents {
 		if !within(last.At, f.At) {
@@ -135,15 +125,15 @@ func assessSources(f Standing, add adder) {
 		}
 		switch event.Kind(last.Kind) {
 		case event.KindGap:
-			add(AlertsLost, last.Cluster, "alerts were lost at %s", stamp(last.At)).Since = last.At
+			add(catalog.AlertsLost, last.Cluster, "alerts were lost at %s", stamp(last.At)).Since = last.At
 		case event.KindStore:
-			add(StoreReplaced, "", "the store was lost or is an old copy (found at %s); no alert from before leads to a response", stamp(last.At)).Since = last.At
+			add(catalog.StoreReplaced, "", "the store was lost or is an old copy (found at %s); no alert from before leads to a response", stamp(last.At)).Since = last.At
 		case event.KindIntruder:
-			add(Intruder, last.Cluster, "somebody else used a Vault token that belongs to custom-vault, at cluster %s (found at %s)", last.Cluster, stamp(last.At)).Since = last.At
+			add(catalog.Intruder, last.Cluster, "somebody else used a Vault token that belongs to custom-vault, at cluster %s (found at %s)", last.Cluster, stamp(last.At)).Since = last.At
 		case event.KindOtherManager:
-			add(OtherManager, last.Cluster, "another manager gave orders to agents of cluster %s (found at %s)", last.Cluster, stamp(last.At)).Since = last.At
+			add(catalog.OtherManager, last.Cluster, "another manager gave orders to agents of cluster %s (found at %s)", last.Cluster, stamp(last.At)).Since = last.At
 		case event.KindForeignSource:
-			add(ForeignSource, last.Cluster, "lines that look like Vault's came from a place that is not in clusters[].sources, last reported at %s", stamp(last.At)).Since = last.At
+			add(catalog.ForeignSource, last.Cluster, "lines that look like Vault's came from a place that is not in clusters[].sources, last reported at %s", stamp(last.At)).Since = last.At
 		case event.KindEnriched, event.KindResponse, event.KindFault, event.KindNoSources, event.KindNewcomers, event.KindLedger,
 			event.KindClosed, event.KindApproval, event.KindHalted, event.KindResumed, event.KindUndelivered, event.KindSample, event.KindSilentLog, event.KindCanary: // no fault, or told as one of its own
 		}
@@ -185,32 +175,32 @@ func assessCluster(f Standing, cluster Cluster, add adder) {
 	because := strings.Join(cluster.Stats.SilentBecause(), ", ")
 	switch silent := len(cluster.Stats.Silent); {
 	case cluster.Away():
-		add(VaultUnreachable, cluster.Name, "Vault cluster %s does not answer (%s)", cluster.Name, because)
+		add(catalog.VaultUnreachable, cluster.Name, "Vault cluster %s does not answer (%s)", cluster.Name, because)
 	case silent > 0:
-		add(VaultNodeAway, cluster.Name, "Vault cluster %s: %d of %s without an answer (%s)", cluster.Name, silent, display.Count(cluster.Nodes, "node"), because)
+		add(catalog.VaultNodeAway, cluster.Name, "Vault cluster %s: %d of %s without an answer (%s)", cluster.Name, silent, display.Count(cluster.Nodes, "node"), because)
 	}
 	if cluster.Away() && slices.Contains(cluster.Stats.Silent, vaultclient.ServerError) {
-		add(VaultFailing, cluster.Name, "Vault cluster %s answers requests with an internal error", cluster.Name)
+		add(catalog.VaultFailing, cluster.Name, "Vault cluster %s answers requests with an internal error", cluster.Name)
 	}
 	own, left := cluster.Own, cluster.Own.Expires.Sub(f.At)
 	switch {
 	case own.Problem == "", cluster.Away():
 	case !own.Valid:
-		add(TokenInvalid, cluster.Name, "cluster %s: %s", cluster.Name, own.Problem)
+		add(catalog.TokenInvalid, cluster.Name, "cluster %s: %s", cluster.Name, own.Problem)
 	default:
-		add(TokenProblem, cluster.Name, "cluster %s: %s", cluster.Name, own.Problem)
+		add(catalog.TokenProblem, cluster.Name, "cluster %s: %s", cluster.Name, own.Problem)
 	}
 	if cluster.OwnUnknown && f.Responding.mayAct() && f.At.Sub(f.Started) >= passing {
-		add(OwnUnknown, cluster.Name, "cluster %s will not be sealed: Vault has not said yet how the daemon's own token appears in its audit log", cluster.Name)
+		add(catalog.OwnUnknown, cluster.Name, "cluster %s will not be sealed: Vault has not said yet how the daemon's own token appears in its audit log", cluster.Name)
 	}
 	if cluster.Responder != "" {
-		add(ResponderToken, cluster.Name, "cluster %s: nobody can be revoked or disabled: %s", cluster.Name, cluster.Responder)
+		add(catalog.ResponderToken, cluster.Name, "cluster %s: nobody can be revoked or disabled: %s", cluster.Name, cluster.Responder)
 	}
 	if own.Unfit != "" {
-		add(TokenUnfit, cluster.Name, "cluster %s: %s", cluster.Name, own.Unfit)
+		add(catalog.TokenUnfit, cluster.Name, "cluster %s: %s", cluster.Name, own.Unfit)
 	}
 	if own.Valid && !own.Expires.IsZero() && left < expiresSoon(cluster) {
-		add(TokenExpiring, cluster.Name, "cluster %s: the daemon's own Vault token expires in %s", cluster.Name, round(left))
+		add(catalog.TokenExpiring, cluster.Name, "cluster %s: the daemon's own Vault token expires in %s", cluster.Name, round(left))
 	}
 }
 
@@ -231,9 +221,9 @@ func assessClocks(f Standing, add adder) {
 		switch by := round(clock.Ahead.Abs()); {
 		case by <= clocksDiffer:
 		case clock.Ahead > 0:
-			add(VaultClock, clock.Cluster, "the clock of node %s of cluster %s runs %s ahead of this machine's", clock.Node, clock.Cluster, by)
+			add(catalog.VaultClock, clock.Cluster, "the clock of node %s of cluster %s runs %s ahead of this machine's", clock.Node, clock.Cluster, by)
 		default:
-			add(VaultClock, clock.Cluster, "the clock of node %s of cluster %s runs %s behind this machine's", clock.Node, clock.Cluster, by)
+			add(catalog.VaultClock, clock.Cluster, "the clock of node %s of cluster %s runs %s behind this machine's", clock.Node, clock.Cluster, by)
 		}
 	}
 	worst := make(map[string]Dating)
@@ -244,21 +234,21 @@ func assessClocks(f Standing, add adder) {
 	}
 	for _, cluster := range slices.Sorted(maps.Keys(worst)) {
 		d := worst[cluster]
-		add(RecordsAhead, cluster, "audit records of cluster %s from agent %s are dated %s ahead of this machine's clock, the last at %s; they lead to no response", cluster, d.Agent, round(d.Ahead), stamp(d.At))
+		add(catalog.RecordsAhead, cluster, "audit records of cluster %s from agent %s are dated %s ahead of this machine's clock, the last at %s; they lead to no response", cluster, d.Agent, round(d.Ahead), stamp(d.At))
 	}
 }
 
 func assessPublishing(f Standing, add adder) {
 	away := f.Away != "" && f.At.Sub(f.AwaySince) >= passing
 	if away {
-		add(AnalysisdAway, "", "analysisd takes no events (%s): %s; waiting: %s", f.Away, f.Away.Hint(), display.Count(f.Store.Events[event.Analysisd].Pending, "event")).Since = f.AwaySince
+		add(catalog.AnalysisdAway, "", "analysisd takes no events (%s): %s; waiting: %s", f.Away, f.Away.Hint(), display.Count(f.Store.Events[event.Analysisd].Pending, "event")).Since = f.AwaySince
 	}
 	events := f.Store.Events[event.Analysisd]
 	if old := events.OldestPending; !old.IsZero() && f.At.Sub(old) > waitsTooLong && !away {
-		add(EventsWaiting, "", "waiting to be sent: %s, the oldest for %s", display.Count(events.Pending, "event"), round(f.At.Sub(old)))
+		add(catalog.EventsWaiting, "", "waiting to be sent: %s, the oldest for %s", display.Count(events.Pending, "event"), round(f.At.Sub(old)))
 	}
 	if within(events.NewestFault, f.At) {
-		add(EventsUnseen, "", "%s never arrived in alerts.json, the last of them made at %s", display.Count(events.Faults, "event"), stamp(events.NewestFault))
+		add(catalog.EventsUnseen, "", "%s never arrived in alerts.json, the last of them made at %s", display.Count(events.Faults, "event"), stamp(events.NewestFault))
 	}
 	assessReceivers(f, add)
 }
@@ -268,49 +258,49 @@ func assessReceivers(f Standing, add adder) {
 		events := f.Store.Events[event.Destination(r.Name)]
 		switch waiting := display.Count(events.Pending+events.Sent, "event"); {
 		case r.Why != "" && f.At.Sub(r.Since) >= passing:
-			add(NotifyAway, r.Name, "%s takes no notifications: %s; waiting: %s", r.Name, r.Why, waiting).Since = r.Since
+			add(catalog.NotifyAway, r.Name, "%s takes no notifications: %s; waiting: %s", r.Name, r.Why, waiting).Since = r.Since
 		case !events.OldestPending.IsZero() && f.At.Sub(events.OldestPending) > waitsTooLong:
-			add(NotifyAway, r.Name, "%s takes notifications too slowly; waiting: %s, the oldest for %s", r.Name, waiting, round(f.At.Sub(events.OldestPending)))
+			add(catalog.NotifyAway, r.Name, "%s takes notifications too slowly; waiting: %s, the oldest for %s", r.Name, waiting, round(f.At.Sub(events.OldestPending)))
 		}
 		if within(events.NewestFault, f.At) {
-			add(NotifyLost, r.Name, "%s could not be delivered to %s, the last of them made at %s", display.Count(events.Faults, "event"), r.Name, stamp(events.NewestFault))
+			add(catalog.NotifyLost, r.Name, "%s could not be delivered to %s, the last of them made at %s", display.Count(events.Faults, "event"), r.Name, stamp(events.NewestFault))
 		}
 	}
 }
 
 func assessResponding(f Standing, add adder) {
 	if old := f.Store.OldestWaiting; f.Store.Waiting > 0 && f.At.Sub(old) > beginsWithin {
-		add(IntentsWaiting, "", "a response was decided and has not begun for %s (waiting: %d)", round(f.At.Sub(old)), f.Store.Waiting).Since = old
+		add(catalog.IntentsWaiting, "", "a response was decided and has not begun for %s (waiting: %d)", round(f.At.Sub(old)), f.Store.Waiting).Since = old
 	}
 	if f.Store.Asked > 0 {
-		add(ApprovalWaiting, "", "people are asked whether to respond, and nobody has answered for %s (waiting: %d)", round(f.At.Sub(f.Store.OldestAsked)), f.Store.Asked).Since = f.Store.OldestAsked
+		add(catalog.ApprovalWaiting, "", "people are asked whether to respond, and nobody has answered for %s (waiting: %d)", round(f.At.Sub(f.Store.OldestAsked)), f.Store.Asked).Since = f.Store.OldestAsked
 	}
 	if f.Store.Running > 0 {
-		add(PlanRunning, "", "a response has been under way for %s", round(f.At.Sub(f.Store.OldestRunning))).Since = f.Store.OldestRunning
+		add(catalog.PlanRunning, "", "a response has been under way for %s", round(f.At.Sub(f.Store.OldestRunning))).Since = f.Store.OldestRunning
 	}
 	r := f.Responding
 	if r.Overdue != "" {
-		add(EntityOverdue, "", "%s", r.Overdue)
+		add(catalog.EntityOverdue, "", "%s", r.Overdue)
 	}
 	for _, last := range r.Last {
 		if last.Closed && !last.Found && last.Reopened.IsZero() {
-			add(SealedByUs, last.Cluster, "custom-vault sealed Vault cluster %s because of %s (%s, plan %s, incident %s)",
+			add(catalog.SealedByUs, last.Cluster, "custom-vault sealed Vault cluster %s because of %s (%s, plan %s, incident %s)",
 				last.Cluster, who(last), last.OrderedBy, last.Plan, last.Incident).Since = last.Ended
 		}
 		if !last.Closed && within(last.Ended, f.At) {
-			add(ResponseIncomplete, last.Cluster, "Vault cluster %s had to be sealed because of %s, and not every node has confirmed it. Left to do: %s (plan %s, incident %s)",
+			add(catalog.ResponseIncomplete, last.Cluster, "Vault cluster %s had to be sealed because of %s, and not every node has confirmed it. Left to do: %s (plan %s, incident %s)",
 				last.Cluster, who(last), last.Remaining, last.Plan, last.Incident).Since = last.Ended
 		}
 	}
 	elsewhere := r.ArmedNode != "" && r.Node != "" && r.Node != r.ArmedNode
 	if elsewhere {
-		add(NotArmedNode, "", "this is manager node %q; only %q may seal (decide.armed_node)", r.Node, r.ArmedNode)
+		add(catalog.NotArmedNode, "", "this is manager node %q; only %q may seal (decide.armed_node)", r.Node, r.ArmedNode)
 	}
 	if r.NoLogin != "" && r.mayAct() && !elsewhere {
-		add(APILoginRefused, "", "the Wazuh API refuses the daemon's login, so no agent can be told to seal: %s", r.NoLogin)
+		add(catalog.APILoginRefused, "", "the Wazuh API refuses the daemon's login, so no agent can be told to seal: %s", r.NoLogin)
 	}
 	if r.NoAPI != "" && r.mayAct() && !elsewhere {
-		add(APIUnreachable, "", "the Wazuh API does not answer as it should, so no agent can be told to seal: %s", r.NoAPI)
+		add(catalog.APIUnreachable, "", "the Wazuh API does not answer as it should, so no agent can be told to seal: %s", r.NoAPI)
 	}
 	if r.mayAct() && !elsewhere {
 		assessAgents(r, add)
@@ -320,35 +310,35 @@ func assessResponding(f Standing, add adder) {
 	}
 	if r.OrderKey != nil && r.mayAct() && !elsewhere {
 		if errors.Is(r.OrderKey, fs.ErrNotExist) {
-			add(OrdersUnsigned, "", "there is no key that signs the orders to the agents")
+			add(catalog.OrdersUnsigned, "", "there is no key that signs the orders to the agents")
 		} else {
-			add(OrderKeyUnusable, "", "the daemon does not sign its orders to the agents: %s", r.OrderKey)
+			add(catalog.OrderKeyUnusable, "", "the daemon does not sign its orders to the agents: %s", r.OrderKey)
 		}
 	}
 	for _, sealer := range f.Sealers {
 		if silent := f.At.Sub(cmp.Or(sealer.At, f.Started)); sealer.Expiring == "" && silent > renewsWithin && (sealer.Heard || r.mayAct()) && !elsewhere {
-			add(SealerNotRenewed, sealer.name(), "vault-seal on agent %s, which seals cluster %s, has reported no renewal of its token for %s", sealer.Agent, sealer.Cluster, display.Age(silent))
+			add(catalog.SealerNotRenewed, sealer.name(), "vault-seal on agent %s, which seals cluster %s, has reported no renewal of its token for %s", sealer.Agent, sealer.Cluster, display.Age(silent))
 		}
 		if sealer.Expiring != "" {
-			add(SealerExpiring, sealer.name(), "vault-seal on agent %s, which seals cluster %s, says of its token: %s", sealer.Agent, sealer.Cluster, display.Visible(sealer.Expiring))
+			add(catalog.SealerExpiring, sealer.name(), "vault-seal on agent %s, which seals cluster %s, says of its token: %s", sealer.Agent, sealer.Cluster, display.Visible(sealer.Expiring))
 		}
 	}
 	if r.Untried != "" {
-		add(RulesUntried, "", "responses are armed, and %s does not show what the present rules would have done about the alerts of the past", r.Untried)
+		add(catalog.RulesUntried, "", "responses are armed, and %s does not show what the present rules would have done about the alerts of the past", r.Untried)
 	}
 	switch {
 	case r.HaltUnknown != "":
-		add(HaltUnknown, "", "the daemon cannot see whether the halt file exists, so it seals nothing: %s", r.HaltUnknown)
+		add(catalog.HaltUnknown, "", "the daemon cannot see whether the halt file exists, so it seals nothing: %s", r.HaltUnknown)
 	case r.Halted:
-		add(Halted, "", "the halt file exists, so nothing is sealed")
+		add(catalog.Halted, "", "the halt file exists, so nothing is sealed")
 	}
 }
 
 // assessAgents adds the nodes that could not be told to seal.
 func assessAgents(r Responding, add adder) {
-	codes := map[activeresponse.Obstacle]Code{
-		activeresponse.NotPermitted: APINotPermitted, activeresponse.Away: AgentAway, activeresponse.TooOld: AgentTooOld,
-		activeresponse.Disabled: AgentDisabled, activeresponse.Unseen: AgentUnseen,
+	codes := map[activeresponse.Obstacle]catalog.Code{
+		activeresponse.NotPermitted: catalog.APINotPermitted, activeresponse.Away: catalog.AgentAway, activeresponse.TooOld: catalog.AgentTooOld,
+		activeresponse.Disabled: catalog.AgentDisabled, activeresponse.Unseen: catalog.AgentUnseen,
 	}
 	for _, node := range r.Unready {
 		add(codes[node.Obstacle], node.Cluster+"/"+node.Node, "node %s of cluster %s: its agent %s %s", node.Node, node.Cluster, node.Agent, node.Why)
@@ -361,16 +351,16 @@ func assessDrills(r Responding, now time.Time, add adder) {
 	for _, drill := range r.Drills {
 		if !drill.Closed && (r.mayAct() || within(drill.Ended, now)) {
 			for _, node := range drill.Mute {
-				add(AgentMute, drill.Cluster+"/"+node, "in the last drill the Wazuh API took the order for node %s of cluster %s, and vault-seal did not answer", node, drill.Cluster).Since = drill.Ended
+				add(catalog.AgentMute, drill.Cluster+"/"+node, "in the last drill the Wazuh API took the order for node %s of cluster %s, and vault-seal did not answer", node, drill.Cluster).Since = drill.Ended
 			}
-			add(DrillFailed, drill.Cluster, "in the last drill at Vault cluster %s not every node would have sealed: %s (plan %s)", drill.Cluster, drill.Remaining, drill.Plan).Since = drill.Ended
+			add(catalog.DrillFailed, drill.Cluster, "in the last drill at Vault cluster %s not every node would have sealed: %s (plan %s)", drill.Cluster, drill.Remaining, drill.Plan).Since = drill.Ended
 		}
 	}
 	if !r.mayAct() {
 		return
 	}
 	for _, cluster := range r.Undrilled {
-		add(DrillMissing, cluster, "Vault cluster %s is not sealed before a drill has succeeded there (decide.drilled_within)", cluster)
+		add(catalog.DrillMissing, cluster, "Vault cluster %s is not sealed before a drill has succeeded there (decide.drilled_within)", cluster)
 	}
 }
 

@@ -5,33 +5,35 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"custom-vault/internal/domain/catalog"
 )
 
 // Fault is something that is wrong, and since when.
 type Fault struct {
-	Code     Code      `json:"code"`
-	Severity Severity  `json:"severity"`
-	Of       string    `json:"of,omitempty"`
-	Text     string    `json:"text"`
-	Since    time.Time `json:"since"`
-	Why      string    `json:"why"`
-	Do       string    `json:"do"`
-	Run      string    `json:"run,omitempty"`    // the command that mends it
-	Read     string    `json:"read"`             // where the documentation says more
-	Looked   string    `json:"looked,omitempty"` // what was looked at
+	Code     catalog.Code     `json:"code"`
+	Severity catalog.Severity `json:"severity"`
+	Of       string           `json:"of,omitempty"`
+	Text     string           `json:"text"`
+	Since    time.Time        `json:"since"`
+	Why      string           `json:"why"`
+	Do       string           `json:"do"`
+	Run      string           `json:"run,omitempty"`    // the command that mends it
+	Read     string           `json:"read"`             // where the documentation says more
+	Looked   string           `json:"looked,omitempty"` // what was looked at
 }
 
 // Board remembers which faults there are, and since when. It is safe for concurrent use.
 type Board struct {
-	table map[Code]Kind
-	rank  map[Code]int
+	table map[catalog.Code]catalog.Fault
+	rank  map[catalog.Code]int
 
 	mu    sync.Mutex
 	there map[place]*entry
 }
 
 type place struct {
-	code Code
+	code catalog.Code
 	of   string
 }
 
@@ -42,8 +44,8 @@ type entry struct {
 
 // NewBoard makes an empty board.
 func NewBoard() *Board {
-	b := &Board{table: make(map[Code]Kind), rank: make(map[Code]int), there: make(map[place]*entry)}
-	for i, kind := range Table() {
+	b := &Board{table: make(map[catalog.Code]catalog.Fault), rank: make(map[catalog.Code]int), there: make(map[place]*entry)}
+	for i, kind := range catalog.Faults() {
 		b.table[kind.Code], b.rank[kind.Code] = kind, i
 	}
 	return b
@@ -86,7 +88,7 @@ func (b *Board) Restore(faults []Saved) {
 }
 
 // Update compares what was found with what was there. Where it cannot be known yet whether a fault is over, it stays.
-func (b *Board) Update(now time.Time, found []Found, unsure func(code Code, of string) bool) Changes {
+func (b *Board) Update(now time.Time, found []catalog.Finding, unsure func(code catalog.Code, of string) bool) Changes {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	var s Changes
@@ -116,7 +118,7 @@ func (b *Board) Update(now time.Time, found []Found, unsure func(code Code, of s
 	return s
 }
 
-func (b *Board) enter(at place, f Found, now time.Time) *entry {
+func (b *Board) enter(at place, f catalog.Finding, now time.Time) *entry {
 	e, ok := b.there[at]
 	if !ok {
 		e = &entry{Fault: Fault{Since: now}}
@@ -126,7 +128,7 @@ func (b *Board) enter(at place, f Found, now time.Time) *entry {
 	if !f.Since.IsZero() {
 		since = f.Since
 	}
-	e.Fault = b.table[f.Code].fault(f, since)
+	e.Fault = faultOf(b.table[f.Code], f, since)
 	return e
 }
 
@@ -154,11 +156,9 @@ func (b *Board) sort(faults []Fault) {
 	})
 }
 
-// fault is what was found, with what the table says about it.
-func (k Kind) fault(f Found, since time.Time) Fault {
-	if f.With[onOpenBao] != "" {
-		k = k.forOpenBao(f.With)
-	}
+// faultOf is what was found, with what the table says about it.
+func faultOf(k catalog.Fault, f catalog.Finding, since time.Time) Fault {
+	k = k.For(f)
 	return Fault{
 		Code: f.Code, Severity: k.Severity, Of: f.Of, Text: f.Text, Since: since,
 		Why: k.Why, Do: k.Do, Run: k.Command(f.With), Read: k.Read(), Looked: f.Looked,
@@ -166,11 +166,11 @@ func (k Kind) fault(f Found, since time.Time) Fault {
 }
 
 // FaultsOf gives what was found at one moment the words of the table, the gravest first.
-func FaultsOf(now time.Time, found []Found) []Fault {
-	return NewBoard().Update(now, found, func(Code, string) bool { return false }).Faults
+func FaultsOf(now time.Time, found []catalog.Finding) []Fault {
+	return NewBoard().Update(now, found, func(catalog.Code, string) bool { return false }).Faults
 }
 
 // Healthy reports whether none of the faults is more than information.
 func Healthy(faults []Fault) bool {
-	return !slices.ContainsFunc(faults, func(f Fault) bool { return f.Severity == Error || f.Severity == Warning })
+	return !slices.ContainsFunc(faults, func(f Fault) bool { return f.Severity == catalog.Error || f.Severity == catalog.Warning })
 }

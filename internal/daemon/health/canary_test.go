@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/domain/catalog"
 )
 
 func TestTheFirstDeadLink(t *testing.T) {
@@ -14,14 +15,14 @@ func TestTheFirstDeadLink(t *testing.T) {
 	lost, back := canary.Leg{Tried: true, Lost: now}, canary.Leg{Tried: true}
 	for want, c := range map[string]struct {
 		trip   canary.Trip
-		others []Found
+		others []catalog.Finding
 	}{
-		"the audit device":           {canary.Trip{Dead: "the audit device"}, []Found{{Code: AnalysisdAway}}},
-		"the agent: it is stopped":   {others: []Found{{Code: JSONAlertsOff}, {Code: AgentAway, Of: "prod/vault-1", Text: "it is stopped"}}},
+		"the audit device":           {canary.Trip{Dead: "the audit device"}, []catalog.Finding{{Code: catalog.AnalysisdAway}}},
+		"the agent: it is stopped":   {others: []catalog.Finding{{Code: catalog.JSONAlertsOff}, {Code: catalog.AgentAway, Of: "prod/vault-1", Text: "it is stopped"}}},
 		"the manager":                {trip: canary.Trip{Event: lost}},
-		"the ruleset":                {canary.Trip{Event: lost}, []Found{{Code: RulesMissing}}},
-		"alerts.json":                {others: []Found{{Code: SourceUnreadable, Of: "alerts"}}},
-		"between Vault's audit file": {canary.Trip{Event: back}, []Found{{Code: AgentAway, Of: "test/vault-1"}, {Code: SourceUnreadable, Of: "journal"}}},
+		"the ruleset":                {canary.Trip{Event: lost}, []catalog.Finding{{Code: catalog.RulesMissing}}},
+		"alerts.json":                {others: []catalog.Finding{{Code: catalog.SourceUnreadable, Of: "alerts"}}},
+		"between Vault's audit file": {canary.Trip{Event: back}, []catalog.Finding{{Code: catalog.AgentAway, Of: "test/vault-1"}, {Code: catalog.SourceUnreadable, Of: "journal"}}},
 	} {
 		c.trip.Request = lost
 		if found := AssessTrip("prod", c.trip, c.others); len(found) != 1 || !strings.Contains(found[0].Text, "The first dead link is "+want) {
@@ -33,16 +34,16 @@ func TestTheFirstDeadLink(t *testing.T) {
 func TestWhichFaultsAreEvents(t *testing.T) {
 	t.Parallel()
 	old := now.Add(-time.Hour)
-	faults := FaultsOf(now, []Found{
-		{Code: SilentLog, Of: "prod", Text: "nothing comes"},
-		{Code: IntegratordDown, Since: old, Text: "it has ended\n> 1 | password: HIDDEN"},
-		{Code: HookSilent, Since: old}, // follows from it
-		{Code: ArchivesOn, Since: old}, // a note
-		{Code: Halted, Since: old},     // has an event of its own
-		{Code: VaultClock},             // may pass
+	faults := FaultsOf(now, []catalog.Finding{
+		{Code: catalog.SilentLog, Of: "prod", Text: "nothing comes"},
+		{Code: catalog.IntegratordDown, Since: old, Text: "it has ended\n> 1 | password: HIDDEN"},
+		{Code: catalog.HookSilent, Since: old}, // follows from it
+		{Code: catalog.ArchivesOn, Since: old}, // a note
+		{Code: catalog.Halted, Since: old},     // has an event of its own
+		{Code: catalog.VaultClock},             // may pass
 	})
 	events := well().Events(faults)
-	if len(events) != 2 || events[0].WazuhLevel() != 12 || events[0].Cluster != "prod" || events[1].Fault.Code != string(IntegratordDown) {
+	if len(events) != 2 || events[0].WazuhLevel() != 12 || events[0].Cluster != "prod" || events[1].Fault.Code != string(catalog.IntegratordDown) {
 		t.Fatalf("%+v", events)
 	}
 	later := well()

@@ -3,6 +3,8 @@ package health
 import (
 	"strings"
 	"testing"
+
+	"custom-vault/internal/domain/catalog"
 )
 
 // outline is one fault a line, those that follow from another one behind a dash.
@@ -17,23 +19,23 @@ func outline(chains []Chain, indent string) string {
 func TestTheCauseStandsBeforeWhatFollowsFromIt(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		found []Found
+		found []catalog.Finding
 		want  string
 	}{
 		"a chain of three": {
-			[]Found{{Code: DaemonDown}, {Code: TokenInvalid, Of: "prod"}, {Code: SecretMissing, Of: "prod"}},
+			[]catalog.Finding{{Code: catalog.DaemonDown}, {Code: catalog.TokenInvalid, Of: "prod"}, {Code: catalog.SecretMissing, Of: "prod"}},
 			"secret-missing prod\n-vault-token-invalid prod\n-daemon-down \n",
 		},
 		"over a cause that is not there": { // the token is invalid because Vault is not to be reached
-			[]Found{{Code: TokenInvalid, Of: "prod"}, {Code: TLSUntrusted, Of: "prod/vault-1"}},
+			[]catalog.Finding{{Code: catalog.TokenInvalid, Of: "prod"}, {Code: catalog.TLSUntrusted, Of: "prod/vault-1"}},
 			"tls-untrusted prod/vault-1\n-vault-token-invalid prod\n",
 		},
 		"another cluster has nothing to do with it": {
-			[]Found{{Code: TokenInvalid, Of: "prod"}, {Code: VaultSealed, Of: "test/vault-1"}},
+			[]catalog.Finding{{Code: catalog.TokenInvalid, Of: "prod"}, {Code: catalog.VaultSealed, Of: "test/vault-1"}},
 			"vault-token-invalid prod\nvault-sealed test/vault-1\n",
 		},
 		"a file concerns all": {
-			[]Found{{Code: AnalysisdAway}, {Code: RulesUnreadable, Of: "/var/ossec/etc/rules/x.xml"}, {Code: ArchivesOn}},
+			[]catalog.Finding{{Code: catalog.AnalysisdAway}, {Code: catalog.RulesUnreadable, Of: "/var/ossec/etc/rules/x.xml"}, {Code: catalog.ArchivesOn}},
 			"rules-unreadable /var/ossec/etc/rules/x.xml\n-analysisd-away \narchives-on \n",
 		},
 	} {
@@ -45,12 +47,12 @@ func TestTheCauseStandsBeforeWhatFollowsFromIt(t *testing.T) {
 
 func TestNoFaultIsItsOwnCause(t *testing.T) {
 	t.Parallel()
-	known, listed := causes(), make(map[Code]bool)
-	for _, kind := range Table() {
+	known, listed := catalog.Causes(), make(map[catalog.Code]bool)
+	for _, kind := range catalog.Faults() {
 		listed[kind.Code] = true
 	}
-	var climb func(code Code, below map[Code]bool)
-	climb = func(code Code, below map[Code]bool) {
+	var climb func(code catalog.Code, below map[catalog.Code]bool)
+	climb = func(code catalog.Code, below map[catalog.Code]bool) {
 		if !listed[code] {
 			t.Errorf("%s is not in the table", code)
 		}
@@ -64,17 +66,17 @@ func TestNoFaultIsItsOwnCause(t *testing.T) {
 		delete(below, code)
 	}
 	for code := range known {
-		climb(code, make(map[Code]bool))
+		climb(code, make(map[catalog.Code]bool))
 	}
 }
 
 func TestACommandIsReadyForAShell(t *testing.T) {
 	t.Parallel()
-	kind := Kind{Run: "chown {user} {file}"}
-	if got := kind.Command(With{"user": "custom-vault", "file": "/srv/it's here"}); got != `chown custom-vault '/srv/it'\''s here'` {
+	kind := catalog.Fault{Run: "chown {user} {file}"}
+	if got := kind.Command(catalog.With{"user": "custom-vault", "file": "/srv/it's here"}); got != `chown custom-vault '/srv/it'\''s here'` {
 		t.Error(got)
 	}
-	if got := kind.Command(With{"user": "custom-vault"}); got != "" {
+	if got := kind.Command(catalog.With{"user": "custom-vault"}); got != "" {
 		t.Errorf("half a command: %q", got)
 	}
 }

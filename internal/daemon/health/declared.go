@@ -6,43 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/platform/display"
 )
-
-// The codes of declaredKinds.
-const (
-	DeclaredUnknown   Code = "declared-unknown"
-	DeclaredAmbiguous Code = "declared-ambiguous"
-	DeclaredUnchecked Code = "declared-unchecked"
-)
-
-func declaredKinds() []Kind {
-	return []Kind{
-		{
-			Code: DeclaredUnknown, Severity: Warning,
-			What: "a name in the section declared fits no identity that Vault knows",
-			Why:  "the declaration has no effect. For a name in protected, automatic responses are held back against each identity that could be meant",
-			Do:   "correct the name; enrich lookup NAME shows whom a name fits. Vault knows a user of LDAP or OIDC only after a first login",
-			Run:  editConfig,
-		},
-		{
-			Code: DeclaredAmbiguous, Severity: Warning,
-			What: "a name in the section declared fits several identities",
-			Why:  "the declaration holds for all of them",
-			Do:   "write one of the forms that the message lists",
-			Run:  editConfig,
-		},
-		{
-			Code: DeclaredUnchecked, Severity: Info,
-			What: "the daemon's token may not ask Vault whom the declared names fit",
-			Why:  "a mistyped name goes unnoticed, and the role of an AWS IAM login fits nobody",
-			Do:   "write the present policy wazuh-lookup into Vault",
-			Run:  writePolicy,
-		},
-	}
-}
 
 // Resolution is what one cluster has answered about the declared names.
 type Resolution struct {
@@ -56,9 +24,9 @@ const mostMatches = 8
 
 // AssessNames finds declarations that fit nobody in any cluster, or several identities in one. It needs an entry for
 // each cluster.
-func AssessNames(names []declared.Name, clusters map[string]Resolution) (found []Found) {
-	add := func(code Code, of, format string, args ...any) {
-		found = append(found, Found{Code: code, Of: of, Text: fmt.Sprintf(format, args...)})
+func AssessNames(names []declared.Name, clusters map[string]Resolution) (found []catalog.Finding) {
+	add := func(code catalog.Code, of, format string, args ...any) {
+		found = append(found, catalog.Finding{Code: code, Of: of, Text: fmt.Sprintf(format, args...)})
 	}
 	sorted := slices.Sorted(maps.Keys(clusters))
 	for _, name := range names {
@@ -66,25 +34,25 @@ func AssessNames(names []declared.Name, clusters map[string]Resolution) (found [
 		for _, cluster := range sorted {
 			switch matches, answered := name.Matches(clusters[cluster].Directory); {
 			case len(matches) > 1:
-				add(DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s fits %d identities of cluster %s: %s", name.Key, typed, len(matches), cluster, Forms(matches))
+				add(catalog.DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s fits %d identities of cluster %s: %s", name.Key, typed, len(matches), cluster, Forms(matches))
 			case answered && len(matches) == 0:
 				empty++
 			case clusters[cluster].NoToken && name.Protected && !name.Who.IsID():
-				add(DeclaredUnknown, cluster+" "+name.Key, "%s: cluster %s has no token_file or approle, so Vault cannot say who %s is, and any entity could be meant. "+
+				add(catalog.DeclaredUnknown, cluster+" "+name.Key, "%s: cluster %s has no token_file or approle, so Vault cannot say who %s is, and any entity could be meant. "+
 					"Write the id of the entity", name.Key, cluster, typed)
 			}
 		}
 		switch {
 		case empty == 0 || empty < len(clusters):
 		case name.Role:
-			add(DeclaredUnknown, name.Key, "%s: no auth method of Vault has a role %s", name.Key, typed)
+			add(catalog.DeclaredUnknown, name.Key, "%s: no auth method of Vault has a role %s", name.Key, typed)
 		default:
-			add(DeclaredUnknown, name.Key, "%s: %s is no login name, role, entity or live accessor in Vault", name.Key, typed)
+			add(catalog.DeclaredUnknown, name.Key, "%s: %s is no login name, role, entity or live accessor in Vault", name.Key, typed)
 		}
 	}
 	for _, cluster := range sorted {
 		if clusters[cluster].NotPermitted {
-			add(DeclaredUnchecked, cluster, "the daemon's token for cluster %s may not read auth methods, roles and aliases, so declared names are not checked", cluster)
+			add(catalog.DeclaredUnchecked, cluster, "the daemon's token for cluster %s may not read auth methods, roles and aliases, so declared names are not checked", cluster)
 		}
 	}
 	return found

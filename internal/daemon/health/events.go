@@ -5,20 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 )
 
 // lasts is how long a fault has to be there before it is an event. A restart of Wazuh or of Vault takes less.
 const lasts = 3 * time.Minute
-
-// hasOwnEvent are the faults that another event has reported already.
-func hasOwnEvent() []Code {
-	return []Code{
-		ResponseIncomplete, SealedByUs, ApprovalWaiting, Intruder, NotifyLost, NotifyAway, DrillFailed, AgentMute, NoSources,
-		OtherManager, StoreReplaced, AlertsLost, Halted,
-	}
-}
 
 // Events are the events about faults: at once for a failed test of the alarm chain, and for each other error or warning
 // that lasts and follows from no other fault.
@@ -41,7 +34,7 @@ func (f Standing) Events(faults []Fault) (events []event.Event) {
 		return events
 	}
 	for _, c := range Chains(faults) {
-		if f.At.Sub(c.Since) >= lasts && !Healthy([]Fault{c.Fault}) && !c.Code.OfCanary() && !slices.Contains(hasOwnEvent(), c.Code) {
+		if f.At.Sub(c.Since) >= lasts && !Healthy([]Fault{c.Fault}) && !c.Code.OfCanary() && !catalog.Faults()[rank(c.Code)].OwnEvent {
 			add(event.KindFault, c.Fault)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
@@ -64,134 +65,134 @@ func TestEachFaultIsSeenInItsFacts(t *testing.T) {
 	if got := codes(well()); got != "" {
 		t.Fatalf("all is well, but: %s", got)
 	}
-	seen := make(map[Code]bool)
+	seen := make(map[catalog.Code]bool)
 	for name, c := range map[string]struct {
 		change func(*Standing)
-		want   Code
+		want   catalog.Code
 	}{
-		"commit fails":            {func(f *Standing) { f.StoreFailing = "disk full" }, StoreFailing},
-		"database over its bound": {func(f *Standing) { f.Store.Bytes, f.Retention = 2<<30, Retention{Done: true, Over: true} }, StoreTooBig},
-		"line hangs":              {func(f *Standing) { f.Workers[0].Last = now.Add(-2 * time.Minute) }, WorkerStuck},
-		"reload refused":          {func(f *Standing) { f.Refused = "line 3" }, ConfigRefused},
-		"port taken":              {func(f *Standing) { f.Closed = []Endpoint{{"metrics", "address already in use"}} }, NotListening},
-		"alerts.json unreadable":  {func(f *Standing) { f.Sources[0].Trouble = "permission denied" }, SourceUnreadable},
-		"a flood":                 {func(f *Standing) { f.Sources[0].Unread = 1 << 30 }, SourceBehind},
-		"no hook":                 {func(f *Standing) { f.Arrivals = Arrivals{AlertsOnly: 50} }, HookSilent},
-		"another format":          {func(f *Standing) { f.Unread = map[string]int{"prod": 3} }, NotUnderstood},
-		"no alerts.json":          {func(f *Standing) { f.Arrivals = Arrivals{JournalOnly: 50} }, AlertsSilent},
+		"commit fails":            {func(f *Standing) { f.StoreFailing = "disk full" }, catalog.StoreFailing},
+		"database over its bound": {func(f *Standing) { f.Store.Bytes, f.Retention = 2<<30, Retention{Done: true, Over: true} }, catalog.StoreTooBig},
+		"line hangs":              {func(f *Standing) { f.Workers[0].Last = now.Add(-2 * time.Minute) }, catalog.WorkerStuck},
+		"reload refused":          {func(f *Standing) { f.Refused = "line 3" }, catalog.ConfigRefused},
+		"port taken":              {func(f *Standing) { f.Closed = []Endpoint{{"metrics", "address already in use"}} }, catalog.NotListening},
+		"alerts.json unreadable":  {func(f *Standing) { f.Sources[0].Trouble = "permission denied" }, catalog.SourceUnreadable},
+		"a flood":                 {func(f *Standing) { f.Sources[0].Unread = 1 << 30 }, catalog.SourceBehind},
+		"no hook":                 {func(f *Standing) { f.Arrivals = Arrivals{AlertsOnly: 50} }, catalog.HookSilent},
+		"another format":          {func(f *Standing) { f.Unread = map[string]int{"prod": 3} }, catalog.NotUnderstood},
+		"no alerts.json":          {func(f *Standing) { f.Arrivals = Arrivals{JournalOnly: 50} }, catalog.AlertsSilent},
 		"somebody's file": {func(f *Standing) {
 			f.Stray = Stray{Files: []follow.Stray{{Name: "x", Why: "it is not named for an hour"}}, All: 1}
-		}, JournalForeign},
-		"ids taken":      {func(f *Standing) { f.Clashes = []string{"rule 100621 is also in misp.xml"} }, RuleIDsTaken},
-		"store put back": {func(f *Standing) { f.LastEvents = []store.LastEvent{{Kind: "store", At: now.Add(-time.Hour)}} }, StoreReplaced},
-		"own accessor":   {func(f *Standing) { f.Clusters[0].OwnUnknown = true }, OwnUnknown},
-		"a gap":          {func(f *Standing) { f.LastEvents = []store.LastEvent{{Kind: "gap", At: now.Add(-time.Hour)}} }, AlertsLost},
-		"revoked":        {func(f *Standing) { f.Clusters[0].Own = conn.State{Problem: "revoked"} }, TokenInvalid},
-		"not renewed":    {func(f *Standing) { f.Clusters[0].Own.Expires = now.Add(11 * time.Hour) }, TokenExpiring},
+		}, catalog.JournalForeign},
+		"ids taken":      {func(f *Standing) { f.Clashes = []string{"rule 100621 is also in misp.xml"} }, catalog.RuleIDsTaken},
+		"store put back": {func(f *Standing) { f.LastEvents = []store.LastEvent{{Kind: "store", At: now.Add(-time.Hour)}} }, catalog.StoreReplaced},
+		"own accessor":   {func(f *Standing) { f.Clusters[0].OwnUnknown = true }, catalog.OwnUnknown},
+		"a gap":          {func(f *Standing) { f.LastEvents = []store.LastEvent{{Kind: "gap", At: now.Add(-time.Hour)}} }, catalog.AlertsLost},
+		"revoked":        {func(f *Standing) { f.Clusters[0].Own = conn.State{Problem: "revoked"} }, catalog.TokenInvalid},
+		"not renewed":    {func(f *Standing) { f.Clusters[0].Own.Expires = now.Add(11 * time.Hour) }, catalog.TokenExpiring},
 		"not renewable": {func(f *Standing) {
 			f.Clusters[0].Own.Renewable, f.Clusters[0].Own.Expires = false, now.Add(71*time.Hour)
-		}, TokenExpiring},
-		"role with few uses": {func(f *Standing) { f.Clusters[0].Own.Unfit = "set token_num_uses=0" }, TokenUnfit},
-		"renewal fails":      {func(f *Standing) { f.Clusters[0].Own.Problem = "not permitted" }, TokenProblem},
-		"all nodes away":     {func(f *Standing) { f.Clusters[0].Stats.Silent = silent(3) }, VaultUnreachable},
+		}, catalog.TokenExpiring},
+		"role with few uses": {func(f *Standing) { f.Clusters[0].Own.Unfit = "set token_num_uses=0" }, catalog.TokenUnfit},
+		"renewal fails":      {func(f *Standing) { f.Clusters[0].Own.Problem = "not permitted" }, catalog.TokenProblem},
+		"all nodes away":     {func(f *Standing) { f.Clusters[0].Stats.Silent = silent(3) }, catalog.VaultUnreachable},
 		"away, and we have no token for it": {func(f *Standing) {
 			f.Unasked = []Cluster{{Name: "test", Nodes: 1}}
 			f.Unasked[0].Stats.Silent = silent(1)
-		}, VaultUnreachable},
-		"one node away": {func(f *Standing) { f.Clusters[0].Stats.Silent = silent(1) }, VaultNodeAway},
+		}, catalog.VaultUnreachable},
+		"one node away": {func(f *Standing) { f.Clusters[0].Stats.Silent = silent(1) }, catalog.VaultNodeAway},
 		"away, and nothing is known of our token": {func(f *Standing) {
 			f.Clusters[0].Stats.Silent, f.Clusters[0].Own = silent(3), conn.State{Problem: "our own token is not to be had: timeout"}
-		}, VaultUnreachable},
+		}, catalog.VaultUnreachable},
 		"somebody else": {func(f *Standing) {
 			f.LastEvents = []store.LastEvent{{Kind: "intruder", Cluster: "prod", At: now.Add(-time.Hour)}}
-		}, Intruder},
-		"analysisd stopped": {func(f *Standing) { f.Away = analysisd.RefusalDown }, AnalysisdAway},
+		}, catalog.Intruder},
+		"analysisd stopped": {func(f *Standing) { f.Away = analysisd.RefusalDown }, catalog.AnalysisdAway},
 		"pace too low": {func(f *Standing) {
 			f.Store.Events = waiting(event.Analysisd, store.Events{OldestPending: now.Add(-6 * time.Minute)})
-		}, EventsWaiting},
+		}, catalog.EventsWaiting},
 		"rules not loaded": {func(f *Standing) {
 			f.Store.Events = waiting(event.Analysisd, store.Events{NewestFault: now.Add(-time.Hour)})
-		}, EventsUnseen},
+		}, catalog.EventsUnseen},
 		"a pager that is slow": {func(f *Standing) {
 			f.Receivers, f.Store.Events = []Receiver{{Name: "pager"}}, waiting("pager", store.Events{OldestPending: now.Add(-6 * time.Minute)})
-		}, NotifyAway},
+		}, catalog.NotifyAway},
 		"a pager that takes nothing": {func(f *Standing) {
 			f.Receivers = []Receiver{{Name: "pager", Why: "status 500", Since: now.Add(-time.Minute)}}
-		}, NotifyAway},
+		}, catalog.NotifyAway},
 		"a pager that took nothing": {func(f *Standing) {
 			f.Receivers, f.Store.Events = []Receiver{{Name: "pager"}}, waiting("pager", store.Events{NewestFault: now.Add(-time.Hour)})
-		}, NotifyLost},
-		"people are asked": {func(f *Standing) { f.Store.Asked, f.Store.OldestAsked = 1, now.Add(-time.Minute) }, ApprovalWaiting},
-		"responder fails":  {func(f *Standing) { f.Store.Waiting, f.Store.OldestWaiting = 1, now.Add(-2*time.Minute) }, IntentsWaiting},
-		"sealing":          {func(f *Standing) { f.Store.Running, f.Store.OldestRunning = 1, now }, PlanRunning},
+		}, catalog.NotifyLost},
+		"people are asked": {func(f *Standing) { f.Store.Asked, f.Store.OldestAsked = 1, now.Add(-time.Minute) }, catalog.ApprovalWaiting},
+		"responder fails":  {func(f *Standing) { f.Store.Waiting, f.Store.OldestWaiting = 1, now.Add(-2*time.Minute) }, catalog.IntentsWaiting},
+		"sealing":          {func(f *Standing) { f.Store.Running, f.Store.OldestRunning = 1, now }, catalog.PlanRunning},
 		"partly sealed": {func(f *Standing) {
 			f.Responding.Last = []response.Outcome{{Cluster: "prod", Ended: now.Add(-time.Hour)}}
-		}, ResponseIncomplete},
-		"after an upgrade":       {func(f *Standing) { f.NoSources = []string{"prod"} }, NoSources},
-		"the other one is armed": {func(f *Standing) { f.Responding.ArmedNode, f.Responding.Node = "wazuh-1", "wazuh-2" }, NotArmedNode},
+		}, catalog.ResponseIncomplete},
+		"after an upgrade":       {func(f *Standing) { f.NoSources = []string{"prod"} }, catalog.NoSources},
+		"the other one is armed": {func(f *Standing) { f.Responding.ArmedNode, f.Responding.Node = "wazuh-1", "wazuh-2" }, catalog.NotArmedNode},
 		"the other one is armed, and needs the API": {func(f *Standing) {
 			f.Responding = Responding{Seal: "armed", ArmedNode: "wazuh-1", Node: "wazuh-2", NoLogin: "credentials-refused", NoAPI: "unreachable"}
-		}, NotArmedNode},
+		}, catalog.NotArmedNode},
 		"two are armed": {func(f *Standing) {
 			f.LastEvents = []store.LastEvent{{Kind: "other-manager", Cluster: "prod", At: now.Add(-time.Hour)}}
-		}, OtherManager},
+		}, catalog.OtherManager},
 		"logger -t vault": {func(f *Standing) {
 			f.LastEvents = []store.LastEvent{{Kind: "foreign-source", Cluster: "prod", At: now.Add(-time.Hour)}}
-		}, ForeignSource},
+		}, catalog.ForeignSource},
 		"sealed by others, and nothing else is said of it": {func(f *Standing) {
 			f.Sealed, f.Clusters[0].Own.Problem = []string{"prod"}, "sealed"
-		}, VaultUnreachable},
+		}, catalog.VaultUnreachable},
 		"sealed by us, and nothing else is said of it": {func(f *Standing) {
 			f.Responding.Last = []response.Outcome{{Cluster: "prod", Closed: true, Ended: now.Add(-48 * time.Hour)}}
 			f.Clusters[0].Stats.Silent, f.Clusters[0].Own.Problem, f.Sealed = silent(3), "sealed", []string{"prod"}
-		}, SealedByUs},
-		"a clock ahead":  {func(f *Standing) { f.Clocks = []Clock{{"prod", "vault-1", 3 * time.Minute}} }, VaultClock},
-		"a clock behind": {func(f *Standing) { f.Clocks = []Clock{{"prod", "vault-1", -time.Hour}} }, VaultClock},
+		}, catalog.SealedByUs},
+		"a clock ahead":  {func(f *Standing) { f.Clocks = []Clock{{"prod", "vault-1", 3 * time.Minute}} }, catalog.VaultClock},
+		"a clock behind": {func(f *Standing) { f.Clocks = []Clock{{"prod", "vault-1", -time.Hour}} }, catalog.VaultClock},
 		"records of the future": {func(f *Standing) {
 			f.Dated = []Dating{{"prod", "002", 3 * time.Minute, now.Add(-time.Minute)}}
-		}, RecordsAhead},
-		"no key for orders":      {func(f *Standing) { f.Responding.OrderKey = fs.ErrNotExist }, OrdersUnsigned},
-		"a key that others read": {func(f *Standing) { f.Responding.OrderKey = errors.New("it has mode 0644") }, OrderKeyUnusable},
+		}, catalog.RecordsAhead},
+		"no key for orders":      {func(f *Standing) { f.Responding.OrderKey = fs.ErrNotExist }, catalog.OrdersUnsigned},
+		"a key that others read": {func(f *Standing) { f.Responding.OrderKey = errors.New("it has mode 0644") }, catalog.OrderKeyUnusable},
 		"a sealer without a token": {func(f *Standing) {
 			f.Sealers = []Sealer{{Cluster: "prod", Agent: "001", Heard: true, Expiring: "the token is dead"}, {Cluster: "prod", Agent: "002"}}
-		}, SealerExpiring},
+		}, catalog.SealerExpiring},
 		"an audit log that nobody gets": {func(f *Standing) {
 			f.Clusters[0].Canary = &canary.Trip{Request: canary.Leg{Tried: true, Lost: now.Add(-time.Minute)}}
-		}, SilentLog},
-		"events that nobody gets": {func(f *Standing) { f.Clusters[0].Canary = &canary.Trip{Event: canary.Leg{Tried: true, Lost: now}} }, EventsSilent},
-		"bait without an alarm":   {func(f *Standing) { f.Clusters[0].Canary = &canary.Trip{HoneyLost: []string{"secret/bait"}} }, HoneySilent},
+		}, catalog.SilentLog},
+		"events that nobody gets": {func(f *Standing) { f.Clusters[0].Canary = &canary.Trip{Event: canary.Leg{Tried: true, Lost: now}} }, catalog.EventsSilent},
+		"bait without an alarm":   {func(f *Standing) { f.Clusters[0].Canary = &canary.Trip{HoneyLost: []string{"secret/bait"}} }, catalog.HoneySilent},
 		"a timer that never ran": {func(f *Standing) {
 			f.Started, f.Sealers = now.Add(-100*time.Hour), []Sealer{{Cluster: "prod", Agent: "001"}, {Cluster: "prod", Agent: "002", Heard: true, At: now}}
-		}, SealerNotRenewed},
+		}, catalog.SealerNotRenewed},
 		"an execd that was restarted alone": {func(f *Standing) {
 			f.Responding.Seal, f.Responding.Drills = "observe", []response.Outcome{{Cluster: "prod", Ended: now, Mute: []string{"vault-1"}}}
-		}, AgentMute + " " + DrillFailed},
-		"a thief may stay": {func(f *Standing) { f.Clusters[0].Responder = "there is no file" }, ResponderToken},
-		"locked out":       {func(f *Standing) { f.Responding.Overdue = "Vault is sealed" }, EntityOverdue},
-		"armed in haste":   {func(f *Standing) { f.Responding.Untried = "/var/lib/custom-vault/replay.json" }, RulesUntried},
-		"kill switch":      {func(f *Standing) { f.Responding.Halted = true }, Halted},
+		}, catalog.AgentMute + " " + catalog.DrillFailed},
+		"a thief may stay": {func(f *Standing) { f.Clusters[0].Responder = "there is no file" }, catalog.ResponderToken},
+		"locked out":       {func(f *Standing) { f.Responding.Overdue = "Vault is sealed" }, catalog.EntityOverdue},
+		"armed in haste":   {func(f *Standing) { f.Responding.Untried = "/var/lib/custom-vault/replay.json" }, catalog.RulesUntried},
+		"kill switch":      {func(f *Standing) { f.Responding.Halted = true }, catalog.Halted},
 		"a password that was changed": {func(f *Standing) {
 			f.Responding.Seal, f.Responding.NoLogin = "armed", "credentials-refused"
-		}, APILoginRefused},
+		}, catalog.APILoginRefused},
 		"an API that does not run": {func(f *Standing) {
 			f.Responding.Seal, f.Responding.NoAPI = "armed", "unreachable"
-		}, APIUnreachable},
-		"a role without the right":   {unready(activeresponse.NotPermitted), APINotPermitted},
-		"an agent that is stopped":   {unready(activeresponse.Away), AgentAway},
-		"an agent of 2021":           {unready(activeresponse.TooOld), AgentTooOld},
-		"an agent that runs nothing": {unready(activeresponse.Disabled), AgentDisabled},
-		"a role that sees nothing":   {unready(activeresponse.Unseen), AgentUnseen},
+		}, catalog.APIUnreachable},
+		"a role without the right":   {unready(activeresponse.NotPermitted), catalog.APINotPermitted},
+		"an agent that is stopped":   {unready(activeresponse.Away), catalog.AgentAway},
+		"an agent of 2021":           {unready(activeresponse.TooOld), catalog.AgentTooOld},
+		"an agent that runs nothing": {unready(activeresponse.Disabled), catalog.AgentDisabled},
+		"a role that sees nothing":   {unready(activeresponse.Unseen), catalog.AgentUnseen},
 		"a drill that went wrong": {func(f *Standing) {
 			f.Responding.Seal, f.Responding.Drills = "approve", []response.Outcome{{Cluster: "a", Closed: true}, {Cluster: "b", Remaining: "vault-2: unknown"}}
-		}, DrillFailed},
-		"a name of nobody":                    {named(Resolution{Directory: identity.Directory{"bob": nil}}), DeclaredUnknown},
-		"a name that nobody can look up":      {named(Resolution{NoToken: true}), DeclaredUnknown},
-		"a name of two":                       {named(Resolution{Directory: identity.Directory{"bob": {{Form: "ldap/bob"}, {Form: "userpass/bob"}}}}), DeclaredAmbiguous},
-		"a policy without the right to names": {named(Resolution{NotPermitted: true}), DeclaredUnchecked},
-		"an agent that dropped lines":         {func(f *Standing) { f.Losses = []loss.Loss{{Agent: "001", Full: true}} }, RecordsLost},
-		"records without time":                {func(f *Standing) { f.Undated = []Dating{{Agent: "001", At: now}} }, RecordsUndated},
-		"a drill that nobody made":            {func(f *Standing) { f.Responding.Seal, f.Responding.Undrilled = "armed", []string{"prod"} }, DrillMissing},
-		"kill switch hidden":                  {func(f *Standing) { f.Responding.Halted, f.Responding.HaltUnknown = true, "permission denied" }, HaltUnknown},
+		}, catalog.DrillFailed},
+		"a name of nobody":                    {named(Resolution{Directory: identity.Directory{"bob": nil}}), catalog.DeclaredUnknown},
+		"a name that nobody can look up":      {named(Resolution{NoToken: true}), catalog.DeclaredUnknown},
+		"a name of two":                       {named(Resolution{Directory: identity.Directory{"bob": {{Form: "ldap/bob"}, {Form: "userpass/bob"}}}}), catalog.DeclaredAmbiguous},
+		"a policy without the right to names": {named(Resolution{NotPermitted: true}), catalog.DeclaredUnchecked},
+		"an agent that dropped lines":         {func(f *Standing) { f.Losses = []loss.Loss{{Agent: "001", Full: true}} }, catalog.RecordsLost},
+		"records without time":                {func(f *Standing) { f.Undated = []Dating{{Agent: "001", At: now}} }, catalog.RecordsUndated},
+		"a drill that nobody made":            {func(f *Standing) { f.Responding.Seal, f.Responding.Undrilled = "armed", []string{"prod"} }, catalog.DrillMissing},
+		"kill switch hidden":                  {func(f *Standing) { f.Responding.Halted, f.Responding.HaltUnknown = true, "permission denied" }, catalog.HaltUnknown},
 	} {
 		facts := well()
 		c.change(&facts)
@@ -199,9 +200,9 @@ func TestEachFaultIsSeenInItsFacts(t *testing.T) {
 			t.Errorf("%s: %q, want %s", name, got, c.want)
 		}
 		first, _, _ := strings.Cut(string(c.want), " ")
-		seen[Code(first)] = true
+		seen[catalog.Code(first)] = true
 	}
-	for _, kind := range runningKinds() {
+	for _, kind := range running() {
 		if !seen[kind.Code] {
 			t.Errorf("%s is in the table, and no case shows it", kind.Code)
 		}
@@ -252,15 +253,15 @@ func TestWhatIsNotYetAFault(t *testing.T) {
 	}
 }
 
-func sure(Code, string) bool { return false }
+func sure(catalog.Code, string) bool { return false }
 
 func TestAFaultKeepsItsTimeUntilItIsOver(t *testing.T) {
 	t.Parallel()
 	board := NewBoard()
-	halted := []Found{{Code: Halted, Text: "first"}}
+	halted := []catalog.Finding{{Code: catalog.Halted, Text: "first"}}
 	got := board.Update(now, halted, sure)
 	want := []Fault{{
-		Code: Halted, Severity: Warning, Text: "first", Since: now, Why: "nothing is sealed",
+		Code: catalog.Halted, Severity: catalog.Warning, Text: "first", Since: now, Why: "nothing is sealed",
 		Do: "run enrich resume when you want responses again", Run: "enrich resume", Read: "/usr/share/doc/custom-vault/faults.md#halted",
 	}}
 	if diff := cmp.Diff(Changes{Faults: want, Raised: want, Differ: true}, got); diff != "" {
@@ -273,7 +274,7 @@ func TestAFaultKeepsItsTimeUntilItIsOver(t *testing.T) {
 	if faults := board.Faults(); len(faults) != 1 || faults[0].Text != "second" || !faults[0].Since.Equal(now) {
 		t.Errorf("%+v", faults)
 	}
-	if got = board.Update(now.Add(2*time.Hour), nil, sure); len(got.Faults)+len(got.Raised) > 0 || len(got.Cleared) != 1 || got.Cleared[0].Code != Halted {
+	if got = board.Update(now.Add(2*time.Hour), nil, sure); len(got.Faults)+len(got.Raised) > 0 || len(got.Cleared) != 1 || got.Cleared[0].Code != catalog.Halted {
 		t.Errorf("it is over: %+v", got)
 	}
 	if faults := board.Faults(); len(faults) > 0 {
@@ -285,7 +286,7 @@ func TestAFaultKeepsItsTimeUntilItIsOver(t *testing.T) {
 func TestWhatPassesByItselfIsToldToThoseWhoAskOnly(t *testing.T) {
 	t.Parallel()
 	board := NewBoard()
-	away := []Found{{Code: VaultUnreachable, Of: "prod"}}
+	away := []catalog.Finding{{Code: catalog.VaultUnreachable, Of: "prod"}}
 	for _, after := range []time.Duration{0, 9 * time.Second} {
 		got := board.Update(now.Add(after), away, sure)
 		if len(got.Faults) != 1 || len(got.Raised)+len(board.Faults()) > 0 {
@@ -305,12 +306,12 @@ func TestWhatPassesByItselfIsToldToThoseWhoAskOnly(t *testing.T) {
 func TestAYoungFaultOutlivesARestart(t *testing.T) {
 	t.Parallel()
 	before, after := NewBoard(), NewBoard()
-	away := []Found{{Code: VaultUnreachable, Of: "prod", Text: "away"}}
+	away := []catalog.Finding{{Code: catalog.VaultUnreachable, Of: "prod", Text: "away"}}
 	if got := before.Update(now, away, sure); !got.Differ || len(got.Raised) > 0 {
 		t.Fatalf("%+v", got)
 	}
 	after.Restore(before.Save())
-	unsure := func(Code, string) bool { return true } // Vault was not asked yet
+	unsure := func(catalog.Code, string) bool { return true } // Vault was not asked yet
 	if got := after.Update(now.Add(2*time.Second), nil, unsure); len(got.Faults) != 1 || !got.Faults[0].Since.Equal(now) || got.Differ {
 		t.Errorf("after the restart: %+v", got)
 	}
@@ -322,9 +323,9 @@ func TestAYoungFaultOutlivesARestart(t *testing.T) {
 func TestWhatWasWrongBeforeARestartIsWrongUntilTheFactsSayOtherwise(t *testing.T) {
 	t.Parallel()
 	before := []Saved{
-		{Fault{Code: VaultUnreachable, Of: "prod", Text: "away", Since: now.Add(-time.Hour)}, true},
-		{Fault{Code: HookSilent, Text: "silent", Since: now.Add(-time.Hour)}, true},
-		{Fault{Code: WorkerStuck, Of: "line", Text: "stuck", Since: now.Add(-time.Hour)}, true},
+		{Fault{Code: catalog.VaultUnreachable, Of: "prod", Text: "away", Since: now.Add(-time.Hour)}, true},
+		{Fault{Code: catalog.HookSilent, Text: "silent", Since: now.Add(-time.Hour)}, true},
+		{Fault{Code: catalog.WorkerStuck, Of: "line", Text: "stuck", Since: now.Add(-time.Hour)}, true},
 		{Fault{Code: "of an older release"}, true},
 	}
 	board := NewBoard()
@@ -357,7 +358,7 @@ func TestWhatWasWrongBeforeARestartIsWrongUntilTheFactsSayOtherwise(t *testing.T
 func TestFaultsAreListedByGravity(t *testing.T) {
 	t.Parallel()
 	board := NewBoard()
-	board.Update(now, []Found{{Code: PlanRunning}, {Code: WorkerStuck, Of: "publisher"}, {Code: WorkerStuck, Of: "line"}}, sure)
+	board.Update(now, []catalog.Finding{{Code: catalog.PlanRunning}, {Code: catalog.WorkerStuck, Of: "publisher"}, {Code: catalog.WorkerStuck, Of: "line"}}, sure)
 	var got []string
 	for _, f := range board.Faults() {
 		got = append(got, string(f.Code)+" "+f.Of)
@@ -365,11 +366,15 @@ func TestFaultsAreListedByGravity(t *testing.T) {
 	if diff := cmp.Diff([]string{"worker-stuck line", "worker-stuck publisher", "plan-running "}, got); diff != "" {
 		t.Error(diff)
 	}
-	if Healthy(board.Faults()) || !Healthy([]Fault{{Severity: Info}}) {
+	if Healthy(board.Faults()) || !Healthy([]Fault{{Severity: catalog.Info}}) {
 		t.Error("only errors and warnings make unhealthy")
 	}
 }
 
 func waiting(to event.Destination, events store.Events) map[event.Destination]store.Events {
 	return map[event.Destination]store.Events{to: events}
+}
+
+func running() []catalog.Fault {
+	return slices.DeleteFunc(catalog.Faults(), func(f catalog.Fault) bool { return f.Probed })
 }

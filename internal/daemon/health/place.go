@@ -5,6 +5,7 @@ import (
 	"net/url"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/domain/catalog"
 )
 
 // Place is what commands that mend a fault have to know of an installation.
@@ -15,7 +16,7 @@ type Place struct {
 }
 
 // Fill adds to each fault what its command needs, unless whoever found it has said so already.
-func (p Place) Fill(found []Found) []Found {
+func (p Place) Fill(found []catalog.Finding) []catalog.Finding {
 	for i, f := range found {
 		with := p.of(f.Of)
 		maps.Copy(with, f.With)
@@ -26,8 +27,8 @@ func (p Place) Fill(found []Found) []Found {
 
 // of is what is known about a cluster, about a node such as prod/vault-1 or "agent 001", or about the whole
 // installation.
-func (p Place) of(name string) With {
-	with := With{
+func (p Place) of(name string) catalog.With {
+	with := catalog.With{
 		"config": p.File, "user": p.User, "group": p.Group, "home": p.Config.Wazuh.Home, "store": p.Config.Store.Dir, "halt": p.Config.Decide.HaltFile,
 		"password": p.Config.Wazuh.API.PasswordFile, "key": p.Config.Wazuh.API.OrderKeyFile,
 	}
@@ -42,8 +43,8 @@ func (p Place) of(name string) With {
 	return with
 }
 
-func ofCluster(c config.Cluster) With {
-	return With{"cluster": c.Name, "token": c.TokenFile, "secretid": c.AppRole.SecretIDFile, "ca": c.CAFile, "policy": PolicyOf(c)}
+func ofCluster(c config.Cluster) catalog.With {
+	return catalog.With{"cluster": c.Name, "token": c.TokenFile, "secretid": c.AppRole.SecretIDFile, "ca": c.CAFile, "policy": PolicyOf(c)}
 }
 
 // PolicyOf is the policy that the daemon's token needs at a cluster.
@@ -55,8 +56,8 @@ func PolicyOf(c config.Cluster) string {
 }
 
 // OfNode are the parts of a command that runs on a node, or asks it.
-func OfNode(n config.Node) With {
-	with := With{"address": n.Address, "agent": string(n.Agent)}
+func OfNode(n config.Node) catalog.With {
+	with := catalog.With{"address": n.Address, "agent": string(n.Agent)}
 	if address, err := url.Parse(n.Address); err == nil {
 		with["node"] = address.Hostname()
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/respond/activeresponse"
@@ -29,8 +30,8 @@ type Standing struct {
 	Stray      Stray
 	Unread     map[string]int    // lines of the last 24 hours that were not understood, by cluster
 	Clashes    []string          // rules of others that have an id of ours
-	Inspected  []Found           // what the probes of enrich check found in the manager's files
-	Names      []Found           // declarations that fit nobody, or several identities
+	Inspected  []catalog.Finding // what the probes of enrich check found in the manager's files
+	Names      []catalog.Finding // declarations that fit nobody, or several identities
 	LastEvents []store.LastEvent // the last events of the last 24 hours that are not about an alert
 	Suspects   int               // that wait for the id of an answer
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 )
 
@@ -16,7 +17,7 @@ const (
 )
 
 // Unsure reports whether the facts cannot tell yet that a fault is over which was there before a restart or a reload.
-func (f Standing) Unsure(code Code, of string) bool {
+func (f Standing) Unsure(code catalog.Code, of string) bool {
 	return f.Starting || f.awaitsCheck(code, of) || f.awaitsNews(code, of)
 }
 
@@ -27,7 +28,7 @@ func (f Standing) Checking(faults []Fault) bool {
 	}
 	found := Assess(f)
 	return f.Responding.unchecked() || slices.ContainsFunc(faults, func(kept Fault) bool {
-		confirmed := slices.ContainsFunc(found, func(now Found) bool { return now.Code == kept.Code && now.Of == kept.Of })
+		confirmed := slices.ContainsFunc(found, func(now catalog.Finding) bool { return now.Code == kept.Code && now.Of == kept.Of })
 		return !confirmed && f.awaitsCheck(kept.Code, kept.Of)
 	})
 }
@@ -39,33 +40,33 @@ func (r Responding) unchecked() bool {
 
 // awaitsCheck covers the faults that the daemon checks by itself within seconds. Trouble that is too young to raise a
 // fault is enough to keep one.
-func (f Standing) awaitsCheck(code Code, of string) bool {
+func (f Standing) awaitsCheck(code catalog.Code, of string) bool {
 	early := f.At.Sub(f.Loaded) < triedWithin
 	unasked := func(c Cluster) bool { return c.Name == of && !c.Asked() && c.Own.Problem == "" }
 	switch code {
-	case APILoginRefused, APIUnreachable:
+	case catalog.APILoginRefused, catalog.APIUnreachable:
 		return f.Responding.unchecked()
-	case APINotPermitted, AgentAway, AgentTooOld, AgentDisabled, AgentUnseen:
+	case catalog.APINotPermitted, catalog.AgentAway, catalog.AgentTooOld, catalog.AgentDisabled, catalog.AgentUnseen:
 		return !f.Responding.Looked && f.Responding.mayAct()
-	case SourceUnreadable:
+	case catalog.SourceUnreadable:
 		return slices.ContainsFunc(f.Sources, func(s Source) bool { return s.Name == of && (s.Trouble != "" || early && !s.Read) })
-	case AnalysisdAway:
+	case catalog.AnalysisdAway:
 		return f.Away != "" || early && !f.Analysisd.Sent && (!f.Analysisd.Connected || f.eventsWait(event.Analysisd))
-	case NotifyAway:
+	case catalog.NotifyAway:
 		return slices.ContainsFunc(f.Receivers, func(r Receiver) bool {
 			return r.Name == of && (r.Why != "" || r.LastSuccess.IsZero() && f.eventsWait(event.Destination(of)))
 		})
-	case ResponderToken:
+	case catalog.ResponderToken:
 		return early && slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == of && c.ResponderUntried })
-	case DeclaredUnknown, DeclaredAmbiguous, DeclaredUnchecked:
+	case catalog.DeclaredUnknown, catalog.DeclaredAmbiguous, catalog.DeclaredUnchecked:
 		return slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.NamesUnasked })
-	case EntityOverdue:
+	case catalog.EntityOverdue:
 		return !f.Responding.OverdueKnown
-	case OwnUnknown:
+	case catalog.OwnUnknown:
 		return early && f.Responding.mayAct() && slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == of && c.OwnUnknown })
-	case TokenInvalid, TokenUnfit, TokenExpiring, TokenProblem:
+	case catalog.TokenInvalid, catalog.TokenUnfit, catalog.TokenExpiring, catalog.TokenProblem:
 		return slices.ContainsFunc(f.Clusters, unasked)
-	case VaultUnreachable, VaultNodeAway, VaultFailing, VaultClock:
+	case catalog.VaultUnreachable, catalog.VaultNodeAway, catalog.VaultFailing, catalog.VaultClock:
 		return slices.Contains(f.Unheard, of) || slices.ContainsFunc(f.Clusters, unasked)
 	default:
 		return false
@@ -77,21 +78,21 @@ func (f Standing) eventsWait(to event.Destination) bool {
 }
 
 // awaitsNews covers the faults whose end shows only after minutes or hours.
-func (f Standing) awaitsNews(code Code, of string) bool {
+func (f Standing) awaitsNews(code catalog.Code, of string) bool {
 	switch code {
-	case HookSilent, AlertsSilent:
+	case catalog.HookSilent, catalog.AlertsSilent:
 		return f.Arrivals.Both == 0 && f.Arrivals.AlertsOnly+f.Arrivals.JournalOnly < enoughLines
-	case RecordsAhead:
+	case catalog.RecordsAhead:
 		return f.At.Sub(f.Started) < aheadFor && slices.ContainsFunc(f.Clocks, func(c Clock) bool { return c.Cluster == of })
-	case SilentLog, EventsSilent, HoneySilent:
+	case catalog.SilentLog, catalog.EventsSilent, catalog.HoneySilent:
 		return slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == of && c.Canary != nil && !tested(code, *c.Canary) })
-	case RecordsUndated:
+	case catalog.RecordsUndated:
 		return f.At.Sub(f.Started) < aheadFor
-	case NotUnderstood: // the lines before a restart are not counted any more
+	case catalog.NotUnderstood: // the lines before a restart are not counted any more
 		return f.At.Sub(f.Started) < recently
-	case SealerExpiring, SealerNotRenewed: // it reports once a day
+	case catalog.SealerExpiring, catalog.SealerNotRenewed: // it reports once a day
 		return slices.ContainsFunc(f.Sealers, func(s Sealer) bool { return s.name() == of && !s.Heard })
-	case StoreTooBig:
+	case catalog.StoreTooBig:
 		return !f.Retention.Done && f.Store.Bytes > f.StoreMost
 	default:
 		return false

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/store"
 )
 
@@ -33,16 +34,16 @@ func checked() Standing {
 
 func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 	t.Parallel()
-	atOnce := []Code{
+	atOnce := []catalog.Code{
 		// from the store
-		ResponseIncomplete, SealedByUs, ApprovalWaiting, IntentsWaiting, OtherManager, NotArmedNode, PlanRunning, Intruder, EventsUnseen,
-		NotifyLost, AlertsLost, EventsWaiting, ForeignSource, StoreReplaced, AgentMute, DrillFailed, DrillMissing, RecordsLost,
+		catalog.ResponseIncomplete, catalog.SealedByUs, catalog.ApprovalWaiting, catalog.IntentsWaiting, catalog.OtherManager, catalog.NotArmedNode, catalog.PlanRunning, catalog.Intruder, catalog.EventsUnseen,
+		catalog.NotifyLost, catalog.AlertsLost, catalog.EventsWaiting, catalog.ForeignSource, catalog.StoreReplaced, catalog.AgentMute, catalog.DrillFailed, catalog.DrillMissing, catalog.RecordsLost,
 		// from files
-		HaltUnknown, Halted, RulesUntried, RuleIDsTaken, NoSources, JournalForeign, SourceBehind, OrderKeyUnusable, OrdersUnsigned,
+		catalog.HaltUnknown, catalog.Halted, catalog.RulesUntried, catalog.RuleIDsTaken, catalog.NoSources, catalog.JournalForeign, catalog.SourceBehind, catalog.OrderKeyUnusable, catalog.OrdersUnsigned,
 		// from the start itself
-		StoreFailing, WorkerStuck, ConfigRefused, NotListening,
+		catalog.StoreFailing, catalog.WorkerStuck, catalog.ConfigRefused, catalog.NotListening,
 	}
-	for _, kind := range append(runningKinds(), Kind{Code: VaultFailing}) {
+	for _, kind := range append(running(), catalog.Fault{Code: catalog.VaultFailing}) {
 		if justStarted().Unsure(kind.Code, everything) == slices.Contains(atOnce, kind.Code) {
 			t.Errorf("%s: either Unsure keeps it after a restart, or this test lists it as known at once", kind.Code)
 		}
@@ -50,7 +51,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 			t.Errorf("%s does not end on a quiet system", kind.Code)
 		}
 	}
-	for _, kind := range Table() {
+	for _, kind := range catalog.Faults() {
 		if !(Standing{Starting: true}).Unsure(kind.Code, "") {
 			t.Errorf("%s ends before the daemon has looked at anything", kind.Code)
 		}
@@ -63,7 +64,7 @@ func TestTroubleThatIsTooYoungForAFaultKeepsOne(t *testing.T) {
 	f.Sources[0].Trouble, f.Sources[0].Since = "permission denied", now
 	f.Receivers[0].Why, f.Receivers[0].Since = "timeout", now
 	f.Away, f.AwaySince, f.Unheard = "full", now, []string{everything}
-	for _, code := range []Code{SourceUnreadable, NotifyAway, AnalysisdAway, VaultNodeAway, VaultUnreachable} {
+	for _, code := range []catalog.Code{catalog.SourceUnreadable, catalog.NotifyAway, catalog.AnalysisdAway, catalog.VaultNodeAway, catalog.VaultUnreachable} {
 		if !f.Unsure(code, everything) {
 			t.Errorf("%s ends", code)
 		}
@@ -74,16 +75,16 @@ func TestStatusWaitsOnlyForChecksThatEndSoon(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		change func(*Standing)
-		kept   Code
+		kept   catalog.Code
 		want   bool
 	}{
 		"the API has not answered": {func(f *Standing) { f.Responding.Looked = false }, "", true},
 		"for too long":             {func(f *Standing) { f.Responding.Looked, f.At = false, now.Add(time.Minute) }, "", false},
 		"it has refused":           {func(f *Standing) { f.Responding.Looked, f.Responding.NoLogin = false, "401" }, "", false},
 		"nothing is armed":         {func(f *Standing) { f.Responding = Responding{Seal: "observe"} }, "", false},
-		"a source may be mended":   {func(f *Standing) { f.Sources[0].Read = false }, SourceUnreadable, true},
-		"it is not":                {func(f *Standing) { f.Sources[0].Trouble = "permission denied" }, SourceUnreadable, false},
-		"only alerts can tell":     {func(*Standing) {}, HookSilent, false},
+		"a source may be mended":   {func(f *Standing) { f.Sources[0].Read = false }, catalog.SourceUnreadable, true},
+		"it is not":                {func(f *Standing) { f.Sources[0].Trouble = "permission denied" }, catalog.SourceUnreadable, false},
+		"only alerts can tell":     {func(*Standing) {}, catalog.HookSilent, false},
 	} {
 		f := checked()
 		if c.change(&f); f.Checking([]Fault{{Code: c.kept, Of: everything}}) != c.want {

@@ -10,6 +10,7 @@ import (
 
 	"custom-vault/internal/daemon/canary"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/vaultclient"
@@ -167,11 +168,11 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 	for _, clock := range f.Clocks {
 		show(clockAhead(), clock.Ahead.Seconds(), clock.Cluster)
 	}
-	counts := make(map[health.Code]int)
+	counts := make(map[catalog.Code]int)
 	for _, f := range s.faults() {
 		counts[f.Code]++
 	}
-	for _, kind := range health.Table() {
+	for _, kind := range catalog.Faults() {
 		show(fault(), float64(counts[kind.Code]), string(kind.Code), string(kind.Severity))
 	}
 }

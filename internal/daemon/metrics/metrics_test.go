@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
@@ -249,7 +250,7 @@ func TestFactsAreGauges(t *testing.T) {
 				Stats: vaultcluster.Stats{Calls: map[string]int64{"auth/token/lookup-accessor": 7, "auth/approle/login": 1}, Open: 1},
 			}},
 		}
-	}, func() []health.Fault { return []health.Fault{{Code: health.Halted, Severity: health.Warning}} })
+	}, func() []health.Fault { return []health.Fault{{Code: catalog.Halted, Severity: catalog.Warning}} })
 	got := scrape(t, m)
 	for series, want := range map[string]string{
 		`unread_bytes{source="alerts"}`: "100", `unread_bytes{source="journal"}`: "0", `suspects_waiting`: "4",

@@ -16,8 +16,8 @@ import (
 	"github.com/tidwall/gjson"
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/wait"
 )
@@ -30,14 +30,14 @@ const (
 )
 
 // alertsFile looks whether Wazuh writes alerts.json, and whether the daemon may read it.
-func (i *Installation) alertsFile(ctx context.Context) ([]health.Found, error) {
+func (i *Installation) alertsFile(ctx context.Context) ([]catalog.Finding, error) {
 	path := i.Config.Wazuh.AlertsFile()
 	if detached(path) != "" {
 		if !wait.For(ctx, relinks) {
 			return nil, ctx.Err()
 		}
 		if why := detached(path); why != "" {
-			return fault(health.AlertsDetached, "", nil, "%s %s", path, why), nil
+			return fault(catalog.AlertsDetached, "", nil, "%s %s", path, why), nil
 		}
 	}
 	if errors.Is(unix.Access(path, unix.R_OK), fs.ErrPermission) {
@@ -48,7 +48,7 @@ func (i *Installation) alertsFile(ctx context.Context) ([]health.Found, error) {
 		return nil, err
 	}
 	if idle := time.Since(info.ModTime()); idle > alertsIdle {
-		return fault(health.AlertsOld, "", nil, "%s was last written %s ago", path, idle.Round(time.Hour)), nil
+		return fault(catalog.AlertsOld, "", nil, "%s was last written %s ago", path, idle.Round(time.Hour)), nil
 	}
 	return nil, nil
 }
@@ -80,7 +80,7 @@ func detached(path string) string {
 }
 
 // lastAlerts looks at the end of alerts.json.
-func (i *Installation) lastAlerts(context.Context) ([]health.Found, error) {
+func (i *Installation) lastAlerts(context.Context) ([]catalog.Finding, error) {
 	path := i.Config.Wazuh.AlertsFile()
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
@@ -120,9 +120,9 @@ func writtenSince(file io.ReaderAt, size int64, since time.Time) int64 {
 
 // judgeAlerts judges the last lines of alerts.json, of which the first may be cut. The newest record of a cluster
 // counts. Only fields that Vault fills count, and no fault quotes them.
-func (i *Installation) judgeAlerts(tail []byte) (found []health.Found) {
+func (i *Installation) judgeAlerts(tail []byte) (found []catalog.Finding) {
 	type kind struct {
-		code    health.Code
+		code    catalog.Code
 		cluster string
 	}
 	shown := make(map[kind]bool)
@@ -135,23 +135,23 @@ func (i *Installation) judgeAlerts(tail []byte) (found []health.Found) {
 		case origin.Foreign():
 		case a.Operational != nil:
 			if text := a.Operational.Message; strings.HasPrefix(text, "enable audit mount failed") || strings.HasPrefix(text, "enabled audit backend") {
-				shown[kind{health.AuditPrefixRefused, origin.Cluster}] = strings.Contains(text, "audit prefixing is not enabled")
+				shown[kind{catalog.AuditPrefixRefused, origin.Cluster}] = strings.Contains(text, "audit prefixing is not enabled")
 			}
 		case a.Record != nil && a.Record.Actor().Accessor != "":
-			shown[kind{health.SecretsInAlerts, origin.Cluster}] = secret.HasToken(gjson.GetBytes(line, "data.auth.client_token").String())
-			shown[kind{health.AccessorsHashed, origin.Cluster}] = alert.Hashed(a.Record.Actor().Accessor)
+			shown[kind{catalog.SecretsInAlerts, origin.Cluster}] = secret.HasToken(gjson.GetBytes(line, "data.auth.client_token").String())
+			shown[kind{catalog.AccessorsHashed, origin.Cluster}] = alert.Hashed(a.Record.Actor().Accessor)
 		}
 	}
 	for _, cluster := range i.Config.Clusters {
 		name := cluster.Name
-		if shown[kind{health.SecretsInAlerts, name}] {
-			found = append(found, fault(health.SecretsInAlerts, name, nil, "the newest audit record of cluster %s has a token in clear", name)...)
+		if shown[kind{catalog.SecretsInAlerts, name}] {
+			found = append(found, fault(catalog.SecretsInAlerts, name, nil, "the newest audit record of cluster %s has a token in clear", name)...)
 		}
-		if shown[kind{health.AccessorsHashed, name}] && !hashes(cluster) && cluster.HasToken() {
-			found = append(found, fault(health.AccessorsHashed, name, nil, "the audit log of cluster %s hashes accessors, and no device in audit_devices has hashed: true", name)...)
+		if shown[kind{catalog.AccessorsHashed, name}] && !hashes(cluster) && cluster.HasToken() {
+			found = append(found, fault(catalog.AccessorsHashed, name, nil, "the audit log of cluster %s hashes accessors, and no device in audit_devices has hashed: true", name)...)
 		}
-		if shown[kind{health.AuditPrefixRefused, name}] {
-			found = append(found, fault(health.AuditPrefixRefused, name, firstDevice(cluster), "cluster %s refused the last audit device because of its prefix", name)...)
+		if shown[kind{catalog.AuditPrefixRefused, name}] {
+			found = append(found, fault(catalog.AuditPrefixRefused, name, firstDevice(cluster), "cluster %s refused the last audit device because of its prefix", name)...)
 		}
 	}
 	return found

@@ -11,6 +11,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/platform/secret"
@@ -23,7 +24,7 @@ import (
 )
 
 // api looks at the Wazuh API: the way to it, the login, its clock, its version, and the agents of the Vault nodes.
-func (i *Installation) api(ctx context.Context) (found []health.Found, err error) {
+func (i *Installation) api(ctx context.Context) (found []catalog.Finding, err error) {
 	api := i.Config.Wazuh.API
 	if len(api.Addresses) == 0 {
 		return nil, nil
@@ -32,7 +33,7 @@ func (i *Installation) api(ctx context.Context) (found []health.Found, err error
 	if err != nil {
 		return nil, nil // which is a fault of its own
 	}
-	byAddress := make([][]health.Found, len(api.Addresses))
+	byAddress := make([][]catalog.Finding, len(api.Addresses))
 	var connecting sync.WaitGroup
 	for at, address := range api.Addresses {
 		connecting.Go(func() { byAddress[at] = server{wazuhAPI, address, api.ServerName, ca.PEM}.connect(ctx) })
@@ -112,29 +113,29 @@ func (i *Installation) awaitAPI(ctx context.Context) {
 }
 
 // judgeAPI judges the API's clock, and the version in the manager's files.
-func (i *Installation) judgeAPI(clock, now time.Time) (found []health.Found) {
+func (i *Installation) judgeAPI(clock, now time.Time) (found []catalog.Finding) {
 	version := i.manager.Version
 	if ahead := clock.Sub(now); !clock.IsZero() && ahead.Abs() > time.Minute {
-		found = fault(health.APIClock, wazuhAPI, nil, "the clock of the Wazuh API differs from this machine's by %s", ahead.Abs().Round(time.Second))
+		found = fault(catalog.APIClock, wazuhAPI, nil, "the clock of the Wazuh API differs from this machine's by %s", ahead.Abs().Round(time.Second))
 	}
 	switch {
 	case version == "":
 		return found
 	case !versions.Before(version, "5.0.0"):
-		return append(found, fault(health.WazuhUnsupported, "", nil, "the manager is Wazuh %s", version)...)
+		return append(found, fault(catalog.WazuhUnsupported, "", nil, "the manager is Wazuh %s", version)...)
 	case analysisd.DialectOf(version) != analysisd.DialectOf(i.Config.Wazuh.Version):
-		with := health.With{"file": i.ConfigPath, "version": versions.Series(version)}
-		found = append(found, fault(health.WazuhVersion, "", with, "the manager is Wazuh %s, and wazuh.version says %s", version, i.Config.Wazuh.Version)...)
+		with := catalog.With{"file": i.ConfigPath, "version": versions.Series(version)}
+		found = append(found, fault(catalog.WazuhVersion, "", with, "the manager is Wazuh %s, and wazuh.version says %s", version, i.Config.Wazuh.Version)...)
 	}
 	bugs := slices.DeleteFunc(managerBugs(), func(b hole) bool { return !versions.Before(version, b.mended) })
 	if len(bugs) > 0 {
-		found = append(found, fault(health.WazuhKnownBugs, "", nil, "Wazuh %s: %s (%s, mended in %s)", version, bugs[0].what, bugs[0].cve, bugs[0].mended)...)
+		found = append(found, fault(catalog.WazuhKnownBugs, "", nil, "Wazuh %s: %s (%s, mended in %s)", version, bugs[0].what, bugs[0].cve, bugs[0].mended)...)
 	}
 	return found
 }
 
 // responding looks at what could keep the daemon from sealing, as the daemon itself does.
-func (i *Installation) responding(context.Context) ([]health.Found, error) {
+func (i *Installation) responding(context.Context) ([]catalog.Finding, error) {
 	now := time.Now()
 	standing := health.Standing{At: now, Started: now, Responding: health.Responding{Seal: string(i.Config.Decide.Seal), ArmedNode: i.Config.Decide.ArmedNode}}
 	for _, cluster := range i.Config.Clusters {

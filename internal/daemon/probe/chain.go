@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/daemon/canary"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/wait"
 )
@@ -33,13 +34,13 @@ type Trip struct {
 }
 
 // testChain tests the alarm chain of all clusters at once. It does not wait for a chain that is known to be broken.
-func (i *Installation) testChain(ctx context.Context, vaults []*vault, known []health.Found) (trips []Trip, found []health.Found) {
+func (i *Installation) testChain(ctx context.Context, vaults []*vault, known []catalog.Finding) (trips []Trip, found []catalog.Finding) {
 	results := make([]canary.Trip, len(vaults))
-	places := make([][]health.Found, len(vaults))
+	places := make([][]catalog.Finding, len(vaults))
 	var tests sync.WaitGroup
 	for at, v := range vaults {
 		wanted := v.full || i.Config.Lookup.CanaryEvery > 0
-		if wanted && v.session.Load() != nil && canary.Expected(i.Config, v.cluster) && health.DeadLink(v.cluster.Name, known) == "" {
+		if wanted && v.session.Load() != nil && canary.Expected(i.Config, v.cluster) && catalog.DeadLink(v.cluster.Name, known) == "" {
 			tests.Go(func() { results[at], places[at] = v.testChain(ctx) })
 		}
 	}
@@ -59,7 +60,7 @@ func (i *Installation) testChain(ctx context.Context, vaults []*vault, known []h
 
 // testChain lets a canary test the cluster's chain, and reads alerts.json for it. elsewhere says that the record came
 // from a place that is no source.
-func (v *vault) testChain(ctx context.Context) (trip canary.Trip, elsewhere []health.Found) {
+func (v *vault) testChain(ctx context.Context) (trip canary.Trip, elsewhere []catalog.Finding) {
 	file, err := os.Open(v.Config.Wazuh.AlertsFile())
 	if err != nil {
 		return trip, nil // a fault of its own
@@ -95,7 +96,7 @@ func (v *vault) testChain(ctx context.Context) (trip canary.Trip, elsewhere []he
 				test.Came(a.Record.RequestID, a.Record.Path)
 			default:
 				if _, ours := sent.Load(a.Record.RequestID); ours {
-					elsewhere = fault(health.SourceUnlisted, v.cluster.Name, nil, "the audit log of cluster %s arrives from agent %s, location %s, which is none of its sources",
+					elsewhere = fault(catalog.SourceUnlisted, v.cluster.Name, nil, "the audit log of cluster %s arrives from agent %s, location %s, which is none of its sources",
 						v.cluster.Name, display.Word(string(a.Agent.ID), 20), display.Word(a.Location, 200))
 				}
 			}

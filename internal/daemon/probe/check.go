@@ -17,13 +17,14 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 )
 
 // probe looks at one thing. All probes run side by side, so none may wait for another.
 type probe struct {
 	thing string // what is looked at, for people: a file, an address
 	// look says what is wrong with it. An error says why it could not be looked at, which is no fault.
-	run func(context.Context) ([]health.Found, error)
+	run func(context.Context) ([]catalog.Finding, error)
 }
 
 // probeTime bounds each probe. The Wazuh API gives up on an agent after 10 s.
@@ -82,7 +83,7 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 
 // Manager looks at the files and processes of the Wazuh manager, for the daemon. It finds nothing where there is no
 // ossec.conf: a daemon in a container of its own sees only the manager's logs and its queue.
-func Manager(ctx context.Context, cfg config.Config) []health.Found {
+func Manager(ctx context.Context, cfg config.Config) []catalog.Finding {
 	i := &Installation{Config: cfg, daemon: thisProcess()}
 	if _, err := os.Stat(i.home("etc", "ossec.conf")); errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -93,29 +94,31 @@ func Manager(ctx context.Context, cfg config.Config) []health.Found {
 }
 
 // relevant drops findings that matter only as the cause of a fault that is not there.
-func relevant(found []health.Found) []health.Found {
-	apiFails := has(found, health.APIUnreachable, health.APILoginRefused)
-	deviceMissing := has(found, health.AuditDeviceNone, health.AuditDeviceUnknown)
-	unexplained := slices.ContainsFunc(found, func(f health.Found) bool { return f.Code == health.SilentLog && health.DeadLink(f.Of, found) == "" })
-	return slices.DeleteFunc(found, func(f health.Found) bool {
-		if f.Code == health.DecodersChanged || f.Code == health.AuditElsewhere { // both can be right, such as in a container
+func relevant(found []catalog.Finding) []catalog.Finding {
+	apiFails := has(found, catalog.APIUnreachable, catalog.APILoginRefused)
+	deviceMissing := has(found, catalog.AuditDeviceNone, catalog.AuditDeviceUnknown)
+	unexplained := slices.ContainsFunc(found, func(f catalog.Finding) bool {
+		return f.Code == catalog.SilentLog && catalog.DeadLink(f.Of, found) == ""
+	})
+	return slices.DeleteFunc(found, func(f catalog.Finding) bool {
+		if f.Code == catalog.DecodersChanged || f.Code == catalog.AuditElsewhere { // both can be right, such as in a container
 			return !unexplained
 		}
-		return f.Code == health.ManagerDaemonDown && f.Of == wazuhAPI && !apiFails || f.Code == health.AuditPrefixRefused && !deviceMissing
+		return f.Code == catalog.ManagerDaemonDown && f.Of == wazuhAPI && !apiFails || f.Code == catalog.AuditPrefixRefused && !deviceMissing
 	})
 }
 
-func has(found []health.Found, codes ...health.Code) bool {
-	return slices.ContainsFunc(found, func(f health.Found) bool { return slices.Contains(codes, f.Code) })
+func has(found []catalog.Finding, codes ...catalog.Code) bool {
+	return slices.ContainsFunc(found, func(f catalog.Finding) bool { return slices.Contains(codes, f.Code) })
 }
 
 type answer struct {
 	at    int
-	found []health.Found
+	found []catalog.Finding
 	err   error
 }
 
-func runProbes(ctx context.Context, probes []probe) (found []health.Found, unseen []Unseen) {
+func runProbes(ctx context.Context, probes []probe) (found []catalog.Finding, unseen []Unseen) {
 	ctx, cancel := context.WithTimeout(ctx, probeTime)
 	defer cancel()
 	answers := make(chan answer, len(probes)) // nobody waits to give one, not even a probe that comes too late
@@ -154,6 +157,6 @@ func runProbes(ctx context.Context, probes []probe) (found []health.Found, unsee
 }
 
 // fault is one thing that was found.
-func fault(code health.Code, of string, with health.With, format string, args ...any) []health.Found {
-	return []health.Found{{Code: code, Of: of, With: with, Text: fmt.Sprintf(format, args...)}}
+func fault(code catalog.Code, of string, with catalog.With, format string, args ...any) []catalog.Finding {
+	return []catalog.Finding{{Code: code, Of: of, With: with, Text: fmt.Sprintf(format, args...)}}
 }

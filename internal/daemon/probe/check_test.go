@@ -11,13 +11,13 @@ import (
 	"testing"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/wazuh/ossecconf"
 )
 
-func codes(found []health.Found) string {
+func codes(found []catalog.Finding) string {
 	var all []string
 	for _, f := range found {
 		all = append(all, string(f.Code))
@@ -30,13 +30,13 @@ func TestAProbeThatHangsIsToldAndKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	found, unseen := runProbes(ctx, []probe{
-		{"a server", func(ctx context.Context) ([]health.Found, error) {
+		{"a server", func(ctx context.Context) ([]catalog.Finding, error) {
 			cancel() // as when the time is over
 			<-ctx.Done()
 			return nil, errors.New("no answer")
 		}},
-		{"the disks", func(context.Context) ([]health.Found, error) {
-			return fault(health.DiskFull, "/srv", health.With{"file": "/srv"}, "it is full"), nil
+		{"the disks", func(context.Context) ([]catalog.Finding, error) {
+			return fault(catalog.DiskFull, "/srv", catalog.With{"file": "/srv"}, "it is full"), nil
 		}},
 	})
 	if len(found) != 1 || found[0].Looked != "the disks" {
@@ -63,7 +63,7 @@ func TestNothingIsInstalled(t *testing.T) {
 		t.Fatal(err)
 	}
 	report := i.Check(t.Context(), false)
-	if report.Healthy || report.Verdict() == nil || len(report.Faults) == 0 || report.Faults[0].Code != health.WazuhMissing {
+	if report.Healthy || report.Verdict() == nil || len(report.Faults) == 0 || report.Faults[0].Code != catalog.WazuhMissing {
 		t.Errorf("%+v", report.Faults)
 	}
 	var out strings.Builder
@@ -260,7 +260,7 @@ func TestWhichPolicyMaySeal(t *testing.T) {
 // A changed decoder can be right. It is a fault only if the log is silent and nothing else explains that.
 func TestSuspectsCountOnlyForASilentLog(t *testing.T) {
 	t.Parallel()
-	all := []health.Found{{Code: health.DecodersChanged}, {Code: health.SilentLog}, {Code: health.AgentAway}}
+	all := []catalog.Finding{{Code: catalog.DecodersChanged}, {Code: catalog.SilentLog}, {Code: catalog.AgentAway}}
 	for n, want := range []string{"", "audit-log-silent decoders-changed", "agent-away audit-log-silent"} {
 		if got := codes(relevant(slices.Clone(all[:n+1]))); got != want {
 			t.Errorf("%q, want %q", got, want)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vaultlookup"
@@ -26,7 +27,7 @@ func (v *vault) resolveNames(ctx context.Context, s *session) {
 }
 
 // judgeNames finds declarations that fit nobody, or several identities. complete says that each cluster was asked.
-func (i *Installation) judgeNames(vaults []*vault) (found []health.Found, complete bool) {
+func (i *Installation) judgeNames(vaults []*vault) (found []catalog.Finding, complete bool) {
 	clusters, complete := make(map[string]health.Resolution), true
 	for _, v := range vaults {
 		resolution := health.Resolution{NoToken: !v.cluster.HasToken()}

@@ -11,16 +11,16 @@ import (
 	"strings"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 )
 
 // auditDevices looks at a cluster's audit devices. A token that may not list them still learns whether each one exists.
-func auditDevices(ctx context.Context, cluster config.Cluster, nodes *vaultcluster.Cluster, rights vaultcluster.Fields) (found []health.Found, err error) {
+func auditDevices(ctx context.Context, cluster config.Cluster, nodes *vaultcluster.Cluster, rights vaultcluster.Fields) (found []catalog.Finding, err error) {
 	if hashes(cluster) && !cluster.HashIndex.Enabled {
-		found = fault(health.IndexOff, cluster.Name, nil, "an audit device of cluster %s hashes accessors, and hash_index is off", cluster.Name)
+		found = fault(catalog.IndexOff, cluster.Name, nil, "an audit device of cluster %s hashes accessors, and hash_index is off", cluster.Name)
 	}
 	if allows(rights, vaultcluster.AuditDevices, "read") && allows(rights, vaultcluster.AuditDevices, "sudo") {
 		listed, failure := nodes.Read(ctx, vaultcluster.AuditDevices)
@@ -35,18 +35,18 @@ func auditDevices(ctx context.Context, cluster config.Cluster, nodes *vaultclust
 			found = append(found, missingDevice(cluster, name)...)
 		}
 	}
-	return append(found, fault(health.AuditDevicesUnseen, cluster.Name, nil, "the daemon's token for cluster %s may not read sys/audit", cluster.Name)...), nil
+	return append(found, fault(catalog.AuditDevicesUnseen, cluster.Name, nil, "the daemon's token for cluster %s may not read sys/audit", cluster.Name)...), nil
 }
 
-func missingDevice(cluster config.Cluster, name string) []health.Found {
+func missingDevice(cluster config.Cluster, name string) []catalog.Finding {
 	with := firstDevice(cluster)
 	with["device"] = name
-	return fault(health.AuditDeviceUnknown, cluster.Name, with, "cluster %s has no audit device %s/", cluster.Name, name)
+	return fault(catalog.AuditDeviceUnknown, cluster.Name, with, "cluster %s has no audit device %s/", cluster.Name, name)
 }
 
 // firstDevice is the device and the file that the configuration expects, for the command that enables it.
-func firstDevice(cluster config.Cluster) health.With {
-	with := health.With{"device": "wazuh"}
+func firstDevice(cluster config.Cluster) catalog.With {
+	with := catalog.With{"device": "wazuh"}
 	if len(cluster.AuditDevices) > 0 {
 		with["device"] = strings.Trim(cluster.AuditDevices[0].Name, "/")
 	}
@@ -59,12 +59,12 @@ func firstDevice(cluster config.Cluster) health.With {
 }
 
 // judgeDevices judges the answer of sys/audit. The options of devices that no agent collects are not our business.
-func judgeDevices(cluster config.Cluster, listed vaultcluster.Fields) (found []health.Found) {
+func judgeDevices(cluster config.Cluster, listed vaultcluster.Fields) (found []catalog.Finding) {
 	switch len(listed) {
 	case 0:
-		return fault(health.AuditDeviceNone, cluster.Name, firstDevice(cluster), "cluster %s has no audit device", cluster.Name)
+		return fault(catalog.AuditDeviceNone, cluster.Name, firstDevice(cluster), "cluster %s has no audit device", cluster.Name)
 	case 1:
-		found = fault(health.AuditDeviceSingle, cluster.Name, nil, "cluster %s has only one audit device", cluster.Name)
+		found = fault(catalog.AuditDeviceSingle, cluster.Name, nil, "cluster %s has only one audit device", cluster.Name)
 	}
 	hashed := make(map[string]bool) // as the configuration says
 	for _, device := range cluster.AuditDevices {
@@ -89,7 +89,7 @@ func judgeDevices(cluster config.Cluster, listed vaultcluster.Fields) (found []h
 }
 
 // elsewhere compares a device's file with the source. Only the name counts: a container sees it in another folder.
-func elsewhere(cluster config.Cluster, device, file string) []health.Found {
+func elsewhere(cluster config.Cluster, device, file string) []catalog.Finding {
 	with := firstDevice(cluster)
 	log := with["log"]
 	if log == "" || filepath.Base(log) == filepath.Base(file) {
@@ -98,11 +98,11 @@ func elsewhere(cluster config.Cluster, device, file string) []health.Found {
 	if file == "stdout" { // the command needs stdout for the device that stands in meanwhile
 		with = nil
 	}
-	return fault(health.AuditElsewhere, cluster.Name, with, "audit device %s of cluster %s does not write to %s", device, cluster.Name, log)
+	return fault(catalog.AuditElsewhere, cluster.Name, with, "audit device %s of cluster %s does not write to %s", device, cluster.Name, log)
 }
 
-func judgeOptions(cluster config.Cluster, path string, options map[string]string, hashed bool) (found []health.Found) {
-	with := health.With{"device": strings.Trim(path, "/"), "log": options["file_path"]}
+func judgeOptions(cluster config.Cluster, path string, options map[string]string, hashed bool) (found []catalog.Finding) {
+	with := catalog.With{"device": strings.Trim(path, "/"), "log": options["file_path"]}
 	discards := options["file_path"] == "discard" || options["file_path"] == os.DevNull
 	if discards {
 		with["log"] = firstDevice(cluster)["log"]
@@ -114,17 +114,17 @@ func judgeOptions(cluster config.Cluster, path string, options map[string]string
 	mode, _ := strconv.ParseUint(options["mode"], 8, 32) // without one it is 0600
 	for _, option := range []struct {
 		wrong bool
-		code  health.Code
+		code  catalog.Code
 		text  string
 	}{
-		{discards, health.AuditUnreadable, "discards its records"},
-		{options["format"] == "jsonx", health.AuditUnreadable, "has format=jsonx"},
-		{strings.Contains(options["prefix"], `{"`), health.AuditUnreadable, "has JSON in its prefix"},
-		{options["filter"] != "" || options["exclude"] != "" || on("fallback", false), health.AuditFiltered, "has filter, exclude or fallback"},
-		{mode&0o002 != 0, health.AuditExposed, fmt.Sprintf("has mode=%04o", mode)},
-		{on("log_raw", false), health.SecretsInAlerts, "has log_raw=true"},
-		{on("hmac_accessor", true) && !on("log_raw", false) && !hashed, health.AccessorsHashed, "hashes accessors, and audit_devices does not say hashed: true"},
-		{!on("elide_list_responses", false), health.ListsWhole, "does not have elide_list_responses=true"},
+		{discards, catalog.AuditUnreadable, "discards its records"},
+		{options["format"] == "jsonx", catalog.AuditUnreadable, "has format=jsonx"},
+		{strings.Contains(options["prefix"], `{"`), catalog.AuditUnreadable, "has JSON in its prefix"},
+		{options["filter"] != "" || options["exclude"] != "" || on("fallback", false), catalog.AuditFiltered, "has filter, exclude or fallback"},
+		{mode&0o002 != 0, catalog.AuditExposed, fmt.Sprintf("has mode=%04o", mode)},
+		{on("log_raw", false), catalog.SecretsInAlerts, "has log_raw=true"},
+		{on("hmac_accessor", true) && !on("log_raw", false) && !hashed, catalog.AccessorsHashed, "hashes accessors, and audit_devices does not say hashed: true"},
+		{!on("elide_list_responses", false), catalog.ListsWhole, "does not have elide_list_responses=true"},
 	} {
 		if option.wrong {
 			found = append(found, fault(option.code, cluster.Name, with, "audit device %s of cluster %s %s", display.Word(path, 100), cluster.Name, option.text)...)

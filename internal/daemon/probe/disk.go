@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 )
 
@@ -22,7 +22,7 @@ const (
 func writable(dir string) error { return unix.Access(dir, unix.W_OK|unix.X_OK) }
 
 // disks look at the room that is left where alerts, journal and store are written. Folders on one disk are told once.
-func (i *Installation) disks(context.Context) (found []health.Found, err error) {
+func (i *Installation) disks(context.Context) (found []catalog.Finding, err error) {
 	seen := make(map[unix.Fsid]bool)
 	for _, dir := range []string{i.Config.Store.Dir, i.home("logs", "alerts"), i.Config.Wazuh.JournalDir()} {
 		var disk unix.Statfs_t
@@ -40,7 +40,7 @@ func (i *Installation) disks(context.Context) (found []health.Found, err error) 
 // room is what a disk has, in bytes and in files. Some file systems do not count files, and say 0 for all.
 type room struct{ free, all, files, allFiles uint64 }
 
-func judgeDisk(dir string, r room) []health.Found {
+func judgeDisk(dir string, r room) []catalog.Finding {
 	left := fmt.Sprintf("%d MiB are left on the disk of %s", r.free>>20, dir)
 	noFiles := r.allFiles > 0 && r.files < fullFiles
 	if noFiles {
@@ -48,19 +48,19 @@ func judgeDisk(dir string, r room) []health.Found {
 	}
 	switch {
 	case r.free < fullBytes || noFiles:
-		return fault(health.DiskFull, dir, health.With{"file": dir}, "%s", left)
+		return fault(catalog.DiskFull, dir, catalog.With{"file": dir}, "%s", left)
 	case r.free < fillingBytes && r.free < r.all/fillingShares:
-		return fault(health.DiskFilling, dir, health.With{"file": dir}, "%s", left)
+		return fault(catalog.DiskFilling, dir, catalog.With{"file": dir}, "%s", left)
 	}
 	return nil
 }
 
 // mounts look at the options of file systems. The daemon cannot: its unit mounts most of them read-only.
-func (i *Installation) mounts(context.Context) (found []health.Found, err error) {
+func (i *Installation) mounts(context.Context) (found []catalog.Finding, err error) {
 	need := func(dir string, flag int64, has, option string) {
 		var disk unix.Statfs_t
 		if unix.Statfs(dir, &disk) == nil && disk.Flags&flag != 0 {
-			found = append(found, fault(health.MountWrong, dir, health.With{"file": dir, "option": option}, "the file system of %s is mounted %s", dir, has)...)
+			found = append(found, fault(catalog.MountWrong, dir, catalog.With{"file": dir, "option": option}, "the file system of %s is mounted %s", dir, has)...)
 		}
 	}
 	need(i.Config.Store.Dir, unix.ST_RDONLY, "read-only", "rw")

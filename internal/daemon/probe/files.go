@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/platform/secret"
@@ -33,53 +33,53 @@ func (i *Installation) files() []probe {
 		{"the kinds of the files", i.kinds},
 	}
 	for _, s := range i.secrets() {
-		probes = append(probes, probe{s.path, func(context.Context) ([]health.Found, error) { return i.secret(s), nil }})
+		probes = append(probes, probe{s.path, func(context.Context) ([]catalog.Finding, error) { return i.secret(s), nil }})
 	}
 	for path, of := range i.authorities() {
-		probes = append(probes, probe{path, func(context.Context) ([]health.Found, error) { return i.authority(path, of), nil }})
+		probes = append(probes, probe{path, func(context.Context) ([]catalog.Finding, error) { return i.authority(path, of), nil }})
 	}
 	return probes
 }
 
 // with are the parts of a command about a file that is for the daemon.
-func (i *Installation) with(file string) health.With {
-	return health.With{"file": file, "user": i.daemon.user, "group": i.daemon.group}
+func (i *Installation) with(file string) catalog.With {
+	return catalog.With{"file": file, "user": i.daemon.user, "group": i.daemon.group}
 }
 
-func (i *Installation) configuration(context.Context) ([]health.Found, error) {
+func (i *Installation) configuration(context.Context) ([]catalog.Finding, error) {
 	path := i.ConfigPath
 	file, err := config.Open(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return fault(health.ConfigMissing, "", i.with(path), "there is no configuration file %s", path), nil
+		return fault(catalog.ConfigMissing, "", i.with(path), "there is no configuration file %s", path), nil
 	case errors.Is(err, fs.ErrPermission):
 		return i.unreadable(path), nil
 	case err != nil && exposed(path):
-		return fault(health.FileExposed, path, i.with(path), "%s", firstLine(err)), nil
+		return fault(catalog.FileExposed, path, i.with(path), "%s", firstLine(err)), nil
 	case err == nil:
 		_, err = file.Check(i.named)
 	}
 	if err != nil {
-		return fault(health.ConfigRefused, "", nil, "the daemon does not take its configuration: %s", strictyaml.WithoutExcerpts(err.Error())), nil
+		return fault(catalog.ConfigRefused, "", nil, "the daemon does not take its configuration: %s", strictyaml.WithoutExcerpts(err.Error())), nil
 	}
 	return judgeClusters(i.Config.Clusters), nil
 }
 
 // judgeClusters finds a valid configuration with which the daemon watches nothing.
-func judgeClusters(clusters []config.Cluster) (found []health.Found) {
+func judgeClusters(clusters []config.Cluster) (found []catalog.Finding) {
 	if len(clusters) == 0 {
-		return fault(health.NoCluster, "", nil, "the configuration names no Vault cluster")
+		return fault(catalog.NoCluster, "", nil, "the configuration names no Vault cluster")
 	}
 	for _, c := range clusters {
 		if len(c.Sources) > 0 && !slices.ContainsFunc(c.Sources, func(s config.Source) bool { return s.Kind == config.SourceAudit }) {
-			found = append(found, fault(health.NoAuditSource, c.Name, nil, "cluster %s has no source of the kind audit", c.Name)...)
+			found = append(found, fault(catalog.NoAuditSource, c.Name, nil, "cluster %s has no source of the kind audit", c.Name)...)
 		}
 	}
 	return found
 }
 
 // kinds finds folders in the place of files, and files in the place of folders.
-func (i *Installation) kinds(context.Context) (found []health.Found, err error) {
+func (i *Installation) kinds(context.Context) (found []catalog.Finding, err error) {
 	folders := []string{i.Config.Store.Dir, i.Config.Wazuh.JournalDir()}
 	paths := append(slices.Sorted(maps.Keys(i.authorities())), folders...)
 	for _, s := range i.secrets() {
@@ -87,26 +87,26 @@ func (i *Installation) kinds(context.Context) (found []health.Found, err error) 
 	}
 	for _, path := range paths {
 		if info, err := os.Stat(path); err == nil && info.IsDir() != slices.Contains(folders, path) {
-			found = append(found, fault(health.InTheWay, path, i.with(path), "%s is %s", path, map[bool]string{true: "a folder", false: "no folder"}[info.IsDir()])...)
+			found = append(found, fault(catalog.InTheWay, path, i.with(path), "%s is %s", path, map[bool]string{true: "a folder", false: "no folder"}[info.IsDir()])...)
 		}
 	}
 	return found, nil
 }
 
 // openStore looks at the database of a running daemon, which works from its cache and notices damage late.
-func (i *Installation) openStore() []health.Found {
+func (i *Installation) openStore() []catalog.Finding {
 	const magic = "SQLite format 3\x00"
 	path := filepath.Join(i.Config.Store.Dir, "state.db")
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) && i.statusErr == nil {
-		return fault(health.StoreGone, "", nil, "the daemon runs, and %s is not there", path)
+		return fault(catalog.StoreGone, "", nil, "the daemon runs, and %s is not there", path)
 	} else if err != nil {
 		return nil
 	}
 	defer file.Close()
 	head := make([]byte, len(magic))
 	if n, _ := file.Read(head); string(head[:n]) != magic && i.statusErr == nil { // a daemon that starts is still making it
-		return fault(health.StoreDamaged, "", nil, "%s does not begin like a database", path)
+		return fault(catalog.StoreDamaged, "", nil, "%s does not begin like a database", path)
 	}
 	return nil
 }
@@ -145,16 +145,16 @@ func exposed(path string) bool {
 }
 
 // unreadable names what keeps the daemon from a file. Wazuh's files have to stay in Wazuh's group.
-func (i *Installation) unreadable(path string) []health.Found {
+func (i *Installation) unreadable(path string) []catalog.Finding {
 	at := blocked(path)
 	with := i.with(at)
 	if strings.HasPrefix(at+"/", i.home()+"/") {
 		with["group"] = i.wazuh.group
 	}
-	return fault(health.FileUnreadable, at, with, "user %s, as whom the daemon runs, may not read %s", i.daemon.user, at)
+	return fault(catalog.FileUnreadable, at, with, "user %s, as whom the daemon runs, may not read %s", i.daemon.user, at)
 }
 
-func (i *Installation) store(context.Context) ([]health.Found, error) {
+func (i *Installation) store(context.Context) ([]catalog.Finding, error) {
 	if found := i.storeAccess(); len(found) > 0 {
 		return found, nil
 	}
@@ -166,31 +166,31 @@ func (i *Installation) store(context.Context) ([]health.Found, error) {
 	case err == nil:
 		return nil, kept.Close()
 	case sqlite.Damaged(err):
-		return fault(health.StoreDamaged, "", nil, "the database in %s is damaged: %s", i.Config.Store.Dir, firstLine(err)), nil
+		return fault(catalog.StoreDamaged, "", nil, "the database in %s is damaged: %s", i.Config.Store.Dir, firstLine(err)), nil
 	}
 	return nil, nil // the daemon makes a missing database, and upgrades an old one
 }
 
 // storeAccess looks whether the daemon may write its folder, and its files in it.
-func (i *Installation) storeAccess() []health.Found {
+func (i *Installation) storeAccess() []catalog.Finding {
 	dir := i.Config.Store.Dir
 	if err := sqlite.CheckDir(dir); err != nil {
 		if owner := ownerOf(dir); owner.uid >= 0 && owner.uid != i.daemon.uid {
-			return fault(health.StoreUnusable, "", i.with(dir), "%s belongs to %s, and the daemon runs as %s", dir, owner.user, i.daemon.user)
+			return fault(catalog.StoreUnusable, "", i.with(dir), "%s belongs to %s, and the daemon runs as %s", dir, owner.user, i.daemon.user)
 		}
-		return fault(health.StoreUnusable, "", i.with(dir), "%s", firstLine(err))
+		return fault(catalog.StoreUnusable, "", i.with(dir), "%s", firstLine(err))
 	}
 	for _, name := range []string{"", "state.db", "state.db-wal", "state.db-shm", "lock", "own-requests"} {
 		path := filepath.Join(dir, name)
 		if err := noFault(unix.Access(path, unix.R_OK|unix.W_OK)); err != nil {
-			return fault(health.StoreUnusable, "", i.with(dir), "the daemon cannot write to %s: %v", path, err)
+			return fault(catalog.StoreUnusable, "", i.with(dir), "the daemon cannot write to %s: %v", path, err)
 		}
 	}
 	return nil
 }
 
 // worldWritable looks at the modes of what decides about alerts.
-func (i *Installation) worldWritable(context.Context) (found []health.Found, err error) {
+func (i *Installation) worldWritable(context.Context) (found []catalog.Finding, err error) {
 	paths := append(i.installedFiles(), i.home("etc", "ossec.conf"), i.home("etc", "rules"), i.home("etc", "decoders"), i.home("integrations"),
 		i.home("integrations", "custom-vault"), filepath.Dir(i.Config.Wazuh.JournalDir()), i.Config.Wazuh.AlertsFile(), i.Config.Wazuh.QueueSocket())
 	if i.ConfigPath != "" {
@@ -198,7 +198,7 @@ func (i *Installation) worldWritable(context.Context) (found []health.Found, err
 	}
 	for _, path := range paths {
 		if info, err := os.Stat(path); err == nil && info.Mode()&(0o002|fs.ModeSticky) == 0o002 {
-			found = append(found, fault(health.FileWritable, path, i.with(path), "%s has mode %04o", path, info.Mode().Perm())...)
+			found = append(found, fault(catalog.FileWritable, path, i.with(path), "%s has mode %04o", path, info.Mode().Perm())...)
 		}
 	}
 	return found, nil
@@ -251,7 +251,7 @@ func badAccess(path string) bool {
 	return err == nil && info.Mode().IsRegular() && (info.Mode().Perm()&^0o200 != 0o400 || accountOf(info).uid != os.Geteuid())
 }
 
-func (i *Installation) secret(s secretFile) []health.Found {
+func (i *Installation) secret(s secretFile) []catalog.Finding {
 	held, err := secret.ReadFile(s.path)
 	if err == nil {
 		err = s.fits(held)
@@ -265,13 +265,13 @@ func (i *Installation) secret(s secretFile) []health.Found {
 	case !exists(filepath.Dir(s.path)):
 		with := i.with(s.path)
 		with["dir"] = filepath.Dir(s.path)
-		return fault(health.SecretMissing, s.of, with, "secret file %s is not there, and neither is its folder", s.path)
+		return fault(catalog.SecretMissing, s.of, with, "secret file %s is not there, and neither is its folder", s.path)
 	case missing != nil:
-		return fault(health.SecretMissing, s.of, i.with(s.path), "secret file %s is not there", s.path)
+		return fault(catalog.SecretMissing, s.of, i.with(s.path), "secret file %s is not there", s.path)
 	case badAccess(s.path):
-		return fault(health.SecretAccess, s.of, i.with(s.path), "secret file %s belongs to %s and has mode %04o", s.path, named(accountOf(info)).user, info.Mode().Perm())
+		return fault(catalog.SecretAccess, s.of, i.with(s.path), "secret file %s belongs to %s and has mode %04o", s.path, named(accountOf(info)).user, info.Mode().Perm())
 	}
-	return fault(health.SecretUnusable, s.of, i.with(s.path), "%s", firstLine(err))
+	return fault(catalog.SecretUnusable, s.of, i.with(s.path), "%s", firstLine(err))
 }
 
 // authorities are the files with certificates, and of what they are.
@@ -291,53 +291,53 @@ func (i *Installation) authorities() map[string]string {
 	return all
 }
 
-func (i *Installation) authority(path, of string) []health.Found {
+func (i *Installation) authority(path, of string) []catalog.Finding {
 	_, err := smallfile.ReadCertificates(path)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return i.unreadable(path)
 	case err != nil:
-		return fault(health.CAUnusable, of, i.with(path), "%s", firstLine(err))
+		return fault(catalog.CAUnusable, of, i.with(path), "%s", firstLine(err))
 	case exposed(path):
-		return fault(health.FileExposed, path, i.with(path), "somebody else than root can change %s", path)
+		return fault(catalog.FileExposed, path, i.with(path), "somebody else than root can change %s", path)
 	}
 	return nil
 }
 
 // journal looks whether integratord's program can write to its journal, and the daemon read it.
-func (i *Installation) journal(context.Context) ([]health.Found, error) {
+func (i *Installation) journal(context.Context) ([]catalog.Finding, error) {
 	dir := i.Config.Wazuh.JournalDir()
-	with := health.With{"file": dir, "user": i.wazuh.user, "group": i.wazuh.group, "mode": "0770"}
+	with := catalog.With{"file": dir, "user": i.wazuh.user, "group": i.wazuh.group, "mode": "0770"}
 	info, err := os.Stat(dir)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return i.unreadable(dir), nil
 	case errors.Is(err, fs.ErrNotExist):
-		return fault(health.FolderMissing, dir, with, "the hook's journal is not there: %s", dir), nil
+		return fault(catalog.FolderMissing, dir, with, "the hook's journal is not there: %s", dir), nil
 	case err != nil:
 		return nil, err
 	case !info.IsDir():
-		return fault(health.JournalUnwritable, "", with, "%s is no folder", dir), nil
+		return fault(catalog.JournalUnwritable, "", with, "%s is no folder", dir), nil
 	case !i.wazuh.may(info, mayRead|mayWrite|mayRun):
-		return fault(health.JournalUnwritable, "", with, "user %s, as whom integratord runs, cannot write to %s", i.wazuh.user, dir), nil
+		return fault(catalog.JournalUnwritable, "", with, "user %s, as whom integratord runs, cannot write to %s", i.wazuh.user, dir), nil
 	case info.Mode()&0o007 != 0:
-		return fault(health.JournalUnwritable, "", with, "the hook refuses %s, because it is open to others (mode %04o)", dir, info.Mode().Perm()), nil
+		return fault(catalog.JournalUnwritable, "", with, "the hook refuses %s, because it is open to others (mode %04o)", dir, info.Mode().Perm()), nil
 	case i.wazuh.uid > 0 && ownerOf(dir).uid != i.wazuh.uid:
-		return fault(health.JournalUnwritable, "", with, "the hook refuses %s, because it does not belong to user %s", dir, i.wazuh.user), nil
+		return fault(catalog.JournalUnwritable, "", with, "the hook refuses %s, because it does not belong to user %s", dir, i.wazuh.user), nil
 	case writable(dir) != nil:
-		return fault(health.JournalUnwritable, "", with, "the daemon cannot write to %s, where it deletes what it has read: %v", dir, writable(dir)), nil
+		return fault(catalog.JournalUnwritable, "", with, "the daemon cannot write to %s, where it deletes what it has read: %v", dir, writable(dir)), nil
 	}
 	files, _ := filepath.Glob(filepath.Join(dir, "[0-9]*")) // then there are none
 	if len(files) > 0 {                                     // the last one is that of the latest hour
 		if info, err := os.Stat(files[len(files)-1]); err == nil && !i.wazuh.may(info, mayWrite) {
-			return fault(health.JournalUnwritable, "", with, "user %s, as whom integratord runs, cannot write to %s", i.wazuh.user, files[len(files)-1]), nil
+			return fault(catalog.JournalUnwritable, "", with, "user %s, as whom integratord runs, cannot write to %s", i.wazuh.user, files[len(files)-1]), nil
 		}
 	}
 	return nil, nil
 }
 
 // inGroup looks whether the daemon's user is in Wazuh's group, to which all that it reads there belongs.
-func (i *Installation) inGroup(context.Context) ([]health.Found, error) {
+func (i *Installation) inGroup(context.Context) ([]catalog.Finding, error) {
 	info, err := os.Stat(i.home())
 	if err != nil || i.daemon.uid == 0 {
 		return nil, nil // which is a fault of its own, or as good
@@ -346,8 +346,8 @@ func (i *Installation) inGroup(context.Context) ([]health.Found, error) {
 	if info.Mode().Perm()&0o005 == 0o005 || i.daemon.may(info, mayRead|mayRun) || group.gid == 0 || slices.Contains(i.daemon.groups, group.gid) { // or the folder is wrong
 		return nil, nil
 	}
-	with := health.With{"user": i.daemon.user, "group": group.group}
-	return fault(health.NotInGroup, "", with, "user %s, as whom the daemon runs, is not in group %s", i.daemon.user, group.group), nil
+	with := catalog.With{"user": i.daemon.user, "group": group.group}
+	return fault(catalog.NotInGroup, "", with, "user %s, as whom the daemon runs, is not in group %s", i.daemon.user, group.group), nil
 }
 
 // newFiles finds files that an upgrade has left beside ours.

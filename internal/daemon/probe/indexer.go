@@ -13,7 +13,7 @@ import (
 	"net/url"
 	"strings"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
 )
@@ -58,10 +58,10 @@ func NewIndexer(address, caFile, user, passwordFile string) (*Indexer, error) {
 }
 
 // indexTemplate looks whether the indexer has our template.
-func (i *Installation) indexTemplate(ctx context.Context) ([]health.Found, error) {
+func (i *Installation) indexTemplate(ctx context.Context) ([]catalog.Finding, error) {
 	x := i.Indexer
 	if x == nil && exists(filebeatDir) {
-		return fault(health.TemplateUnseen, "", nil, "nobody has named the indexer, so its templates were not looked at"), nil
+		return fault(catalog.TemplateUnseen, "", nil, "nobody has named the indexer, so its templates were not looked at"), nil
 	} else if x == nil {
 		return nil, nil
 	}
@@ -69,8 +69,8 @@ func (i *Installation) indexTemplate(ctx context.Context) ([]health.Found, error
 	if err != nil || there {
 		return nil, err
 	}
-	with := health.With{"url": x.address.JoinPath("_template/custom-vault").String()}
-	return fault(health.TemplateMissing, "", with, "the indexer at %s has no template custom-vault that covers request bodies", x.address), nil
+	with := catalog.With{"url": x.address.JoinPath("_template/custom-vault").String()}
+	return fault(catalog.TemplateMissing, "", with, "the indexer at %s has no template custom-vault that covers request bodies", x.address), nil
 }
 
 func (x *Indexer) hasTemplate(ctx context.Context) (bool, error) {

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/platform/display"
 )
@@ -30,7 +30,7 @@ func alive(pid int) bool {
 
 // managerDaemons look which daemons of the manager have ended. A manager that was stopped in order has no such files:
 // then analysisd's socket tells.
-func (i *Installation) managerDaemons(context.Context) (found []health.Found, err error) {
+func (i *Installation) managerDaemons(context.Context) (found []catalog.Finding, err error) {
 	files, err := os.ReadDir(i.home("var", "run"))
 	if err != nil {
 		return nil, noFault(err)
@@ -49,17 +49,17 @@ func (i *Installation) managerDaemons(context.Context) (found []health.Found, er
 	if len(running) == 0 {
 		return nil, nil
 	}
-	need := func(code health.Code, of string, names ...string) {
+	need := func(code catalog.Code, of string, names ...string) {
 		if ended := slices.DeleteFunc(names, func(name string) bool { return !running[name].IsZero() }); len(ended) > 0 {
 			found = append(found, fault(code, of, nil, "%s of the Wazuh manager does not run, and others do", strings.Join(ended, ", "))...)
 		}
 	}
-	need(health.ManagerDaemonDown, "", "wazuh-analysisd", "wazuh-remoted")
-	need(health.ManagerDaemonDown, wazuhAPI, "wazuh-execd", "wazuh-db", "wazuh-modulesd") // the API lets nobody in (code 1017)
-	need(health.IntegratordDown, "", "wazuh-integratord")
+	need(catalog.ManagerDaemonDown, "", "wazuh-analysisd", "wazuh-remoted")
+	need(catalog.ManagerDaemonDown, wazuhAPI, "wazuh-execd", "wazuh-db", "wazuh-modulesd") // the API lets nobody in (code 1017)
+	need(catalog.IntegratordDown, "", "wazuh-integratord")
 	if since, runs := running["wazuh-analysisd"]; runs {
 		if path := i.changedSince(since); path != "" {
-			found = append(found, fault(health.ManagerOldSettings, "", nil, "%s was changed after wazuh-analysisd had started (%s)", path, since.UTC().Format(time.RFC3339))...)
+			found = append(found, fault(catalog.ManagerOldSettings, "", nil, "%s was changed after wazuh-analysisd had started (%s)", path, since.UTC().Format(time.RFC3339))...)
 		}
 	}
 	return found, nil
@@ -85,7 +85,7 @@ func (i *Installation) changedSince(since time.Time) (newest string) {
 }
 
 // queue looks whether wazuh-analysisd would take an event. It sends none.
-func (i *Installation) queue(context.Context) ([]health.Found, error) {
+func (i *Installation) queue(context.Context) ([]catalog.Finding, error) {
 	if path := i.Config.Wazuh.QueueSocket(); blocked(path) != path { // no restart mends a folder
 		return i.unreadable(path), nil
 	}
@@ -93,24 +93,24 @@ func (i *Installation) queue(context.Context) ([]health.Found, error) {
 	defer func() { _ = socket.Close() }() // nothing was sent
 	refused := new(analysisd.SendError)
 	if err := socket.Ready(); errors.As(err, &refused) {
-		return fault(health.AnalysisdAway, "", nil, "analysisd takes no events (%s): %s", refused.Refusal, refused.Refusal.Hint()), nil
+		return fault(catalog.AnalysisdAway, "", nil, "analysisd takes no events (%s): %s", refused.Refusal, refused.Refusal.Hint()), nil
 	}
 	return nil, nil
 }
 
 // load looks at what wazuh-analysisd says of itself every five seconds.
-func (i *Installation) load(context.Context) (found []health.Found, err error) {
+func (i *Installation) load(context.Context) (found []catalog.Finding, err error) {
 	text, err := os.ReadFile(i.home("var", "run", "wazuh-analysisd.state"))
 	if err != nil {
 		return nil, noFault(err)
 	}
 	state := readState(string(text))
 	if usage, dropped := state["event_queue_usage"], state["events_dropped"]; usage >= 0.9 || dropped > 0 && usage >= 0.1 {
-		found = fault(health.AnalysisdDrops, "", nil, "wazuh-analysisd has dropped %.0f events, and its queue is %.0f %% full", dropped, 100*usage)
+		found = fault(catalog.AnalysisdDrops, "", nil, "wazuh-analysisd has dropped %.0f events, and its queue is %.0f %% full", dropped, 100*usage)
 	}
 	for _, queue := range []string{"rule_matching_queue_usage", "alerts_queue_usage"} {
 		if state[queue] >= 0.9 {
-			found = fault(health.AnalysisdDrops, "", nil, "wazuh-analysisd is behind: its %s is %.0f %%", queue, 100*state[queue])
+			found = fault(catalog.AnalysisdDrops, "", nil, "wazuh-analysisd is behind: its %s is %.0f %%", queue, 100*state[queue])
 		}
 	}
 	return found, nil
@@ -130,7 +130,7 @@ func readState(text string) map[string]float64 {
 const usualMemory = 8192
 
 // ruleMemory compares how many alerts come in a minute with how many events the rules remember.
-func (i *Installation) ruleMemory(perMinute int) []health.Found {
+func (i *Installation) ruleMemory(perMinute int) []catalog.Finding {
 	size := usualMemory
 	if i.ossec != nil {
 		if set, err := strconv.Atoi(strings.TrimSpace(i.ossec.Value("global", "memory_size"))); err == nil {
@@ -140,8 +140,8 @@ func (i *Installation) ruleMemory(perMinute int) []health.Found {
 	if perMinute <= size {
 		return nil
 	}
-	with := health.With{"file": i.home("etc", "ossec.conf"), "size": strconv.Itoa(2 * perMinute)}
-	return fault(health.RuleMemorySmall, "", with, "there were about %s in the last minute, and Wazuh's rules remember %s", display.Count(perMinute, "alert"), display.Count(size, "event"))
+	with := catalog.With{"file": i.home("etc", "ossec.conf"), "size": strconv.Itoa(2 * perMinute)}
+	return fault(catalog.RuleMemorySmall, "", with, "there were about %s in the last minute, and Wazuh's rules remember %s", display.Count(perMinute, "alert"), display.Count(size, "event"))
 }
 
 // managerProbes look at the Wazuh manager.

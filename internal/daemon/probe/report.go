@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/terminal"
@@ -40,9 +41,9 @@ type page struct {
 	colours terminal.Colours
 }
 
-var colourOf = map[health.Severity]string{health.Error: terminal.Red, health.Warning: terminal.Yellow}
+var colourOf = map[catalog.Severity]string{catalog.Error: terminal.Red, catalog.Warning: terminal.Yellow}
 
-func (p *page) severity(s health.Severity) string {
+func (p *page) severity(s catalog.Severity) string {
 	text := fmt.Sprintf("%-10s", s)
 	if colourOf[s] == "" {
 		return text
@@ -94,12 +95,12 @@ func (p *page) verdict(r Report) {
 		fmt.Fprintf(p, "%s nothing is wrong; %s\n", p.colours.Paint(terminal.Green, "healthy  "), things)
 		return
 	}
-	errors, warnings := r.count(health.Error), r.count(health.Warning)
+	errors, warnings := r.count(catalog.Error), r.count(catalog.Warning)
 	fmt.Fprintf(p, "%s, %s; %s\nBegin at the top: what stands below a └ follows from the fault above it. Then run enrich check again.\n",
 		display.Count(errors, "error"), display.Count(warnings, "warning"), things)
 }
 
-func (r Report) count(severity health.Severity) (n int) {
+func (r Report) count(severity catalog.Severity) (n int) {
 	var walk func([]health.Chain)
 	walk = func(chains []health.Chain) {
 		for _, c := range chains {

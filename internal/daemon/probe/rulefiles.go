@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/ossecconf"
 )
@@ -57,8 +57,8 @@ func (f ruleFile) rule(id string) *ossecconf.Element {
 }
 
 // at is where an element stands, for a command.
-func (f ruleFile) at(e *ossecconf.Element) health.With {
-	return health.With{"file": f.path, "line": strconv.Itoa(e.Line), "dir": filepath.Dir(f.path), "name": filepath.Base(f.path)}
+func (f ruleFile) at(e *ossecconf.Element) catalog.With {
+	return catalog.With{"file": f.path, "line": strconv.Itoa(e.Line), "dir": filepath.Dir(f.path), "name": filepath.Base(f.path)}
 }
 
 func attribute(e *ossecconf.Element, name string) string {
@@ -85,7 +85,7 @@ func defines(files []ruleFile, id string) bool {
 
 // readRules reads the files that Wazuh loads from a folder below etc. It finds those that Wazuh cannot or should not
 // load.
-func (i *Installation) readRules(dir string) (files []ruleFile, found []health.Found) {
+func (i *Installation) readRules(dir string) (files []ruleFile, found []catalog.Finding) {
 	entries, err := os.ReadDir(i.home("etc", dir))
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, i.unreadable(i.home("etc", dir))
@@ -96,27 +96,27 @@ func (i *Installation) readRules(dir string) (files []ruleFile, found []health.F
 		if err != nil || !info.Mode().IsRegular() || filepath.Ext(path) != ".xml" || i.excluded(entry.Name()) {
 			continue
 		}
-		with := health.With{"file": path, "user": i.wazuh.user, "group": i.wazuh.group}
+		with := catalog.With{"file": path, "user": i.wazuh.user, "group": i.wazuh.group}
 		text, unread := os.ReadFile(path)
 		roots, err := ossecconf.ParseRules(text)
 		switch broken := new(ossecconf.Error); {
 		case !i.wazuh.may(info, mayRead):
-			found = append(found, fault(health.RulesUnreadable, path, with, "user %s, as whom wazuh-analysisd runs, may not read %s", i.wazuh.user, path)...)
+			found = append(found, fault(catalog.RulesUnreadable, path, with, "user %s, as whom wazuh-analysisd runs, may not read %s", i.wazuh.user, path)...)
 		case unread != nil && ourFile.MatchString(path):
 			found = append(found, i.unreadable(path)...)
 		case unread != nil: // Wazuh keeps it to itself
 		case errors.As(err, &broken):
 			with["line"] = strconv.Itoa(broken.Line)
-			found = append(found, fault(health.RulesBroken, path, with, "%s, %s", path, broken)...)
+			found = append(found, fault(catalog.RulesBroken, path, with, "%s, %s", path, broken)...)
 		case article[entry.Name()]:
-			found = append(found, fault(health.ArticleInstalled, path, with, "%s is a file of Wazuh's article", path)...)
+			found = append(found, fault(catalog.ArticleInstalled, path, with, "%s is a file of Wazuh's article", path)...)
 		default:
 			files = append(files, ruleFile{path, roots})
 		}
 	}
 	for _, path := range newFiles(i.home("etc", dir)) {
 		old := withoutEnding(path)
-		found = append(found, fault(health.RulesNewBeside, old, health.With{"file": path, "old": old}, "%s is new, and %s is still in use", path, old)...)
+		found = append(found, fault(catalog.RulesNewBeside, old, catalog.With{"file": path, "old": old}, "%s is new, and %s is still in use", path, old)...)
 	}
 	return files, found
 }
@@ -139,8 +139,8 @@ func (i *Installation) hasOwnJSONDecoder() bool {
 }
 
 // judgeDecoders finds local decoders that take Vault's lines or our events.
-func judgeDecoders(files []ruleFile) (found []health.Found) {
-	var children []health.Found
+func judgeDecoders(files []ruleFile) (found []catalog.Finding) {
+	var children []catalog.Finding
 	decodes := false // a child of json does what json itself no longer does
 	for _, file := range files {
 		for _, decoder := range file.roots {
@@ -149,9 +149,9 @@ func judgeDecoders(files []ruleFile) (found []health.Found) {
 			switch {
 			case parent == "json":
 				decodes = decodes || decoder.Child("plugin_decoder") != nil && (decoder.Child("prematch") == nil || len(decoder.Value("prematch")) <= len(`^{\s*"`))
-				children = fault(health.JSONDecoderBroken, file.path, file.at(decoder), "decoder %q in %s has the parent json", name, file.path)
+				children = fault(catalog.JSONDecoderBroken, file.path, file.at(decoder), "decoder %q in %s has the parent json", name, file.path)
 			case parent == "" && takesVault && filepath.Base(file.path) < ourDecoders:
-				found = append(found, fault(health.DecoderInTheWay, file.path, file.at(decoder), "decoder %q in %s takes lines of Vault, and is loaded before %s", name, file.path, ourDecoders)...)
+				found = append(found, fault(catalog.DecoderInTheWay, file.path, file.at(decoder), "decoder %q in %s takes lines of Vault, and is loaded before %s", name, file.path, ourDecoders)...)
 			}
 		}
 	}
@@ -162,7 +162,7 @@ func judgeDecoders(files []ruleFile) (found []health.Found) {
 }
 
 // judgeRules finds rules that Wazuh refuses, and local rules that replace or silence one of ours.
-func judgeRules(files []ruleFile, base manager.RuleBase) (found []health.Found) {
+func judgeRules(files []ruleFile, base manager.RuleBase) (found []catalog.Finding) {
 	ours, in := make(map[string]*ossecconf.Element), make(map[string]string) // by id: the rule, and its file
 	for _, file := range files {
 		for _, rule := range file.rules() {
@@ -173,7 +173,7 @@ func judgeRules(files []ruleFile, base manager.RuleBase) (found []health.Found) 
 	}
 	for at, file := range files {
 		for _, rule := range file.rules() {
-			add := func(code health.Code, format string, args ...any) {
+			add := func(code catalog.Code, format string, args ...any) {
 				found = append(found, fault(code, file.path, file.at(rule), "the rule in %s, line %d, %s", file.path, rule.Line, fmt.Sprintf(format, args...))...)
 			}
 			id := attribute(rule, "id")
@@ -184,21 +184,21 @@ func judgeRules(files []ruleFile, base manager.RuleBase) (found []health.Found) 
 			loaded := func(parent string) bool { return in[parent] <= file.path || defines(files[:at+1], parent) }
 			switch {
 			case len(number.FindString(id)) > maxIDDigits || level < 0 || level > maxLevel:
-				add(health.RuleBeyondLimits, "has the id %.20s and the level %d", id, level)
+				add(catalog.RuleBeyondLimits, "has the id %.20s and the level %d", id, level)
 			case badFrequency(rule):
-				add(health.RuleBeyondLimits, "has the frequency %.20s", attribute(rule, "frequency"))
+				add(catalog.RuleBeyondLimits, "has the frequency %.20s", attribute(rule, "frequency"))
 			case ours[id] == nil && silencesGroup(rule) && filepath.Base(file.path) > "vault_rules.xml":
-				add(health.RuleCannotFire, "takes every match of the group vault, and raises no alert")
+				add(catalog.RuleCannotFire, "takes every match of the group vault, and raises no alert")
 			case overwrites && !loaded(id), len(parents) > 0 && !slices.ContainsFunc(parents, loaded) && !ourFile.MatchString(file.path):
-				add(health.RuleTooEarly, "needs a rule of custom-vault that Wazuh loads later")
+				add(catalog.RuleTooEarly, "needs a rule of custom-vault that Wazuh loads later")
 			case overwrites && alerts(ours[id]) && !alerts(rule):
-				add(health.RuleCannotFire, "overwrites rule %s of custom-vault, and raises no alert", id)
+				add(catalog.RuleCannotFire, "overwrites rule %s of custom-vault, and raises no alert", id)
 			case overwrites:
-				add(health.RulesOverwritten, "overwrites rule %s of custom-vault", id)
+				add(catalog.RulesOverwritten, "overwrites rule %s of custom-vault", id)
 			case ours[id] == nil && !alerts(rule) && attribute(rule, "noalert") != "1" && unconditional(rule):
 				for _, parent := range number.FindAllString(rule.Value("if_sid"), -1) {
 					if ours[parent] != nil && (level == 0 || alerts(ours[parent])) { // Wazuh tries level 0 before all others
-						add(health.RuleCannotFire, "takes every match of rule %s of custom-vault, and raises no alert", parent)
+						add(catalog.RuleCannotFire, "takes every match of rule %s of custom-vault, and raises no alert", parent)
 					}
 				}
 			}
@@ -227,7 +227,7 @@ func inVaultGroup(roots []*ossecconf.Element) bool {
 }
 
 // copies finds other files that have nothing but rules of one of our files.
-func copies(ours string, files []ruleFile) (found []health.Found) {
+func copies(ours string, files []ruleFile) (found []catalog.Finding) {
 	at := slices.IndexFunc(files, func(f ruleFile) bool { return f.path == ours })
 	if at < 0 {
 		return nil
@@ -238,7 +238,7 @@ func copies(ours string, files []ruleFile) (found []health.Found) {
 	}
 	for _, file := range files {
 		if rules := file.rules(); file.path != ours && len(rules) > 0 && !slices.ContainsFunc(rules, foreign) {
-			found = append(found, fault(health.RulesCopied, file.path, health.With{"file": file.path}, "%s is a copy of %s", file.path, ours)...)
+			found = append(found, fault(catalog.RulesCopied, file.path, catalog.With{"file": file.path}, "%s is a copy of %s", file.path, ours)...)
 		}
 	}
 	return found
@@ -252,20 +252,20 @@ func unconditional(rule *ossecconf.Element) bool {
 }
 
 // changedRules finds a rule that cannot fire any more in a file of ours that somebody has changed.
-func changedRules(path string, released []byte, files []ruleFile) []health.Found {
+func changedRules(path string, released []byte, files []ruleFile) []catalog.Finding {
 	roots, _ := ossecconf.ParseRules(released) // tests load these files
 	at := slices.IndexFunc(files, func(f ruleFile) bool { return f.path == path })
 	if at < 0 {
 		return nil
 	}
 	if inVaultGroup(roots) && !inVaultGroup(files[at].roots) {
-		return fault(health.RuleCannotFire, path, health.With{"ours": path}, "the rules in %s are not in the group vault any more", path)
+		return fault(catalog.RuleCannotFire, path, catalog.With{"ours": path}, "the rules in %s are not in the group vault any more", path)
 	}
 	for _, was := range (ruleFile{roots: roots}).rules() {
 		id := attribute(was, "id")
 		if now := files[at].rule(id); now != nil {
 			if why := whyDead(was, now, files[:at+1]); why != "" {
-				return fault(health.RuleCannotFire, path, health.With{"ours": path}, "rule %s in %s, line %d, %s", id, path, now.Line, why)
+				return fault(catalog.RuleCannotFire, path, catalog.With{"ours": path}, "rule %s in %s, line %d, %s", id, path, now.Line, why)
 			}
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 )
 
@@ -32,12 +32,12 @@ func endsSoon(certificate *x509.Certificate, left time.Duration) bool {
 }
 
 // with are the parts of a command that connects to the server.
-func (s server) with() health.With {
+func (s server) with() catalog.With {
 	at, err := url.Parse(s.address)
 	if err != nil || at.Hostname() == "" {
 		return nil
 	}
-	return health.With{"host": net.JoinHostPort(at.Hostname(), cmp.Or(at.Port(), "443")), "name": cmp.Or(s.serverName, at.Hostname())}
+	return catalog.With{"host": net.JoinHostPort(at.Hostname(), cmp.Or(at.Port(), "443")), "name": cmp.Or(s.serverName, at.Hostname())}
 }
 
 // refusalTime is how long a server gets to refuse a connection without a client certificate. With TLS 1.3 it does so
@@ -45,7 +45,7 @@ func (s server) with() health.With {
 const refusalTime = 200 * time.Millisecond
 
 // connect goes the way to a server: its name, its port, its certificate. It sends nothing but a TLS handshake.
-func (s server) connect(ctx context.Context) []health.Found {
+func (s server) connect(ctx context.Context) []catalog.Finding {
 	with, roots := s.with(), x509.NewCertPool()
 	if with == nil || !roots.AppendCertsFromPEM(s.ca) {
 		return nil // a wrong address and a file without certificates are faults of their own
@@ -78,7 +78,7 @@ func (s server) connect(ctx context.Context) []health.Found {
 		}
 		ends = chain[at]
 	}
-	return fault(health.TLSExpiring, s.of, with, "the certificate %s in the chain of %s ends at %s", display.Word(ends.Subject.CommonName, 100), s.address, day(ends.NotAfter))
+	return fault(catalog.TLSExpiring, s.of, with, "the certificate %s in the chain of %s ends at %s", display.Word(ends.Subject.CommonName, 100), s.address, day(ends.NotAfter))
 }
 
 // isAlert reports whether the server has sent a TLS alert. crypto/tls has no exported type for it.
@@ -88,7 +88,7 @@ func isAlert(err error) bool {
 }
 
 // reasonOf names the fault behind a connection that failed.
-func reasonOf(err error) (health.Code, string) {
+func reasonOf(err error) (catalog.Code, string) {
 	var (
 		unknown   *net.DNSError
 		plain     tls.RecordHeaderError
@@ -99,25 +99,25 @@ func reasonOf(err error) (health.Code, string) {
 	)
 	switch {
 	case errors.As(err, &unknown):
-		return health.AddressUnknown, "the name " + display.Word(unknown.Name, 100) + " is not known"
+		return catalog.AddressUnknown, "the name " + display.Word(unknown.Name, 100) + " is not known"
 	case errors.As(err, &plain):
-		return health.TLSMissing, "the server does not speak TLS"
+		return catalog.TLSMissing, "the server does not speak TLS"
 	case errors.As(err, &untrusted):
-		return health.TLSUntrusted, "the certificate is not from an authority in ca_file, or the server leaves out an intermediate certificate"
+		return catalog.TLSUntrusted, "the certificate is not from an authority in ca_file, or the server leaves out an intermediate certificate"
 	case errors.As(err, &name):
-		return health.TLSName, "the certificate is for " + names(name.Certificate) + ", not for " + display.Word(name.Host, 100)
+		return catalog.TLSName, "the certificate is for " + names(name.Certificate) + ", not for " + display.Word(name.Host, 100)
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
-		return health.TLSExpired, "the certificate is valid from " + day(invalid.Cert.NotBefore) + " to " + day(invalid.Cert.NotAfter) + ", and this machine's clock says " + day(time.Now())
+		return catalog.TLSExpired, "the certificate is valid from " + day(invalid.Cert.NotBefore) + " to " + day(invalid.Cert.NotAfter) + ", and this machine's clock says " + day(time.Now())
 	case errors.As(err, &invalid):
-		return health.TLSUntrusted, display.Line(invalid.Error(), 200)
+		return catalog.TLSUntrusted, display.Line(invalid.Error(), 200)
 	case isAlert(err):
-		return health.TLSRefused, "the server refuses the TLS handshake: " + display.Line(err.Error(), 200)
+		return catalog.TLSRefused, "the server refuses the TLS handshake: " + display.Line(err.Error(), 200)
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return health.AddressRefused, "nobody listens there"
+		return catalog.AddressRefused, "nobody listens there"
 	case errors.As(err, &timeout) && timeout.Timeout(), errors.Is(err, context.DeadlineExceeded):
-		return health.AddressSilent, "there is no answer"
+		return catalog.AddressSilent, "there is no answer"
 	}
-	return health.AddressSilent, display.Line(err.Error(), 200)
+	return catalog.AddressSilent, display.Line(err.Error(), 200)
 }
 
 func day(at time.Time) string { return at.UTC().Format(time.RFC3339) }

@@ -11,7 +11,7 @@ import (
 	"strconv"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/respond/orderkey"
@@ -38,9 +38,9 @@ type Prepared struct {
 }
 
 // setUp checks that enrich setup has finished, and that what it did for each node still holds.
-func (i *Installation) setUp(context.Context) (found []health.Found, err error) {
+func (i *Installation) setUp(context.Context) (found []catalog.Finding, err error) {
 	if i.setup.Unfinished != "" {
-		found = fault(health.SetupUnfinished, "", nil, "%s", i.setup.Unfinished)
+		found = fault(catalog.SetupUnfinished, "", nil, "%s", i.setup.Unfinished)
 	}
 	for _, cluster := range i.Config.Clusters {
 		for _, node := range cluster.Nodes {
@@ -52,31 +52,31 @@ func (i *Installation) setUp(context.Context) (found []health.Found, err error) 
 	return found, nil
 }
 
-func (i *Installation) nodeFiles(of string, files Prepared) (found []health.Found) {
+func (i *Installation) nodeFiles(of string, files Prepared) (found []catalog.Finding) {
 	if files.TokenMode&0o077 != 0 {
-		with := health.With{"file": files.Token, "user": "root", "group": "root"}
-		found = fault(health.SecretAccess, of, with, "secret file %s, a token that can seal Vault, has mode %04o", files.Token, files.TokenMode)
+		with := catalog.With{"file": files.Token, "user": "root", "group": "root"}
+		found = fault(catalog.SecretAccess, of, with, "secret file %s, a token that can seal Vault, has mode %04o", files.Token, files.TokenMode)
 	}
 	key := i.Config.Wazuh.API.OrderKeyFile
 	if known, err := orderkey.Among(key, files.Public); err == nil && !known {
-		with := health.With{"file": files.Keys, "public": orderkey.Beside(key).Public()}
-		found = append(found, fault(health.NodeKeyOld, of, with, "%s does not have the key of %s", files.Keys, key)...)
+		with := catalog.With{"file": files.Keys, "public": orderkey.Beside(key).Public()}
+		found = append(found, fault(catalog.NodeKeyOld, of, with, "%s does not have the key of %s", files.Keys, key)...)
 	}
 	return found
 }
 
 // judgeUnits finds a raft cluster with a node for which enrich setup has named no service.
-func (v *vault) judgeUnits(nodes []nodeSeen) []health.Found {
+func (v *vault) judgeUnits(nodes []nodeSeen) []catalog.Finding {
 	for _, n := range nodes {
 		if files, there := v.setup.Nodes[n.Name]; there && !files.Restarts && len(nodes) > 1 && n.status.StorageType == "raft" && !n.status.StandbyReads() {
-			return fault(health.NoVaultUnit, v.cluster.Name, nil, "the vault-seal.yml for node %s of cluster %s names no service", n.Name, v.cluster.Name)
+			return fault(catalog.NoVaultUnit, v.cluster.Name, nil, "the vault-seal.yml for node %s of cluster %s names no service", n.Name, v.cluster.Name)
 		}
 	}
 	return nil
 }
 
 // orderKey compares the key that signs orders with its public part. Without that, orders are not meant to be signed.
-func (i *Installation) orderKey(context.Context) ([]health.Found, error) {
+func (i *Installation) orderKey(context.Context) ([]catalog.Finding, error) {
 	key := i.Config.Wazuh.API.OrderKeyFile
 	public := orderkey.Beside(key).Public()
 	text, err := smallfile.Read(public, smallfile.Want{What: "public keys", Most: 64 << 10})
@@ -85,22 +85,22 @@ func (i *Installation) orderKey(context.Context) ([]health.Found, error) {
 	}
 	switch known, err := orderkey.Among(key, text); {
 	case err != nil:
-		return fault(health.OrderKeyLost, "", nil, "%s", firstLine(err)), nil
+		return fault(catalog.OrderKeyLost, "", nil, "%s", firstLine(err)), nil
 	case !known:
-		return fault(health.OrderKeyLost, "", nil, "%s does not have the key of %s", public, key), nil
+		return fault(catalog.OrderKeyLost, "", nil, "%s does not have the key of %s", public, key), nil
 	}
 	return nil, nil
 }
 
 // nodeAgent checks that the manager knows the agent of a node, and tells it to read the audit log.
-func (i *Installation) nodeAgent(cluster config.Cluster, node config.Node, byGroup bool) (found []health.Found) {
+func (i *Installation) nodeAgent(cluster config.Cluster, node config.Node, byGroup bool) (found []catalog.Finding) {
 	if i.managerErr != nil || node.Agent == "" || node.Agent == wazuh.Manager {
 		return nil
 	}
 	of := cluster.Name + "/" + node.Name
 	at := slices.IndexFunc(i.manager.Agents, func(a manager.Agent) bool { return a.ID == node.Agent })
 	if at < 0 {
-		return fault(health.NodeWithoutAgent, of, nil, "node %s has the agent %s, which is not in the manager's client.keys", of, node.Agent)
+		return fault(catalog.NodeWithoutAgent, of, nil, "node %s has the agent %s, which is not in the manager's client.keys", of, node.Agent)
 	}
 	for _, source := range cluster.Sources {
 		if byGroup && source.Agent == node.Agent && source.Kind == config.SourceAudit && filepath.IsAbs(source.Location) {
@@ -111,7 +111,7 @@ func (i *Installation) nodeAgent(cluster config.Cluster, node config.Node, byGro
 }
 
 // collected looks for an agent.conf that has an agent read a log line by line.
-func (i *Installation) collected(of, agent, log string) (found []health.Found) {
+func (i *Installation) collected(of, agent, log string) (found []catalog.Finding) {
 	groups, err := os.ReadDir(i.home("etc", "shared"))
 	if errors.Is(err, fs.ErrPermission) {
 		return i.unreadable(i.home("etc", "shared"))
@@ -127,10 +127,10 @@ func (i *Installation) collected(of, agent, log string) (found []health.Found) {
 		}
 		file, err := ossecconf.Parse(ossecconf.Group, text)
 		if broken, is := errors.AsType[*ossecconf.Error](err); is {
-			found = append(found, fault(health.AgentConfBroken, path, health.With{"file": path, "line": strconv.Itoa(broken.Line)}, "%s, %s", path, broken)...)
+			found = append(found, fault(catalog.AgentConfBroken, path, catalog.With{"file": path, "line": strconv.Itoa(broken.Line)}, "%s, %s", path, broken)...)
 		} else if err == nil && file.Collects(agent, log) {
 			if buffer := file.Buffer(agent, ossecconf.DefaultBuffer()); buffer.Small() {
-				return fault(health.AgentBufferSmall, of, nil, "by %s, the buffer of agent %s has %s", path, agent, buffer)
+				return fault(catalog.AgentBufferSmall, of, nil, "by %s, the buffer of agent %s has %s", path, agent, buffer)
 			}
 			return nil
 		}
@@ -138,5 +138,5 @@ func (i *Installation) collected(of, agent, log string) (found []health.Found) {
 	if len(found) > 0 {
 		return found
 	}
-	return fault(health.LogUncollected, of, nil, "no agent.conf in %s tells agent %s to read %s line by line", i.home("etc", "shared"), agent, log)
+	return fault(catalog.LogUncollected, of, nil, "no agent.conf in %s tells agent %s to read %s line by line", i.home("etc", "shared"), agent, log)
 }

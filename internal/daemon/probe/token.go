@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/versions"
 	"custom-vault/internal/vault/conn"
@@ -33,7 +34,7 @@ func (s *session) close() {
 
 // token looks at the daemon's token: whether Vault takes it, what it may do, and what Vault says to it. It adds to
 // standing what the daemon would know. A login by AppRole makes a new token, so it is left to a daemon that runs.
-func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Cluster) ([]health.Found, error) {
+func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Cluster) ([]catalog.Finding, error) {
 	cluster := v.cluster
 	if cluster.TokenFile == "" && v.statusErr == nil && !v.full {
 		return nil, nil
@@ -68,19 +69,19 @@ func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Clu
 		}
 		s.close()
 		if slices.Contains(standing.Stats.Silent, vaultclient.Throttled) {
-			return fault(health.VaultThrottles, cluster.Name, nil, "cluster %s answers the daemon's requests with status 429", cluster.Name), nil
+			return fault(catalog.VaultThrottles, cluster.Name, nil, "cluster %s answers the daemon's requests with status 429", cluster.Name), nil
 		}
 		return nil, nil
 	}
 	v.session.Store(s)
 	if self.Text("type") == "batch" {
-		return fault(health.TokenUnfit, cluster.Name, nil, "the daemon's token for cluster %s is a batch token, which nobody can renew", cluster.Name), nil
+		return fault(catalog.TokenUnfit, cluster.Name, nil, "the daemon's token for cluster %s is a batch token, which nobody can renew", cluster.Name), nil
 	}
 	return v.withToken(ctx, s, self, status)
 }
 
 // withToken looks at what Vault shows to a token that it has accepted.
-func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fields, status vaultclient.SealStatus) ([]health.Found, error) {
+func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fields, status vaultclient.SealStatus) ([]catalog.Finding, error) {
 	cluster := v.cluster
 	found := judgeToken(cluster.Name, self, v.knowsPolicy)
 	rights, failure := s.nodes.Write(ctx, vaultcluster.Capabilities, map[string]any{"accessor": self.Text("accessor"), "paths": pathsToAsk(cluster)})
@@ -90,13 +91,13 @@ func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fie
 	found = append(found, judgeRights(cluster, rights, status.OpenBao)...)
 	// Before 2.0.0 every Vault allows this, which is one of its known holes. Our token has no right to it.
 	if !status.OpenBao && !versions.Before(status.Version, "2.0.0") && !allows(rights, rekeyStatus, "read") && s.nodes.Knock(ctx, rekeyStatus) == vaultclient.None {
-		found = append(found, fault(health.RekeyOpen, cluster.Name, health.OfNode(s.active), "cluster %s serves %s without checking the token", cluster.Name, rekeyStatus)...)
+		found = append(found, fault(catalog.RekeyOpen, cluster.Name, health.OfNode(s.active), "cluster %s serves %s without checking the token", cluster.Name, rekeyStatus)...)
 	}
 	if len(v.Config.Wazuh.API.Addresses) > 0 && allows(rights, sealPolicy, "read") {
 		policy, failure := s.nodes.Read(ctx, sealPolicy)
 		text, _ := policy["policy"].(string) // Text would shorten it
 		if failure == vaultclient.NotFound || failure == vaultclient.None && !maySeal(text) {
-			found = append(found, fault(health.SealPolicyWeak, cluster.Name, health.With{"policy": "wazuh-seal"}, "cluster %s has no policy wazuh-seal with update and sudo on sys/seal", cluster.Name)...)
+			found = append(found, fault(catalog.SealPolicyWeak, cluster.Name, catalog.With{"policy": "wazuh-seal"}, "cluster %s has no policy wazuh-seal with update and sudo on sys/seal", cluster.Name)...)
 		}
 	}
 	devices, err := auditDevices(ctx, cluster, s.nodes, rights)
@@ -148,7 +149,7 @@ func (i *Installation) knowsPolicy(name string) bool {
 }
 
 // judgeToken judges what Vault says of the token itself.
-func judgeToken(cluster string, self vaultcluster.Fields, renamed func(policy string) bool) (found []health.Found) {
+func judgeToken(cluster string, self vaultcluster.Fields, renamed func(policy string) bool) (found []catalog.Finding) {
 	var further []string
 	for _, policy := range append(self.List("policies"), self.List("identity_policies")...) {
 		if !slices.Contains(usual, policy) && !renamed(policy) {
@@ -156,10 +157,10 @@ func judgeToken(cluster string, self vaultcluster.Fields, renamed func(policy st
 		}
 	}
 	if len(further) > 0 {
-		found = fault(health.TokenTooStrong, cluster, nil, "the daemon's token for cluster %s has these policies besides wazuh-lookup: %s", cluster, strings.Join(further, ", "))
+		found = fault(catalog.TokenTooStrong, cluster, nil, "the daemon's token for cluster %s has these policies besides wazuh-lookup: %s", cluster, strings.Join(further, ", "))
 	}
 	if orphan, present := self["orphan"].(bool); present && !orphan && !slices.Contains(further, "root") {
-		found = append(found, fault(health.TokenNoOrphan, cluster, nil, "the daemon's token for cluster %s is no orphan", cluster)...)
+		found = append(found, fault(catalog.TokenNoOrphan, cluster, nil, "the daemon's token for cluster %s is no orphan", cluster)...)
 	}
 	return found
 }
@@ -218,9 +219,9 @@ func forbidden(cluster config.Cluster) []string {
 }
 
 // judgeRights compares what the token may do with what it needs.
-func judgeRights(cluster config.Cluster, rights vaultcluster.Fields, openBao bool) (found []health.Found) {
+func judgeRights(cluster config.Cluster, rights vaultcluster.Fields, openBao bool) (found []catalog.Finding) {
 	if rights == nil { // the token may not even ask
-		return fault(health.TokenTooWeak, cluster.Name, nil, "the daemon's token for cluster %s may not do this: update %s", cluster.Name, vaultcluster.Capabilities)
+		return fault(catalog.TokenTooWeak, cluster.Name, nil, "the daemon's token for cluster %s may not do this: update %s", cluster.Name, vaultcluster.Capabilities)
 	}
 	var missing, more []string
 	for _, r := range rightsNeeded(cluster, openBao) {
@@ -239,10 +240,10 @@ func judgeRights(cluster config.Cluster, rights vaultcluster.Fields, openBao boo
 		}
 	}
 	if len(missing) > 0 {
-		found = fault(health.TokenTooWeak, cluster.Name, nil, "the daemon's token for cluster %s may not do this: %s", cluster.Name, strings.Join(missing, ", "))
+		found = fault(catalog.TokenTooWeak, cluster.Name, nil, "the daemon's token for cluster %s may not do this: %s", cluster.Name, strings.Join(missing, ", "))
 	}
 	if len(more) > 0 {
-		found = append(found, fault(health.TokenTooStrong, cluster.Name, nil, "the daemon's token for cluster %s may do this: %s", cluster.Name, strings.Join(more, ", "))...)
+		found = append(found, fault(catalog.TokenTooStrong, cluster.Name, nil, "the daemon's token for cluster %s may do this: %s", cluster.Name, strings.Join(more, ", "))...)
 	}
 	return found
 }

@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/vault/vaultclient"
@@ -34,7 +35,7 @@ func (v *vault) close() {
 }
 
 // probe asks the nodes first, and then uses the daemon's token.
-func (v *vault) probe(ctx context.Context) ([]health.Found, error) {
+func (v *vault) probe(ctx context.Context) ([]catalog.Finding, error) {
 	cluster := v.cluster
 	ca, err := smallfile.ReadCertificates(cluster.CAFile)
 	if err != nil {
@@ -69,7 +70,7 @@ func (v *vault) probe(ctx context.Context) ([]health.Found, error) {
 type nodeSeen struct {
 	config.Node
 	client *vaultclient.Client
-	way    []health.Found // what is wrong on the way to it
+	way    []catalog.Finding // what is wrong on the way to it
 	status vaultclient.SealStatus
 	leader vaultclient.Leader
 	err    error // why it does not say whether it is sealed
@@ -123,38 +124,38 @@ func standingOf(cluster config.Cluster, nodes []nodeSeen, now time.Time) health.
 }
 
 // judgeNodes judges each node, and then all of them together.
-func judgeNodes(cluster config.Cluster, nodes []nodeSeen) (found []health.Found) {
+func judgeNodes(cluster config.Cluster, nodes []nodeSeen) (found []catalog.Finding) {
 	for _, n := range nodes {
 		found = append(found, judgeNode(cluster.Name+"/"+n.Name, n)...)
 	}
 	found = slices.Concat(found, judgeCluster(cluster.Name, nodes), judgeAddresses(cluster))
-	if has(found, health.OneAddress) { // a load balancer may have chosen standbys only
-		found = slices.DeleteFunc(found, func(f health.Found) bool { return f.Code == health.VaultNodeUnlisted })
+	if has(found, catalog.OneAddress) { // a load balancer may have chosen standbys only
+		found = slices.DeleteFunc(found, func(f catalog.Finding) bool { return f.Code == catalog.VaultNodeUnlisted })
 	}
 	return found
 }
 
-func judgeNode(of string, n nodeSeen) []health.Found {
-	with := health.With{"address": n.Address}
+func judgeNode(of string, n nodeSeen) []catalog.Finding {
+	with := catalog.With{"address": n.Address}
 	switch {
 	case n.err != nil && len(n.way) == 0 && slices.Contains([]vaultclient.Failure{vaultclient.BadAnswer, vaultclient.Redirect, vaultclient.NotFound, vaultclient.ServerError}, vaultclient.Classify(n.err)):
-		return fault(health.VaultOtherServer, of, with, "what answers at %s is no Vault: %s", n.Address, firstLine(n.err))
+		return fault(catalog.VaultOtherServer, of, with, "what answers at %s is no Vault: %s", n.Address, firstLine(n.err))
 	case n.err != nil && len(n.way) == 0 && vaultclient.Classify(n.err) == vaultclient.Timeout:
-		return fault(health.AddressSilent, of, server{address: n.Address, serverName: n.ServerName}.with(), "%s accepts connections, and does not answer", n.Address)
+		return fault(catalog.AddressSilent, of, server{address: n.Address, serverName: n.ServerName}.with(), "%s accepts connections, and does not answer", n.Address)
 	case n.err != nil:
 		return n.way
 	case n.status.Removed:
-		return append(n.way, fault(health.VaultRemoved, of, nil, "node %s says that it was removed from its cluster", of)...)
+		return append(n.way, fault(catalog.VaultRemoved, of, nil, "node %s says that it was removed from its cluster", of)...)
 	case !n.status.Initialized:
-		return append(n.way, fault(health.VaultNotInitialised, of, with, "node %s is not initialised", of)...)
+		return append(n.way, fault(catalog.VaultNotInitialised, of, with, "node %s is not initialised", of)...)
 	case n.status.Sealed:
-		return append(n.way, fault(health.VaultSealed, of, with, "node %s is sealed", of)...)
+		return append(n.way, fault(catalog.VaultSealed, of, with, "node %s is sealed", of)...)
 	}
 	return n.way
 }
 
 // judgeCluster compares what the nodes say.
-func judgeCluster(name string, nodes []nodeSeen) (found []health.Found) {
+func judgeCluster(name string, nodes []nodeSeen) (found []catalog.Finding) {
 	var open []nodeSeen
 	versions, clusters := make(map[string]string), make(map[string]string)
 	for _, n := range nodes {
@@ -168,18 +169,18 @@ func judgeCluster(name string, nodes []nodeSeen) (found []health.Found) {
 		}
 	}
 	if len(clusters) > 1 {
-		found = fault(health.VaultMixed, name, health.With{"address": open[0].Address}, "the nodes of cluster %s belong to %s: %s", name, display.Count(len(clusters), "cluster"), members(clusters))
+		found = fault(catalog.VaultMixed, name, catalog.With{"address": open[0].Address}, "the nodes of cluster %s belong to %s: %s", name, display.Count(len(clusters), "cluster"), members(clusters))
 	}
 	if leaders := slices.DeleteFunc(slices.Clone(open), func(n nodeSeen) bool { return !n.leader.IsSelf }); len(clusters) == 1 && len(leaders) > 1 {
-		found = fault(health.OneAddress, name, nil, "the leader of cluster %s answers at the addresses of both %s and %s", name, leaders[0].Name, leaders[1].Name)
+		found = fault(catalog.OneAddress, name, nil, "the leader of cluster %s answers at the addresses of both %s and %s", name, leaders[0].Name, leaders[1].Name)
 	}
 	if len(versions) > 1 {
-		found = append(found, fault(health.VaultVersionsMixed, name, nil, "the nodes of cluster %s have %d versions: %s", name, len(versions), members(versions))...)
+		found = append(found, fault(catalog.VaultVersionsMixed, name, nil, "the nodes of cluster %s have %d versions: %s", name, len(versions), members(versions))...)
 	}
 	for _, n := range nodes {
 		version := n.status.Version
 		if known := holesOf(version); len(known) > 0 && version != "" && !n.status.OpenBao {
-			found = append(found, fault(health.VaultKnownHoles, name, nil, "Vault %s of cluster %s has %s: %s. %s is the gravest (%s, mended in %s)",
+			found = append(found, fault(catalog.VaultKnownHoles, name, nil, "Vault %s of cluster %s has %s: %s. %s is the gravest (%s, mended in %s)",
 				display.Word(version, 40), name, display.Count(len(known), "known hole"), cves(known), known[0].cve, known[0].what, known[0].mended)...)
 			break
 		}
@@ -188,22 +189,22 @@ func judgeCluster(name string, nodes []nodeSeen) (found []health.Found) {
 }
 
 // judgeLeader looks who leads the cluster. A Vault without high availability has no leader and needs none.
-func judgeLeader(name string, open []nodeSeen, allOpen bool) []health.Found {
+func judgeLeader(name string, open []nodeSeen, allOpen bool) []catalog.Finding {
 	if len(open) == 0 || !open[0].leader.HAEnabled || slices.ContainsFunc(open, func(n nodeSeen) bool { return n.leader.IsSelf }) {
 		return nil
 	}
 	address := open[0].leader.Address
 	if address == "" {
-		return fault(health.VaultNoLeader, name, health.With{"address": open[0].Address}, "no node of cluster %s leads it", name)
+		return fault(catalog.VaultNoLeader, name, catalog.With{"address": open[0].Address}, "no node of cluster %s leads it", name)
 	}
 	if !allOpen || slices.ContainsFunc(open, func(n nodeSeen) bool { return !n.leader.HAEnabled || n.Address == address }) {
 		return nil // a node that has not answered may be the leader
 	}
-	return fault(health.VaultNodeUnlisted, name, nil, "cluster %s is led by the node at %s, and no node in the configuration is that one", name, address)
+	return fault(catalog.VaultNodeUnlisted, name, nil, "cluster %s is led by the node at %s, and no node in the configuration is that one", name, address)
 }
 
 // judgeAddresses finds nodes that the configuration has at one address, and nodes that nobody can tell to seal.
-func judgeAddresses(cluster config.Cluster) (found []health.Found) {
+func judgeAddresses(cluster config.Cluster) (found []catalog.Finding) {
 	at := make(map[string]string)
 	for _, node := range cluster.Nodes {
 		address, err := url.Parse(node.Address)
@@ -211,16 +212,16 @@ func judgeAddresses(cluster config.Cluster) (found []health.Found) {
 			continue
 		}
 		if other, taken := at[address.Host]; taken {
-			found = append(found, fault(health.OneAddress, cluster.Name, nil, "nodes %s and %s of cluster %s are both at %s", other, node.Name, cluster.Name, address.Host)...)
+			found = append(found, fault(catalog.OneAddress, cluster.Name, nil, "nodes %s and %s of cluster %s are both at %s", other, node.Name, cluster.Name, address.Host)...)
 		}
 		at[address.Host] = node.Name
 		if node.Agent == "" {
-			found = append(found, fault(health.NodeWithoutAgent, cluster.Name+"/"+node.Name, nil, "node %s of cluster %s has no agent", node.Name, cluster.Name)...)
+			found = append(found, fault(catalog.NodeWithoutAgent, cluster.Name+"/"+node.Name, nil, "node %s of cluster %s has no agent", node.Name, cluster.Name)...)
 		}
 	}
 	for _, source := range cluster.Sources {
 		if !slices.ContainsFunc(cluster.Nodes, func(n config.Node) bool { return n.Agent == source.Agent }) {
-			found = append(found, fault(health.SourceWithoutNode, cluster.Name, nil, "lines of cluster %s come from agent %s, which is on none of its nodes", cluster.Name, source.Agent)...)
+			found = append(found, fault(catalog.SourceWithoutNode, cluster.Name, nil, "lines of cluster %s come from agent %s, which is on none of its nodes", cluster.Name, source.Agent)...)
 			break
 		}
 	}

@@ -3,7 +3,6 @@ package escalation
 import (
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -359,19 +358,6 @@ func BenchmarkDecide(b *testing.B) {
 	for b.Loop() {
 		if d := Decide(set, in); d.Action != Seal {
 			b.Fatal(d)
-		}
-	}
-}
-
-// Whoever is held back looks the guard's name up there.
-func TestEachGuardIsInTheDocs(t *testing.T) {
-	docs, err := os.ReadFile("../../../docs/how-it-decides.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, guard := range Guards() {
-		if !strings.Contains(string(docs), "\n| "+guard.Name+" | ") {
-			t.Errorf("docs/how-it-decides.md has no row for guard %s", guard.Name)
 		}
 	}
 }

@@ -11,7 +11,12 @@ type Guard struct {
 	Name  string
 	Holds func(in Input, action Action) (reason string, held bool)
 	When  When
+	What  string // when it holds, for enrich texts and docs/guards.md
+	Do    string // what an operator can do then
 }
+
+// ByHand is the advice of most guards.
+const ByHand = "if the attack goes on, stop it by hand: vault token revoke -accessor ACCESSOR, or seal Vault: vault operator seal"
 
 // When says when a guard is asked.
 type When int
@@ -24,34 +29,35 @@ const (
 	ordering
 )
 
-// Guards are all guards, in the order in which they are told.
+// Guards is the table of guards, in the order in which events list them. A guard is a file guard_NAME.go and a row here:
+// decisions, explanations, rule tests, the metric held_total, enrich texts and docs/guards.md follow from it.
 func Guards() []Guard {
 	return []Guard{
-		{"observe-only", holdObserveOnly, ordering},
-		{mode, holdMode, ordering},
-		{"halt", holdHalt, ordering},
-		{"not-armed-node", holdNotArmedNode, ordering},
-		{"foreign-agent", holdForeignAgent, ordering},
-		{"foreign-source", holdForeignSource, ordering},
-		{"no-sources", holdNoSources, ordering},
-		{"maintenance", holdMaintenance, ordering},
-		{"new-configuration", holdNewConfiguration, ordering},
-		{"stale", holdStale, ordering},
-		{"clock-skew", holdClockSkew, ordering},
-		{"before-start", holdBeforeStart, ordering},
-		{MovedOn, holdMovedOn, ordering},
-		{"drill", holdDrill, ordering},
-		{"refuted", holdRefuted, deciding},
-		{"incomplete", holdIncomplete, deciding},
-		{"no-actor", holdNoActor, deciding},
-		{"unsure", holdUnsure, deciding},
-		{"our-own", holdOurOwn, deciding},
-		{"protected", holdProtected, deciding},
-		{"own-unknown", holdOwnUnknown, deciding},
-		{planRunning, holdPlanRunning, deciding},
-		{budget, holdBudget, ordering},
-		{"corroboration", holdCorroboration, deciding},
-		{"cooldown", holdCooldown, deciding},
+		observeOnlyGuard(),
+		modeGuard(),
+		haltGuard(),
+		notArmedNodeGuard(),
+		foreignAgentGuard(),
+		foreignSourceGuard(),
+		noSourcesGuard(),
+		maintenanceGuard(),
+		newConfigurationGuard(),
+		staleGuard(),
+		clockSkewGuard(),
+		beforeStartGuard(),
+		movedOnGuard(),
+		drillGuard(),
+		refutedGuard(),
+		incompleteGuard(),
+		noActorGuard(),
+		unsureGuard(),
+		ourOwnGuard(),
+		protectedGuard(),
+		ownUnknownGuard(),
+		planRunningGuard(),
+		budgetGuard(),
+		corroborationGuard(),
+		cooldownGuard(),
 	}
 }
 

@@ -5,6 +5,14 @@ import (
 	"time"
 )
 
+func beforeStartGuard() Guard {
+	return Guard{
+		Name: "before-start", Holds: holdBeforeStart, When: ordering,
+		What: "the alert is older than what the daemon remembers",
+		Do:   "find out whether somebody has dealt with it; " + ByHand,
+	}
+}
+
 // holdBeforeStart: of what happened before its first start, or before its store was lost or put back from a copy, the
 // daemon does not know whether somebody has dealt with it. Both clocks count, as for staleness.
 func holdBeforeStart(in Input, _ Action) (string, bool) {

@@ -8,6 +8,14 @@ import (
 // Budget is how often something may be done to one cluster.
 type Budget struct{ Hour, Day int }
 
+func budgetGuard() Guard {
+	return Guard{
+		Name: budget, Holds: holdBudget, When: ordering,
+		What: "the cluster has had as many responses as the configuration allows within an hour or a day",
+		Do:   ByHand,
+	}
+}
+
 // holdBudget: an act is an outage for somebody, and thousands of them are what an attacker wants. Seals are taken from
 // the budget in the transaction that makes the plan; this looks at it beforehand. Others are counted as they are
 // decided.

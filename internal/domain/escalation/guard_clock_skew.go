@@ -7,6 +7,14 @@ import (
 	"custom-vault/internal/domain/observe"
 )
 
+func clockSkewGuard() Guard {
+	return Guard{
+		Name: "clock-skew", Holds: holdClockSkew, When: ordering,
+		What: "the alert or its audit record is dated in the future",
+		Do:   "set the clocks right: timedatectl, chronyc tracking",
+	}
+}
+
 // holdClockSkew: what is dated ahead of the manager's clock comes from a clock that is wrong, or from a forger. When it
 // happened is not known then, and other guards go by that.
 func holdClockSkew(in Input, _ Action) (string, bool) {

@@ -7,6 +7,14 @@ import (
 	"custom-vault/internal/domain/observe"
 )
 
+func cooldownGuard() Guard {
+	return Guard{
+		Name: "cooldown", Holds: holdCooldown, When: deciding,
+		What: "the rule has asked for a response to the same actor a short time ago",
+		Do:   "look at the incident; " + ByHand,
+	}
+}
+
 // holdCooldown: a rule that has acted because of a subject gives people time to look, before it acts because of it
 // again.
 func holdCooldown(in Input, _ Action) (string, bool) {

@@ -15,6 +15,14 @@ const (
 	othersWithin = 15 * time.Minute // age up to which a signal about somebody else counts
 )
 
+func corroborationGuard() Guard {
+	return Guard{
+		Name: "corroboration", Holds: holdCorroboration, When: deciding,
+		What: "one sign of an attack is not enough to seal Vault: it takes two grave ones of different kinds",
+		Do:   ByHand,
+	}
+}
+
 // holdCorroboration: a seal is an outage, and the tool of whoever wants one. So it takes two signals that somebody
 // cannot cause by one mistake or one forged file: of different families, about things that happened, known by two
 // channels. The alert itself shows one of them. A rule may be set to act alone, and then says so wherever it appears.

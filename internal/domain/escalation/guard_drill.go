@@ -5,6 +5,14 @@ import (
 	"time"
 )
 
+func drillGuard() Guard {
+	return Guard{
+		Name: "drill", Holds: holdDrill, When: ordering,
+		What: "the configuration demands a drill that has succeeded lately (decide.drilled_within), and there is none",
+		Do:   "run enrich drill, and mend what it names; " + ByHand,
+	}
+}
+
 // holdDrill: whoever demands drills does not want to learn during an attack that a node cannot be sealed.
 func holdDrill(in Input, action Action) (string, bool) {
 	within, last := in.State.DrillWithin, in.State.Drilled

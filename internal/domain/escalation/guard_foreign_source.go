@@ -2,6 +2,14 @@ package escalation
 
 import "fmt"
 
+func foreignSourceGuard() Guard {
+	return Guard{
+		Name: "foreign-source", Holds: holdForeignSource, When: ordering,
+		What: "the line came from a place that clusters[].sources does not list",
+		Do:   "add the place to clusters[].sources if Vault writes there",
+	}
+}
+
 // holdForeignSource: any local user of a Vault host can write lines that look like Vault's into syslog, and the agent
 // of the host sends them. Only lines of a cluster's sources may lead to an act.
 func holdForeignSource(in Input, _ Action) (string, bool) {

@@ -1,5 +1,13 @@
 package escalation
 
+func incompleteGuard() Guard {
+	return Guard{
+		Name: "incomplete", Holds: holdIncomplete, When: deciding,
+		What: "records are missing that would prove what Wazuh's rule reports",
+		Do:   "look at what the token did; " + ByHand,
+	}
+}
+
 // holdIncomplete: whether a frequency rule's claim is true depends on records that are missing. An act cannot be taken
 // back, so it waits for them: the alert is decided again as soon as the daemon has counted enough.
 func holdIncomplete(in Input, _ Action) (string, bool) {

@@ -1,5 +1,13 @@
 package escalation
 
+func maintenanceGuard() Guard {
+	return Guard{
+		Name: "maintenance", Holds: holdMaintenance, When: ordering,
+		What: "the alert came during a time of maintenance (declared.windows)",
+		Do:   "ask the people at work; " + ByHand,
+	}
+}
+
 // holdMaintenance: in a declared time of maintenance much looks like an attack, and people are at work.
 func holdMaintenance(in Input, _ Action) (string, bool) {
 	return "this is a maintenance window: " + in.State.Maintenance + " (declared.windows)", in.State.Maintenance != ""

@@ -8,6 +8,14 @@ const mode = "mode"
 // doing names acts as things.
 var doing = map[Action]string{Revoke: "revoking", Disable: "disabling", Seal: "the seal"}
 
+func modeGuard() Guard {
+	return Guard{
+		Name: mode, Holds: holdMode, When: ordering,
+		What: "the configuration has not armed this response, or people have not approved it",
+		Do:   "run enrich approvals: it shows what waits for an answer; or arm it: decide.seal: armed; " + ByHand,
+	}
+}
+
 // holdMode: an action that is not armed is only told, or waits until people approve it.
 func holdMode(in Input, action Action) (string, bool) {
 	if _, asks := in.State.Approve[action]; asks {

@@ -34,6 +34,14 @@ func (s State) UnreadAfter(seen time.Time) bool {
 	return s.CatchingUp && (s.Closed.Since.IsZero() || seen.Before(s.Closed.Since))
 }
 
+func movedOnGuard() Guard {
+	return Guard{
+		Name: MovedOn, Holds: holdMovedOn, When: ordering,
+		What: "Vault was sealed after what the alert reports",
+		Do:   "ask whoever unsealed Vault whether the attacker was stopped; " + ByHand,
+	}
+}
+
 // holdMovedOn: the cluster was sealed as a whole after the evidence, so the attacker was stopped, and only somebody
 // with the keys can have opened it again. To seal it once more for the same evidence would undo that decision. Evidence
 // that is younger says that the attack goes on, and does not hold.

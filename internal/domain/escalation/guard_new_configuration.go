@@ -5,6 +5,14 @@ import (
 	"time"
 )
 
+func newConfigurationGuard() Guard {
+	return Guard{
+		Name: "new-configuration", Holds: holdNewConfiguration, When: ordering,
+		What: "the configuration was changed a moment ago",
+		Do:   "wait for decide.wait_after_change, or respond by hand",
+	}
+}
+
 // holdNewConfiguration: whoever has just changed the configuration or the rules gets a moment to see what they would
 // do.
 func holdNewConfiguration(in Input, _ Action) (string, bool) {

@@ -2,6 +2,14 @@ package escalation
 
 import "custom-vault/internal/domain/identity"
 
+func noActorGuard() Guard {
+	return Guard{
+		Name: "no-actor", Holds: holdNoActor, When: deciding,
+		What: "nobody with a valid token did it",
+		Do:   "block the address at the firewall",
+	}
+}
+
 // holdNoActor: what anybody can cause without a valid token must never lead to an act. Nor must a line that names
 // nobody.
 func holdNoActor(in Input, _ Action) (string, bool) {

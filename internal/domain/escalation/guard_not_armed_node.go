@@ -2,6 +2,14 @@ package escalation
 
 import "fmt"
 
+func notArmedNodeGuard() Guard {
+	return Guard{
+		Name: "not-armed-node", Holds: holdNotArmedNode, When: ordering,
+		What: "another manager is the one that may respond",
+		Do:   "look at the events of the manager that decide.armed_node names",
+	}
+}
+
 // holdNotArmedNode: where several managers watch one cluster, one of them acts. analysisd writes the manager's name
 // into each alert; an alert without one is of nobody who may act.
 func holdNotArmedNode(in Input, _ Action) (string, bool) {

@@ -1,5 +1,13 @@
 package escalation
 
+func observeOnlyGuard() Guard {
+	return Guard{
+		Name: "observe-only", Holds: holdObserveOnly, When: ordering,
+		What: "decide.observe_only is set, so nothing but events leaves this machine",
+		Do:   ByHand,
+	}
+}
+
 // holdObserveOnly: the operator has said that nothing but events leaves this machine.
 func holdObserveOnly(in Input, _ Action) (string, bool) {
 	return "decide.observe_only is set", in.State.ObserveOnly

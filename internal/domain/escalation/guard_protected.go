@@ -1,5 +1,13 @@
 package escalation
 
+func protectedGuard() Guard {
+	return Guard{
+		Name: "protected", Holds: holdProtected, When: deciding,
+		What: "the actor is in declared.protected",
+		Do:   ByHand,
+	}
+}
+
 // holdProtected: operators have named whom no response may touch, such as the account for emergencies. A seal waits
 // until Vault has named the entity. The other acts ask Vault again before they touch somebody.
 func holdProtected(in Input, action Action) (string, bool) {

@@ -7,6 +7,14 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
+func staleGuard() Guard {
+	return Guard{
+		Name: "stale", Holds: holdStale, When: ordering,
+		What: "the alert or its audit record is too old",
+		Do:   "find out whether the attack goes on; " + ByHand,
+	}
+}
+
 // holdStale: old alerts come back after an outage, or are replayed by somebody; what they warned of is over. A
 // frequency alert is as old as its last event. Both clocks count: Wazuh's, and Vault's in the record, which the sender
 // of a line cannot leave out without losing the record's time altogether. What an alert has waited here does not make

@@ -6,6 +6,14 @@ import (
 	"custom-vault/internal/domain/identity"
 )
 
+func unsureGuard() Guard {
+	return Guard{
+		Name: "unsure", Holds: holdUnsure, When: deciding,
+		What: "Vault has not confirmed whose token it is, or which entity",
+		Do:   "ask Vault: enrich lookup ACCESSOR; " + ByHand,
+	}
+}
+
 // holdUnsure: to revoke the wrong token, or to disable the wrong person, is the harm that an attacker wants. So Vault
 // itself has to have confirmed who it was: the token before it is revoked, the entity before it is disabled. A seal
 // does not depend on who it was. No token ever loses the policy root, so a record that Vault contradicts in this is

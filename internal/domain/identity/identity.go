@@ -71,33 +71,35 @@ const (
 // Reason says why the answer is not better than it is: a closed set, used alike in logs, metrics and events.
 type Reason string
 
+// ReasonNone says that nothing is missing.
+const ReasonNone Reason = ""
+
 // The reasons, none of which is an error of the alert itself.
-const (
-	ReasonNone            Reason = ""
-	ReasonHashed          Reason = "accessor is hashed"
-	ReasonNoAccessor      Reason = "record has no accessor"
-	ReasonJWT             Reason = "request carried a JWT" // there is no token to look up or to revoke
-	ReasonGone            Reason = "token is gone"
-	ReasonEntityGone      Reason = "entity is gone"
-	ReasonUnreachable     Reason = "vault unreachable"
-	ReasonSealed          Reason = "vault sealed"
-	ReasonTimeout         Reason = "lookup ran out of time"
-	ReasonThrottled       Reason = "vault rate limit"
-	ReasonNotAsked        Reason = "vault was not asked yet" // too many new actors at once
-	ReasonNotPermitted    Reason = "own token lacks permission"
-	ReasonOwnTokenInvalid Reason = "own token is invalid"
-	ReasonOwnTokenTooLong Reason = "own token is too long"
-	ReasonBadAnswer       Reason = "vault's answer made no sense"
-	ReasonUnanswerable    Reason = "vault has no answer about this actor" // it answers others
-	ReasonNamespace       Reason = "namespace is not configured"
-	ReasonOff             Reason = "no vault lookup configured"
-	ReasonOwnToken        Reason = "the daemon's own token: not asked about" // each question would be the next record
-	ReasonUnauthenticated Reason = "request carried no token"
-	ReasonInvalidToken    Reason = "request carried an invalid token"
-	ReasonFailedLogin     Reason = "login was refused"
-	ReasonLogin           Reason = "login is under way" // the request's record: the response's will name the token
-	ReasonNoRecord        Reason = "alert carries no audit record"
-	ReasonCut             Reason = "audit record was cut" // what is missing of it may say who acted
+var (
+	ReasonHashed          = reason("accessor is hashed")
+	ReasonNoAccessor      = reason("record has no accessor")
+	ReasonJWT             = reason("request carried a JWT") // there is no token to look up or to revoke
+	ReasonGone            = reason("token is gone")
+	ReasonEntityGone      = reason("entity is gone")
+	ReasonUnreachable     = reason("vault unreachable")
+	ReasonSealed          = reason("vault sealed")
+	ReasonTimeout         = reason("lookup ran out of time")
+	ReasonThrottled       = reason("vault rate limit")
+	ReasonNotAsked        = reason("vault was not asked yet") // too many new actors at once
+	ReasonNotPermitted    = reason("own token lacks permission")
+	ReasonOwnTokenInvalid = reason("own token is invalid")
+	ReasonOwnTokenTooLong = reason("own token is too long")
+	ReasonBadAnswer       = reason("vault's answer made no sense")
+	ReasonUnanswerable    = reason("vault has no answer about this actor") // it answers others
+	ReasonNamespace       = reason("namespace is not configured")
+	ReasonOff             = reason("no vault lookup configured")
+	ReasonOwnToken        = reason("the daemon's own token: not asked about") // each question would be the next record
+	ReasonUnauthenticated = reason("request carried no token")
+	ReasonInvalidToken    = reason("request carried an invalid token")
+	ReasonFailedLogin     = reason("login was refused")
+	ReasonLogin           = reason("login is under way") // the request's record: the response's will name the token
+	ReasonNoRecord        = reason("alert carries no audit record")
+	ReasonCut             = reason("audit record was cut") // what is missing of it may say who acted
 )
 
 // Identity is what is known about the actor of one alert.

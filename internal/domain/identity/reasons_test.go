@@ -1,52 +1,19 @@
 package identity
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 )
 
-// declared are the reasons that stand in the source, which no other way tells.
-func declared(t *testing.T) []Reason {
-	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "identity.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var reasons []Reason
-	ast.Inspect(file, func(n ast.Node) bool {
-		spec, ok := n.(*ast.ValueSpec)
-		if !ok || len(spec.Values) != 1 {
-			return true
-		}
-		if of, ok := spec.Type.(*ast.Ident); ok && of.Name == "Reason" {
-			text, err := strconv.Unquote(spec.Values[0].(*ast.BasicLit).Value)
-			if err != nil {
-				t.Fatal(err)
-			}
-			reasons = append(reasons, Reason(text))
-		}
-		return true
-	})
-	return reasons
-}
-
-func TestEveryReasonIsListedAndDocumented(t *testing.T) {
+func TestEveryReasonIsDocumented(t *testing.T) {
 	t.Parallel()
-	want := slices.DeleteFunc(declared(t), func(r Reason) bool { return r == ReasonNone })
-	if got := Reasons(); !slices.Equal(got, want) {
-		t.Errorf("listed are %q, declared %q", got, want)
-	}
 	docs, err := os.ReadFile("../../../docs/identity.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, reason := range want {
+	for _, reason := range Reasons() {
 		if !strings.Contains(string(docs), "`"+string(reason)+"`") {
 			t.Errorf("docs/identity.md does not say what %q means", reason)
 		}
@@ -60,7 +27,7 @@ func TestWhatMayBeKnownLater(t *testing.T) {
 		ReasonHashed, ReasonUnreachable, ReasonSealed, ReasonTimeout, ReasonThrottled, ReasonNotAsked, ReasonNotPermitted,
 		ReasonOwnTokenInvalid, ReasonOwnTokenTooLong, ReasonBadAnswer,
 	}
-	for _, reason := range declared(t) {
+	for _, reason := range append(Reasons(), ReasonNone) {
 		if got, want := (Identity{Why: reason}).MayImprove(), slices.Contains(later, reason); got != want {
 			t.Errorf("%q: may improve %t, want %t", reason, got, want)
 		}
@@ -73,7 +40,7 @@ func TestNoTwoAnswersAreEachBetterThanTheOther(t *testing.T) {
 	var all []Identity
 	for rung := RungNone; rung <= RungNobody; rung++ {
 		for _, confidence := range []Confidence{Confirmed, Recorded, Unconfirmed} {
-			for _, why := range declared(t) {
+			for _, why := range append(Reasons(), ReasonNone) {
 				all = append(all, Identity{Rung: rung, Confidence: confidence, Why: why})
 			}
 		}

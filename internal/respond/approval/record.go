@@ -17,7 +17,7 @@ func (a Approval) Entry(at time.Time) ledger.Entry {
 		Kind: ledger.Asked, At: at, Act: a.ID, ID: fmt.Sprintf("%s %s %d", a.ID, a.State, len(a.Answers)), By: "rule " + p.Rule, Due: a.Deadline,
 		Action: p.Action.String(), Cluster: p.Cluster, Incident: p.Incident, Subject: p.Subject, AlertID: p.AlertID, Alert: p.AlertKey,
 		Happened: a.Trigger.Evidence.Recorded, Sums: map[string]string{"plan": p.Hash()},
-		Text: fmt.Sprintf("custom-vault asks people whether to %s Vault cluster %s: %s. The answer yes takes %d of them", p.Action, p.Cluster, cmp.Or(p.Deed, p.Name), a.Needed),
+		Text: fmt.Sprintf("custom-vault asks people whether to %s Vault cluster %s: %s. Approvals needed: %d", p.Action, p.Cluster, cmp.Or(p.Deed, p.Name), a.Needed),
 	}
 	if a.AskedBy != nil {
 		e.By = a.AskedBy.text()

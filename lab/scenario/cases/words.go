@@ -17,9 +17,10 @@ var (
 	ruleID = regexp.MustCompile(`<rule id="(\d+)"`)
 	kind   = regexp.MustCompile(`<field name="custom_vault\.event">([^<]+)</field>`)
 	state  = regexp.MustCompile(`<field name="custom_vault\.response\.state">([^<]+)</field>`)
+	guard  = regexp.MustCompile(`(?m)^\| ([a-z-]+) \| `) // a row of the reference that the table of guards generates
 )
 
-// readWords reads rules and guards of the checkout, and the rules that a case brings along.
+// readWords reads the Wazuh rules and the reference of guards in the checkout, and the rules that a case brings along.
 func readWords(repository, dir string) (words, error) {
 	w := words{"action": {"record", "watch", "notify", "revoke", "disable", "seal"}}
 	for _, pattern := range []string{filepath.Join(repository, "ossec-snippets", "rules", "*.xml"), filepath.Join(repository, "ossec-snippets", "declared", "*.xml"), filepath.Join(dir, "rules", "*.xml")} {
@@ -37,11 +38,8 @@ func readWords(repository, dir string) (words, error) {
 			w.add("state", state, text)
 		}
 	}
-	guards, err := filepath.Glob(filepath.Join(repository, "internal", "escalation", "guard_*.go"))
-	for _, file := range guards {
-		name := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "guard_"), ".go")
-		w["held_by"] = append(w["held_by"], strings.ReplaceAll(name, "_", "-"))
-	}
+	reference, err := os.ReadFile(filepath.Join(repository, "docs", "guards.md"))
+	w.add("held_by", guard, reference)
 	return w, err
 }
 

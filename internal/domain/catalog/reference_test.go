@@ -1,4 +1,4 @@
-package health
+package catalog
 
 import (
 	"cmp"
@@ -8,17 +8,19 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"custom-vault/internal/domain/escalation"
 )
 
-var update = flag.Bool("update", false, "write the list of faults into docs/faults.md")
+var update = flag.Bool("update", false, "write docs/faults.md and docs/guards.md")
 
 // reference is every kind of fault in Markdown, each below a heading that others can link to.
 func reference() string {
 	var out strings.Builder
-	known := causes()
+	known := Causes()
 	for _, severity := range Severities() {
 		fmt.Fprintf(&out, "\n## Severity %s\n", severity)
-		for _, kind := range Table() {
+		for _, kind := range Faults() {
 			if kind.Severity != severity {
 				continue
 			}
@@ -49,31 +51,39 @@ func sentence(text string) string {
 	return strings.ToUpper(text[:1]) + text[1:]
 }
 
-// docs/faults.md holds the list behind a mark.
-func TestTheDocumentationHoldsEveryFault(t *testing.T) {
+func guardReference(guards []escalation.Guard) string {
+	var out strings.Builder
+	out.WriteString("\n| guard | holds when | what to do |\n|---|---|---|\n")
+	for _, text := range guardTexts(guards) {
+		fmt.Fprintf(&out, "| %s | %s | %s |\n", text.Code, text.What, text.Do)
+	}
+	return out.String()
+}
+
+// Each page holds its generated part behind a mark.
+func TestTheReferencePagesSayWhatTheCatalogSays(t *testing.T) {
 	t.Parallel()
-	const page, mark = "../../../docs/faults.md", "<!-- go test ./internal/daemon/health -update writes what follows -->\n"
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, got, marked := strings.Cut(string(text), mark)
-	if !marked {
-		t.Fatalf("%s has no mark", page)
-	}
-	if *update {
-		if err := os.WriteFile(page, []byte(before+mark+reference()), 0o644); err != nil {
-			t.Fatal(err)
+	const mark = "<!-- go test ./internal/domain/catalog -update writes what follows -->\n"
+	for page, want := range map[string]string{"../../../docs/faults.md": reference(), "../../../docs/guards.md": guardReference(escalation.Guards())} {
+		text, err := os.ReadFile(page)
+		before, got, marked := strings.Cut(string(text), mark)
+		switch {
+		case err != nil || !marked:
+			t.Errorf("%s has no mark (%v)", page, err)
+		case *update:
+			if err := os.WriteFile(page, []byte(before+mark+want), 0o644); err != nil {
+				t.Error(err)
+			}
+		case got != want:
+			t.Errorf("%s is out of date: go test ./internal/domain/catalog -update", page)
 		}
-	} else if got != reference() {
-		t.Errorf("%s does not say what the table says: go test ./internal/daemon/health -update", page)
 	}
 }
 
 func TestEachFaultSaysWhatToDo(t *testing.T) {
 	t.Parallel()
 	seen := make(map[Code]bool)
-	for _, kind := range Table() {
+	for _, kind := range Faults() {
 		if kind.What == "" || kind.Why == "" || kind.Do == "" || kind.Run == "" || seen[kind.Code] || !slices.Contains(Severities(), kind.Severity) {
 			t.Errorf("%s does not say enough, or stands there twice", cmp.Or(kind.Code, "a fault without a code"))
 		}
@@ -85,7 +95,7 @@ func TestEachFaultSaysWhatToDo(t *testing.T) {
 func TestFaultsNameFilesThatAreInstalled(t *testing.T) {
 	t.Parallel()
 	installed := strings.NewReplacer("/usr/share/doc/custom-vault/", "../../../docs/", "/usr/share/custom-vault/", "../../../ossec-snippets/")
-	for _, kind := range Table() {
+	for _, kind := range Faults() {
 		for _, word := range strings.FieldsFunc(strings.ReplaceAll(kind.Do+" "+kind.Run, "{policy}", "wazuh-lookup-list"), func(r rune) bool { return strings.ContainsRune(" ;:,()", r) }) {
 			if !strings.HasSuffix(word, ".md") && !strings.HasSuffix(word, ".hcl") && !strings.HasPrefix(word, "/usr/share/") {
 				continue

@@ -1,0 +1,204 @@
+package catalog
+
+// Faults of this machine: the daemon's own files, and whether it runs.
+var (
+	SetupUnfinished = files.fault(Fault{
+		Code: "setup-unfinished", Severity: Error,
+		What: "enrich setup was interrupted, or is still running",
+		Why:  "a part of the installation is missing, or is not in effect yet",
+		Do:   "run the same command again, with the same answers: it does the rest",
+		Run:  "enrich setup",
+	})
+	ConfigMissing = files.fault(Fault{
+		Code: "configuration-missing", Severity: Error,
+		What: "the daemon has no configuration file",
+		Why:  "it does not start",
+		Do:   "put it back from your backup, or let enrich setup write a new one: /usr/share/doc/custom-vault/quickstart.md",
+		Run:  "enrich setup",
+	})
+	FolderMissing = files.fault(Fault{
+		Code: "folder-missing", Severity: Error,
+		What: "a folder that custom-vault needs is missing",
+		Why:  "the daemon does not start without it",
+		Do:   "make the folder, with the owner and mode that it must have",
+		Run:  "install -d -o {user} -g {group} -m {mode} {file}",
+	})
+	MountWrong = files.fault(Fault{
+		Code: "mount-options", Severity: Error,
+		What: "a file system is mounted read-only or with noexec",
+		Why:  "custom-vault cannot write its files there, or its program does not start",
+		Do:   "look for disk errors in dmesg, mount the file system again, and correct /etc/fstab",
+		Run:  "mount -o remount,{option} \"$(findmnt -n -o TARGET -T {file} | tail -n 1)\"",
+	})
+	InTheWay = files.fault(Fault{
+		Code: "file-in-the-way", Severity: Error,
+		What: "a file stands where a folder belongs, or a folder where a file belongs",
+		Why:  "custom-vault cannot use the path; Docker makes such a folder when it mounts a missing file",
+		Do:   "move it aside, and run enrich check again",
+		Run:  "mv -T {file} {file}.aside",
+	})
+	FileUnreadable = files.fault(Fault{
+		Code: "file-unreadable", Severity: Error,
+		What: "the daemon's user may not read a file that the daemon needs",
+		Why:  "the part of the daemon that needs the file does not work",
+		Do:   "let the daemon's group read the file, or enter the folder",
+		Run:  "chgrp {group} {file} && chmod g+rX {file}",
+	})
+	FileExposed = files.fault(Fault{
+		Code: "file-exposed", Severity: Error,
+		What: "somebody else can change a file that decides what the daemon does",
+		Why:  "whoever changes it can arm a seal, or have the daemon believe a false Vault",
+		Do:   "find out who has changed the file, then take the right away from others",
+		Run:  "chown root {file} && chmod go-w {file}",
+	})
+	SecretMissing = files.fault(Fault{
+		Code: "secret-missing", Severity: Error,
+		What: "a file with a secret is missing",
+		Why:  "the daemon does not start, or cannot log in there",
+		Do:   "write the secret into the file: run the command, paste the secret as one line, and press Ctrl-D",
+		Run:  "install -d -o {user} -g {group} -m 0700 {dir} && install -o {user} -g {group} -m 0400 /dev/stdin {file}",
+		Or:   "install -o {user} -g {group} -m 0400 /dev/stdin {file}",
+	})
+	SecretAccess = files.fault(Fault{
+		Code: "secret-access", Severity: Error,
+		What: "a file with a secret has the wrong owner or mode",
+		Why:  "the daemon cannot read it, or refuses it because others can",
+		Do:   "give the file to the daemon alone; if others could read it, make a new secret",
+		Run:  "chown {user}:{group} {file} && chmod 0400 {file}",
+	})
+	SecretUnusable = files.fault(Fault{
+		Code: "secret-unusable", Severity: Error,
+		What: "a file for a secret holds something else",
+		Why:  "the daemon does not start, or cannot log in there",
+		Do:   "write the secret into the file: run the command, paste the secret as one line, and press Ctrl-D",
+		Run:  "install -o {user} -g {group} -m 0400 /dev/stdin {file}",
+	})
+	OrderKeyLost = files.fault(Fault{
+		Code: "order-key-lost", Severity: Error,
+		What: "the key that signs orders is missing, damaged, or not the one in order.pub",
+		Why:  "a Vault node refuses an order that another key has signed, and reports or refuses an unsigned one",
+		Do: "paste the key from your backup; without one, remove order.key and order.pub, run enrich keys init, and copy order.pub " +
+			"to each Vault node",
+		Run: "install -o {user} -g {group} -m 0400 /dev/stdin {key}",
+	})
+	CAUnusable = files.fault(Fault{
+		Code: "ca-file-unusable", Severity: Error,
+		What: "a file with the certificate of an authority is missing, or holds none",
+		Why:  "the daemon cannot tell the real server from a false one, so it does not start",
+		Do:   "copy the authority's certificate to this machine as ca.pem, and put it into its place",
+		Run:  "install -o root -g {group} -m 0644 ca.pem {file}",
+	})
+	StoreUnusable = files.fault(Fault{
+		Code: "store-unusable", Severity: Error,
+		What: "the daemon's own folder cannot be used",
+		Why:  "the daemon does not start, or handles no alert",
+		Do:   "give the folder to the daemon's user; if it is on a disk that is mounted read-only, mount it again",
+		Run:  "install -d -m 0700 {file} && chown -R {user}:{group} {file} && chmod -R u+rwX {file}",
+	})
+	StoreDamaged = files.fault(Fault{
+		Code: "store-damaged", Severity: Error,
+		What: "the daemon's database is damaged",
+		Why:  "the daemon does not start",
+		Do: "put a backup back; without one, the command moves the database aside, and the daemon starts without its incidents and " +
+			"its ledger",
+		Run: "mv {store}/state.db* \"$(mktemp -d {store}/damaged.XXXXXX)\" && systemctl restart custom-vault",
+	})
+	StoreGone = files.fault(Fault{
+		Code: "store-removed", Severity: Error,
+		What: "somebody has removed the database of the running daemon",
+		Why:  "the daemon handles no alert",
+		Do:   "put a backup back; without one, the daemon starts without its incidents and its ledger",
+		Run:  "systemctl restart custom-vault",
+	})
+	DiskFull = files.fault(Fault{
+		Code: "disk-full", Severity: Error,
+		What: "a disk that custom-vault or Wazuh writes to is full",
+		Why:  "alerts wait or are lost, and nothing is sealed meanwhile",
+		Do:   "make room; this command shows what takes most of it",
+		Run:  "du -xh --max-depth=3 {file} | sort -h | tail",
+	})
+	NotInGroup = files.fault(Fault{
+		Code: "not-in-group", Severity: Error,
+		What: "the daemon's user is not in Wazuh's group",
+		Why:  "the daemon can neither read alerts nor send events",
+		Do:   "add the user to the group, and restart the daemon",
+		Run:  "usermod -aG {group} {user} && systemctl restart custom-vault",
+	})
+	DaemonMasked = files.fault(Fault{
+		Code: "daemon-masked", Severity: Error,
+		What: "the daemon's unit is masked",
+		Why:  "systemd refuses to start the daemon",
+		Do:   "find out who masked the unit, then unmask it",
+		Run:  "systemctl unmask custom-vault && systemctl enable --now custom-vault",
+	})
+	ProgramAccess = files.fault(Fault{
+		Code: "program-access", Severity: Error,
+		What: "the program enrich has a wrong owner or mode",
+		Why:  "the daemon's user cannot start it, or somebody else can change what root runs",
+		Do:   "give the program its owner and mode back; if others could change it, install the package again",
+		Run:  "chown root:root {file} && chmod 0755 {file} && systemctl start custom-vault",
+	})
+	DaemonDown = files.fault(Fault{
+		Code: "daemon-down", Severity: Error,
+		What: "the daemon does not run",
+		Why:  "nobody finds out who is behind an alert, and nothing is sealed; alerts wait in their files",
+		Do:   "start it; if it ends again, its log says why: journalctl -u custom-vault",
+		Run:  "systemctl restart custom-vault",
+	})
+	NoCluster = files.fault(Fault{
+		Code: "no-cluster", Severity: Warning,
+		What: "the configuration names no Vault cluster",
+		Why:  "custom-vault cannot ask Vault who acted, and cannot respond",
+		Do:   "put the configuration back from your backup, or connect Vault",
+		Run:  "enrich setup",
+	})
+	NoAuditSource = files.fault(Fault{
+		Code: "no-audit-source", Severity: Warning,
+		What: "no source of a cluster is an audit log",
+		Why:  "requests to this Vault do not count, and nothing tests its alarm chain",
+		Do:   "add a source with kind: audit for each node",
+		Run:  editConfig,
+	})
+	DaemonOld = files.fault(Fault{
+		Code: "daemon-old", Severity: Warning,
+		What: "the daemon that runs is of another release than the one that is installed",
+		Why:  "what the new release mends is not mended yet, and rules and daemon may not fit each other",
+		Do:   "restart the daemon, which loses nothing, and then the manager",
+		Run:  "systemctl restart custom-vault",
+	})
+	ConfigNotLoaded = files.fault(Fault{
+		Code: "configuration-not-loaded", Severity: Warning,
+		What: "the configuration file has changed since the daemon read it",
+		Why:  "the change has no effect yet",
+		Do:   "if the change is yours, reload the daemon",
+		Run:  "systemctl reload custom-vault",
+	})
+	FileWritable = files.fault(Fault{
+		Code: "file-world-writable", Severity: Warning,
+		What: "everybody may change a file or folder on which alerts depend",
+		Why:  "whoever can reach it can forge alerts, or switch them off",
+		Do:   "find out who changed the mode, then take the right away",
+		Run:  "chmod o-w {file}",
+	})
+	DaemonNotAtBoot = files.fault(Fault{
+		Code: "daemon-not-at-boot", Severity: Warning,
+		What: "the daemon does not start with this machine",
+		Why:  "after the next reboot nobody guards Vault",
+		Do:   "enable the unit",
+		Run:  "systemctl enable custom-vault",
+	})
+	NodeKeyOld = files.fault(Fault{
+		Code: "node-key-old", Severity: Note,
+		What: "the files that enrich setup made for a node lack the key that signs orders now",
+		Why:  "a node with these files refuses each order",
+		Do:   "copy the present order.pub there, and to the node",
+		Run:  "cp {public} {file} && scp {file} root@{node}:/etc/vault-seal/",
+	})
+	DiskFilling = files.fault(Fault{
+		Code: "disk-filling", Severity: Warning,
+		What: "a disk that custom-vault or Wazuh writes to is almost full",
+		Why:  "when it is full, alerts wait or are lost",
+		Do:   "make room; this command shows what takes most of it",
+		Run:  "du -xh --max-depth=3 {file} | sort -h | tail",
+	})
+)

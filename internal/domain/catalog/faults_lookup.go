@@ -1,0 +1,116 @@
+package catalog
+
+import "time"
+
+// Faults of lookups: the daemon's token, its way to Vault, the declared names, and what the audit log lacks.
+var (
+	Intruder = lookups.fault(Fault{
+		Code: "intruder", Severity: Error, OwnEvent: true,
+		What: "within the last 24 hours somebody else used a Vault token that belongs to custom-vault",
+		Why:  "whoever has the token can find out who owns which token, or seal Vault",
+		Do: "search Wazuh for data.custom_vault.event: intruder, which names the token; revoke the token; write a new one into its " +
+			"file, which the daemon reads by itself; find out who could read the old one",
+		Run: newToken,
+		Or:  newSecretID,
+	})
+	TokenInvalid = lookups.fault(Fault{
+		Code: "vault-token-invalid", Severity: Error, After: 10 * time.Second,
+		What: "Vault does not accept the daemon's token, or there is none",
+		Why:  "only the audit log names actors, and nobody confirms them",
+		Do: "write a new token into the file that token_file names, or a new secret id into that of approle.secret_id_file; the " +
+			"daemon reads it by itself",
+		Run: newToken,
+		Or:  newSecretID,
+	})
+	VaultUnreachable = lookups.fault(Fault{
+		Code: "vault-unreachable", Severity: Error, After: 10 * time.Second,
+		What: "no node of the cluster answers: it is down, sealed or not trusted",
+		Why:  "only the audit log names actors, and nobody confirms them",
+		Do:   "if it is sealed, find out who sealed it and why before you unseal it; otherwise check the nodes, the network and ca_file",
+		Run:  "vault status -address={address}",
+	})
+	OwnUnknown = lookups.fault(Fault{
+		Code: "own-token-unknown", Severity: Error, After: 15 * time.Second,
+		What: "Vault has not said yet how the daemon's own token appears in its audit log",
+		Why:  "the cluster is not sealed, though the seal is armed: the daemon could take its own requests for an attacker's",
+		Do: "let the daemon reach Vault once; if it does reach Vault, its policy lacks auth/token/lookup-self or sys/audit-hash: " +
+			"compare it with /usr/share/custom-vault/vault-policies/wazuh-lookup.hcl",
+		Run: writePolicy,
+	})
+	TokenUnfit = lookups.fault(Fault{
+		Code: "vault-token-unfit", Severity: Warning,
+		What: "the daemon's Vault token, or the AppRole role that makes it, ends too soon or after a few requests",
+		Why:  "the daemon loses its access to Vault again and again",
+		Do: "make a periodic token; for an AppRole, change the setting that the message names, and reload the daemon: systemctl " +
+			"reload custom-vault",
+		Run: newToken,
+		Or:  "systemctl reload custom-vault",
+	})
+	TokenExpiring = lookups.fault(Fault{
+		Code: "vault-token-expiring", Severity: Warning,
+		What: "the daemon's Vault token ends soon, and is not being renewed",
+		Why:  "from then on only the audit log names actors",
+		Do:   "write a new token into the file that token_file names, best a periodic one",
+		Run:  newToken,
+		Or:   newSecretID,
+	})
+	TokenProblem = lookups.fault(Fault{
+		Code: "vault-token-problem", Severity: Warning, After: 10 * time.Second,
+		What: "something is wrong with the daemon's Vault token",
+		Why:  "some actors may not be confirmed",
+		Do:   "do what the message says; the right policy is /usr/share/custom-vault/vault-policies/wazuh-lookup.hcl",
+		Run:  writePolicy,
+	})
+	VaultClock = lookups.fault(Fault{
+		Code: "vault-clock", Severity: Warning, After: 10 * time.Second,
+		What: "the clocks of a Vault node and of this machine differ by more than a minute",
+		Why:  "times in alerts mislead people and Wazuh's rules; the daemon itself corrects the difference",
+		Do:   "set both clocks right: timedatectl, chronyc tracking",
+		Run:  setClock,
+	})
+	VaultNodeAway = lookups.fault(Fault{
+		Code: "vault-node-away", Severity: Warning, After: 30 * time.Second,
+		What: "one node of the cluster does not answer, and others do",
+		Why:  "the daemon cannot see whether that node is sealed",
+		Do:   "check the node and the network: vault status -address=https://NODE:8200",
+		Run:  "vault status -address={address}",
+	})
+	DeclaredUnknown = lookups.fault(Fault{
+		Code: "declared-unknown", Severity: Warning,
+		What: "a name in the section declared fits no identity that Vault knows",
+		Why: "the declaration has no effect. For a name in protected, automatic responses are held back against each identity that " +
+			"could be meant",
+		Do:  "correct the name; enrich lookup NAME shows whom a name fits. Vault knows a user of LDAP or OIDC only after a first login",
+		Run: editConfig,
+	})
+	DeclaredAmbiguous = lookups.fault(Fault{
+		Code: "declared-ambiguous", Severity: Warning,
+		What: "a name in the section declared fits several identities",
+		Why:  "the declaration holds for all of them",
+		Do:   "write one of the forms that the message lists",
+		Run:  editConfig,
+	})
+	DeclaredUnchecked = lookups.fault(Fault{
+		Code: "declared-unchecked", Severity: Info,
+		What: "the daemon's token may not ask Vault whom the declared names fit",
+		Why:  "a mistyped name goes unnoticed, and the role of an AWS IAM login fits nobody",
+		Do:   "write the present policy wazuh-lookup into Vault",
+		Run:  writePolicy,
+	})
+	RecordsLost = lookups.fault(Fault{
+		Code: "audit-records-lost", Severity: Warning,
+		What: "within the last 24 hours an agent lost lines of Vault's audit log",
+		Why:  "an attack in them was not seen. Counts, lists of what to rotate and certificates of that time are marked as incomplete",
+		Do: "read Vault's own audit file for that time; enlarge the agent's two queues, which enrich check and enrich drill look at; limit the rate of requests " +
+			"with a quota in Vault. A local rule that drops the records of requests has the same effect",
+		Run: "ssh root@{node} grep -E 'queue is full|buffer is full' /var/ossec/logs/ossec.log",
+	})
+	RecordsUndated = lookups.fault(Fault{
+		Code: "records-undated", Severity: Warning,
+		What: "within the last hour audit records arrived without the key time; the JSON parsers of Fluentd and Fluent Bit take it out",
+		Why:  "the daemon counts them by the time of the alert, so lines that arrive late and at once look like a burst",
+		Do: "let the log shipper keep the key (Fluent Bit: Time_Keep On; Fluentd: keep_time_key true), or let the agent read " +
+			"Vault's own file",
+		Run: "ssh root@{node} grep -rE 'Time_Keep|keep_time_key' /etc/fluent-bit /etc/fluent /etc/td-agent",
+	})
+)

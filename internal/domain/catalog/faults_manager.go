@@ -1,0 +1,251 @@
+package catalog
+
+import "time"
+
+// edit opens a file at the line that has to be changed.
+const edit = "${EDITOR:-vi} +{line} {file} && systemctl restart wazuh-manager"
+
+// dropElement removes an element that begins and ends in one line.
+const dropElement = "sed -i '{line}s|<{element}>[^<]*</{element}>||' {file} && systemctl restart wazuh-manager"
+
+// installHook copies the program from where the package keeps a second one: Wazuh's containers replace its folder.
+const installHook = "install -o root -g {group} -m 0750 /usr/lib/custom-vault/hook {file} && systemctl restart wazuh-manager"
+
+// editConfig opens the daemon's configuration.
+const editConfig = "${EDITOR:-vi} {config} && systemctl reload-or-restart custom-vault"
+
+const restartManager = "systemctl restart wazuh-manager"
+
+// Faults of the Wazuh manager on this machine.
+var (
+	WazuhMissing = manager.fault(Fault{
+		Code: "wazuh-missing", Severity: Error,
+		What: "there is no Wazuh manager where the configuration says",
+		Why:  "the daemon does not start",
+		Do:   "write the manager's folder into wazuh.home of the configuration; this command finds it",
+		Run:  "find / -xdev -name ossec.conf -path '*/etc/*' 2>/dev/null",
+	})
+	WazuhUnsupported = manager.fault(Fault{
+		Code: "wazuh-unsupported", Severity: Error,
+		What: "custom-vault does not work with this release of Wazuh",
+		Why:  "Wazuh 5 has neither integratord nor the active responses that custom-vault needs",
+		Do:   "stay with Wazuh 4.14 on this manager",
+		Run:  "apt-mark hold wazuh-manager",
+	})
+	OssecConfBroken = manager.fault(Fault{
+		Code: "ossec-conf-broken", Severity: Error,
+		What: "Wazuh cannot read its own configuration, ossec.conf",
+		Why:  "the manager does not start again with it",
+		Do:   "correct the line that the message names",
+		Run:  edit,
+	})
+	AgentConfBroken = manager.fault(Fault{
+		Code: "agent-conf-broken", Severity: Error,
+		What: "Wazuh cannot read the agent.conf that names Vault's audit log",
+		Why:  "the agents of the group stop reading the log",
+		Do:   "correct the line that the message names",
+		Run:  "${EDITOR:-vi} +{line} {file}",
+	})
+	JournalUnwritable = manager.fault(Fault{
+		Code: "journal-unwritable", Severity: Error,
+		What: "integratord's program custom-vault cannot write into its journal",
+		Why:  "there is no second copy of alerts, and the daemon may not start",
+		Do:   "give the folder to Wazuh's user",
+		Run:  "install -d -m 0770 {file} && chown -R {user}:{group} {file} && chmod -R ug+rw {file}",
+	})
+	JSONAlertsOff = manager.fault(Fault{
+		Code: "json-alerts-off", Severity: Error,
+		What: "the manager does not write alerts.json",
+		Why:  "neither the daemon nor integratord gets any alert",
+		Do:   "switch it on, and restart the manager",
+		Run:  "sed -i 's|<jsonout_output>[^<]*<|<jsonout_output>yes<|' {file} && systemctl restart wazuh-manager",
+	})
+	AlertLevelHigh = manager.fault(Fault{
+		Code: "alert-level-high", Severity: Error,
+		What: "the manager writes no alerts of level 3",
+		Why:  "the daemon does not see ordinary requests, so it cannot count them, nor see its own events again",
+		Do:   "set log_alert_level to 3, and restart the manager",
+		Run:  "sed -i 's|<log_alert_level>[^<]*<|<log_alert_level>3<|' {file} && systemctl restart wazuh-manager",
+	})
+	AlertsDetached = manager.fault(Fault{
+		Code: "alerts-file-detached", Severity: Error,
+		What: "alerts.json is missing, or is not the file that wazuh-analysisd writes",
+		Why:  "neither the daemon nor integratord gets any alert",
+		Do:   "restart the manager, which links the file again; do not let logrotate move it",
+		Run:  restartManager,
+	})
+	ManagerDaemonDown = manager.fault(Fault{
+		Code: "manager-daemon-down", Severity: Error, After: time.Minute,
+		What: "a daemon of the Wazuh manager does not run",
+		Why:  "alerts stop, or the Wazuh API lets nobody in",
+		Do:   "restart the manager; its log says why the daemon ended: /var/ossec/logs/ossec.log",
+		Run:  restartManager,
+	})
+	CommandUnknown = manager.fault(Fault{
+		Code: "command-not-registered", Severity: Error,
+		What: "the manager does not know the command that wazuh.api.command names, or the command runs another program than vault-seal",
+		Why:  "no agent can be told to seal",
+		Do: "add the <command> and <active-response> blocks of /usr/share/custom-vault/ossec.conf/manager.xml, or write " +
+			"!vault-seal into wazuh.api.command, which needs neither; this command does the latter",
+		Run: "sed -i 's|\\<command: *[^ ,}]*|command: \"!vault-seal\"|' {config} && systemctl reload custom-vault",
+	})
+	SecretsInAlerts = manager.fault(Fault{
+		Code: "secrets-in-alerts", Severity: Error,
+		What: "the audit log has tokens and secrets in clear",
+		Why:  "whoever can read alerts can use them: the audit device has log_raw=true",
+		Do: "enable the audit device again without log_raw; then revoke the tokens, replace the secrets, and delete the alerts " +
+			"that hold them",
+		Run: replaceDevice,
+		Or:  "vault audit list -detailed",
+	})
+	IntegratordDown = manager.fault(Fault{
+		Code: "integratord-down", Severity: Warning, After: time.Minute,
+		What: "wazuh-integratord does not run",
+		Why:  "there is no second copy of alerts",
+		Do:   "restart the manager; its log says why the daemon ended: /var/ossec/logs/ossec.log",
+		Run:  restartManager,
+	})
+	LogUncollected = manager.fault(Fault{
+		Code: "audit-log-uncollected", Severity: Warning,
+		What: "no agent.conf tells the agent of a node to read the audit log any more",
+		Why:  "requests to this node raise no alert",
+		Do: "let enrich setup write the block again; add --group NAME if the agent is not in the group default, or --group none if " +
+			"its own ossec.conf has the block",
+		Run: "enrich setup --config {config} --home {home} --node {address} --yes --restart",
+	})
+	HookMissing = manager.fault(Fault{
+		Code: "hook-missing", Severity: Warning,
+		What: "integratord's program custom-vault is not installed",
+		Why:  "there is no second copy of alerts",
+		Do:   "copy the program back, and restart the manager: integratord looks for it when it starts",
+		Run:  installHook,
+	})
+	HookDifferent = manager.fault(Fault{
+		Code: "hook-different", Severity: Warning,
+		What: "another program stands in the place of integratord's program custom-vault",
+		Why:  "there is no second copy of alerts, and the other program gets each alert about Vault",
+		Do:   "find out who replaced the program, then copy ours back",
+		Run:  installHook,
+	})
+	HookRefused = manager.fault(Fault{
+		Code: "hook-refused", Severity: Warning,
+		What: "integratord's program custom-vault has a wrong owner or mode",
+		Why:  "there is no second copy of alerts; integratord refuses a program that its own user could change, and one that it may not run",
+		Do:   "give the program its owner and mode back",
+		Run:  "chown root:{group} {file} && chmod 0750 {file}",
+	})
+	HookNotConfigured = manager.fault(Fault{
+		Code: "hook-not-configured", Severity: Warning,
+		What: "ossec.conf has no <integration> block for custom-vault",
+		Why:  "there is no second copy of alerts",
+		Do:   "add the block, and restart the manager",
+		Run: "echo '<ossec_config><integration><name>custom-vault</name><group>vault</group><alert_format>json</alert_format></integration></ossec_config>' >> {file}" +
+			" && systemctl restart wazuh-manager",
+	})
+	HookFiltered = manager.fault(Fault{
+		Code: "hook-filtered", Severity: Warning,
+		What: "the <integration> block for custom-vault leaves alerts out",
+		Why:  "there is no second copy of these alerts",
+		Do:   "remove the element that the message names; <group> has to be vault",
+		Run:  dropElement,
+		Or:   edit,
+	})
+	HookOptions = manager.fault(Fault{
+		Code: "hook-options", Severity: Warning,
+		What: "the <integration> block for custom-vault has an option that the program does not use",
+		Why:  "the option has no effect, and other users of this machine can read its value",
+		Do:   "remove the element; if it holds a secret, replace the secret",
+		Run:  dropElement,
+		Or:   edit,
+	})
+	HookFormat = manager.fault(Fault{
+		Code: "hook-format", Severity: Warning,
+		What: "integratord hands alerts over in a format that the daemon cannot read",
+		Why:  "there is no second copy of alerts",
+		Do:   "write <alert_format>json</alert_format> into the <integration> block of custom-vault",
+		Run: "sed -i -e '{line}s|<alert_format>[^<]*</alert_format>||' -e '{at}s|</name>|&<alert_format>json</alert_format>|' " +
+			"{file} && systemctl restart wazuh-manager",
+		Or: edit,
+	})
+	HookTwice = manager.fault(Fault{
+		Code: "hook-configured-twice", Severity: Warning,
+		What: "ossec.conf has several <integration> blocks for custom-vault",
+		Why:  "integratord starts the program several times for each alert, and is slower for all integrations",
+		Do:   "remove all but one of the blocks",
+		Run:  edit,
+	})
+	ManagerOldSettings = manager.fault(Fault{
+		Code: "manager-not-restarted", Severity: Warning,
+		What: "ossec.conf, or a decoder or rule of custom-vault, has changed since the manager started",
+		Why:  "the change may have no effect yet",
+		Do:   "check the files, and restart the manager",
+		Run:  "{home}/bin/wazuh-analysisd -t && systemctl restart wazuh-manager",
+	})
+	AnalysisdDrops = manager.fault(Fault{
+		Code: "analysisd-drops", Severity: Warning,
+		What: "wazuh-analysisd has more to do than it can, and drops events",
+		Why:  "alerts about Vault can be among them",
+		Do:   "find out what floods the manager; this command shows the counters",
+		Run:  "grep -E 'received|dropped|usage' {home}/var/run/wazuh-analysisd.state",
+	})
+	AlertsOld = manager.fault(Fault{
+		Code: "alerts-old", Severity: Warning,
+		What: "nothing was written to alerts.json for a day",
+		Why:  "a manager that runs writes alerts every day; perhaps this is not its file, or it gets no events",
+		Do:   "see whether the manager runs, and what it says",
+		Run:  "{home}/bin/wazuh-control status; tail {home}/logs/ossec.log",
+	})
+	SealByRule = manager.fault(Fault{
+		Code: "seal-by-rule", Severity: Warning,
+		What: "ossec.conf lets Wazuh seal Vault by itself",
+		Why:  "whoever can write a line into a log can have Vault sealed, and no guard of custom-vault holds it back",
+		Do:   "remove level, rules_id and rules_group from the <active-response> block of vault-seal",
+		Run:  dropElement,
+		Or:   edit,
+	})
+	AccessorsHashed = manager.fault(Fault{
+		Code: "accessors-hashed", Severity: Warning,
+		What: "the audit log hashes accessors, and the configuration says that it does not",
+		Why:  "the daemon cannot ask Vault who they belong to",
+		Do:   "enable the audit device again with hmac_accessor=false; if you cannot, set hashed: true in audit_devices, and hash_index",
+		Run:  replaceDevice,
+		Or:   "vault audit list -detailed",
+	})
+	WazuhVersion = manager.fault(Fault{
+		Code: "wazuh-version-differs", Severity: Warning,
+		What: "the manager has another version than the configuration says",
+		Why:  "Wazuh 4.3 takes events in another form than later releases",
+		Do:   "write the manager's version into wazuh.version, and reload the daemon",
+		Run:  "sed -i 's|^\\( *version:\\).*|\\1 \"{version}\"|' {file} && systemctl reload custom-vault",
+	})
+	WazuhKnownBugs = manager.fault(Fault{
+		Code: "wazuh-known-bugs", Severity: Note,
+		What: "this release of Wazuh has faults that concern custom-vault",
+		Why:  "the message says which, and which release mends them",
+		Do:   "upgrade the manager when you can",
+		Run:  "apt-get install --only-upgrade wazuh-manager",
+	})
+	EventsLimited = manager.fault(Fault{
+		Code: "events-limited", Severity: Note,
+		What: "ossec.conf limits the events that Wazuh handles in a second",
+		Why:  "above the limit Wazuh delays events and then drops them, so a flood can hide an attack",
+		Do:   "remove the limit, or keep it well above your busiest second",
+		Run:  dropElement,
+		Or:   edit,
+	})
+	ArchivesOn = manager.fault(Fault{
+		Code: "archives-on", Severity: Note,
+		What: "the manager keeps every event in its archives, and not only alerts",
+		Why:  "each request to Vault is stored once more, and the archives are never deleted",
+		Do:   "if nobody needs them, switch logall and logall_json off",
+		Run:  "sed -i 's|<\\(logall[_json]*\\)>yes<|<\\1>no<|' {file} && systemctl restart wazuh-manager",
+	})
+	ListsWhole = manager.fault(Fault{
+		Code: "lists-not-elided", Severity: Note,
+		What: "the audit log has lists in full length",
+		Why:  "the agent cuts long records, so that nobody can read them",
+		Do:   "enable the audit device again with elide_list_responses=true",
+		Run:  replaceDevice,
+		Or:   "vault audit list -detailed",
+	})
+)

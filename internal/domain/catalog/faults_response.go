@@ -1,0 +1,109 @@
+package catalog
+
+import "time"
+
+// beforeUnsealing stands in docs/respond.md, too.
+var beforeUnsealing = []string{
+	"Read the incident that enrich status names: enrich incident show ID. It has the actor, the accessors, the addresses, and the secrets that were read.",
+	"Stop the attacker outside Vault: disable the account at its source (LDAP, OIDC, the machine that has the AppRole), and isolate the machine from which the requests came.",
+	"Let nobody but the administrators reach Vault's port: at the firewall, or at the load balancer.",
+	"End the watch over the seal: enrich release ID. Then unseal with the key holders: vault operator unseal.",
+	"At once, before anybody else is let in, disable the actor's entity: vault write identity/entity/id/ID disabled=true",
+	"Revoke each of the actor's tokens by its accessor: vault token revoke -accessor ACCESSOR",
+	"Replace the secrets that were read, until enrich incident rotate ID shows no open item. Then open the port again.",
+}
+
+// Faults of responses: those that run, wait or are held back.
+var (
+	ResponseIncomplete = responses.fault(Fault{
+		Code: "response-incomplete", Severity: Error, OwnEvent: true,
+		What: "custom-vault had to seal a cluster within the last 24 hours, and not every node has confirmed that it is sealed",
+		Why:  "a node that still serves gives secrets to the attacker",
+		Do: "ask each node now: vault status -address=https://NODE:8200; seal each one that is not sealed: vault operator seal " +
+			"-address=https://NODE:8200; if a node refuses, stop Vault on it",
+		Run: "vault status -address={address}",
+	})
+	SealedByUs = responses.fault(Fault{
+		Code: "sealed-by-us", Severity: Error, OwnEvent: true,
+		What:  "custom-vault has sealed a cluster, and nobody has unsealed it since",
+		Why:   "no application gets a secret from it",
+		Do:    "do not unseal it before the attacker is stopped; this command prints the steps: enrich texts sealed-by-us",
+		Run:   "enrich texts sealed-by-us",
+		Steps: beforeUnsealing,
+	})
+	ApprovalWaiting = responses.fault(Fault{
+		Code: "approval-waiting", Severity: Error, OwnEvent: true,
+		What: "custom-vault asks people whether to seal a cluster, and waits for an answer",
+		Why:  "the attacker still has access until somebody approves it",
+		Do:   "see what would happen, and answer: enrich approvals",
+		Run:  "enrich approvals",
+	})
+	IntentsWaiting = responses.fault(Fault{
+		Code: "intents-waiting", Severity: Error,
+		What: "custom-vault decided more than a minute ago to respond, and has not begun",
+		Why:  "the attacker still has access",
+		Do: "if it is urgent, seal the cluster by hand: vault operator seal; the log says why custom-vault waits: journalctl -u " +
+			"custom-vault",
+		Run: "journalctl -u custom-vault -n 50",
+	})
+	EntityOverdue = responses.fault(Fault{
+		Code: "entity-overdue", Severity: Error,
+		What: "custom-vault has disabled an entity for a time that is over, and cannot enable it again",
+		Why:  "a person or an application is locked out for longer than anybody wanted",
+		Do: "do what the message says; to enable the entity by hand, as a Vault administrator: vault write identity/entity/id/ID " +
+			"disabled=false",
+		Run: "vault write identity/entity/id/ID disabled=false",
+	})
+	ResponderToken = responses.fault(Fault{
+		Code: "responder-token", Severity: Error, After: 10 * time.Second,
+		What: "custom-vault is to revoke tokens or disable entities, and has no Vault token that can",
+		Why:  "a thief keeps his access until a person takes it away",
+		Do: "write a token with the policy /usr/share/custom-vault/vault-policies/wazuh-respond.hcl into the file that " +
+			"clusters[].responder_token_file names; the daemon reads it by itself",
+		Run: "vault policy write wazuh-respond /usr/share/custom-vault/vault-policies/wazuh-respond.hcl",
+	})
+	HaltUnknown = responses.fault(Fault{
+		Code: "halt-unknown", Severity: Error,
+		What: "the daemon cannot see whether the halt file exists",
+		Why:  "nothing is sealed until it can",
+		Do:   "give user custom-vault the right to enter the folder of decide.halt_file",
+		Run:  "namei -l {halt}",
+	})
+	OtherManager = responses.fault(Fault{
+		Code: "other-manager", Severity: Error, OwnEvent: true,
+		What: "within the last 24 hours another manager gave orders to the agents of these Vault nodes",
+		Why:  "two managers may seal Vault for one alert",
+		Do: "arm one manager only, and name it in decide.armed_node on all of them; if there is only one manager, it has lost its " +
+			"store: enrich texts store-replaced",
+		Run: "grep -n armed_node {config}",
+	})
+	Halted = responses.fault(Fault{
+		Code: "halted", Severity: Warning, OwnEvent: true,
+		What: "somebody has halted all responses: the halt file exists",
+		Why:  "nothing is sealed",
+		Do:   "run enrich resume when you want responses again",
+		Run:  "enrich resume",
+	})
+	RulesUntried = responses.fault(Fault{
+		Code: "rules-untried", Severity: Warning,
+		What: "responses are armed, and nobody has tried the present rules on the alerts of the past",
+		Why:  "nobody knows how often they would have sealed Vault for nothing",
+		Do: "run sudo enrich replay --report /var/lib/custom-vault/replay.json on the last month's alerts, and read what it shows; " +
+			"the daemon sees by this file that you did",
+		Run: "enrich replay --report {store}/replay.json {home}/logs/alerts/*/*/ossec-alerts-*.json*",
+	})
+	NotArmedNode = responses.fault(Fault{
+		Code: "not-armed-node", Severity: Info,
+		What: "decide.armed_node names another manager than this one",
+		Why:  "this manager never seals",
+		Do:   "if there is a manager of that name, nothing; otherwise correct the name, or nobody seals",
+		Run:  "grep -n armed_node {config}",
+	})
+	PlanRunning = responses.fault(Fault{
+		Code: "plan-running", Severity: Info,
+		What: "custom-vault is carrying out a response",
+		Why:  "somebody loses access, and with a seal all applications do",
+		Do:   "wait: within about a minute an event says how it ended",
+		Run:  "enrich status",
+	})
+)
