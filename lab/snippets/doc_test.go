@@ -11,11 +11,14 @@ import (
 	"testing"
 )
 
-const docFile = "../../docs/detections.md"
+const (
+	docFile    = "../../docs/detections.md"
+	volumeFile = "README.md"
+)
 
-func readDoc(t *testing.T) string {
+func readDoc(t *testing.T, file string) string {
 	t.Helper()
-	data, err := os.ReadFile(docFile)
+	data, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +38,7 @@ var rowLine = regexp.MustCompile(`(?m)^\| ([A-L]\d+) \| ([^|]+) \| ([^|]+) \| ([
 func docRows(t *testing.T) map[string]docRow {
 	t.Helper()
 	out := map[string]docRow{}
-	for _, m := range rowLine.FindAllStringSubmatch(readDoc(t), -1) {
+	for _, m := range rowLine.FindAllStringSubmatch(readDoc(t, docFile), -1) {
 		if _, twice := out[m[1]]; twice {
 			t.Errorf("row %s stands in the table twice", m[1])
 		}
@@ -116,7 +119,7 @@ func wantTestFile(t *testing.T, p *Pack, row docRow) {
 
 func TestTheOtherRulesAreDescribed(t *testing.T) {
 	t.Parallel()
-	doc := readDoc(t)
+	doc := readDoc(t, docFile)
 	for _, r := range pack(t).Rules {
 		line := fmt.Sprintf("| %d | %d | %s |", r.ID, r.Level, strings.ReplaceAll(r.Description, "|", `\|`))
 		if r.Row() == "" && !strings.Contains(doc, line) {

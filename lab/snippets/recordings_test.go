@@ -221,7 +221,7 @@ func wantAttackRows(t *testing.T, tallies map[string]Tally) {
 }
 
 // wantVolume holds the pack to the article's rules (a log that makes those raise something grave makes the pack do so
-// too) and docs/detections.md to the counts.
+// too) and README.md to the counts.
 func wantVolume(t *testing.T, tallies map[string]Tally) {
 	t.Helper()
 	article := managerOf(t, articleDir)
@@ -241,13 +241,13 @@ func wantVolume(t *testing.T, tallies map[string]Tally) {
 			add(theirs, group, published)
 		}
 	}
-	doc := readDoc(t)
+	doc := readDoc(t, volumeFile)
 	for _, group := range slices.Sorted(maps.Keys(ours)) {
 		our, their := ours[group], theirs[group]
 		row := fmt.Sprintf("| `%s` | %d | %.0f | %.0f | %.1f | %.1f | %.1f | %.1f |", group, our.Lines, their.PerThousand(3), our.PerThousand(3),
 			their.PerThousand(7), our.PerThousand(7), their.PerThousand(12), our.PerThousand(12))
 		if !strings.Contains(doc, row) {
-			t.Errorf("%s lacks this line:\n%s", docFile, row)
+			t.Errorf("%s lacks this line:\n%s", volumeFile, row)
 		}
 	}
 }

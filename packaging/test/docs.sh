@@ -91,19 +91,19 @@ session="$session; unset VAULT_TOKEN" run 'install vault login'
 bob_reads
 soon bob_is_named
 follows 'install tail'
-typing 'respond enrich drill' y
+typing 'arm enrich drill' y
 
 say "an attack, and what people do about it"
 # asks: a new token of bob reads until custom-vault asks whether to seal.
 waits() { vault_api "$token" secret/data/myapp/config && must enrich approvals && grep -q apr- "$work/out"; }
 asks() { bob_reads; soon waits; put[apr-0a1b2c3d4e5f]=$(grep -oP 'apr-\w+' "$work/out" | sed -n 1p); }
 asks
-run 'operate enrich (approvals|deny)'
+run 'arm enrich (approvals|deny)'
 shell 'vault write auth/userpass/users/eve password=bob policies=limited-user'
 person=eve asks
 must enrich incident search eve
 incident=$(grep -oP 'inc-\w+' "$work/out" | sed -n 1p)
-run 'operate enrich approve'
+run 'arm enrich approve'
 soon in_root enrich incident certificate "$incident"
 must lab unseal
 in_root enrich ledger verify || true # it prints the key

@@ -241,7 +241,7 @@ func (r Result) String() string {
 	return fmt.Sprintf("ok       %-24s %s\n         %s", r.Code, r.What, mended)
 }
 
-// Table lists the faults in Markdown, for docs/planted-faults.md.
+// Table lists the faults in Markdown, for README.md.
 func Table(faults []Fault) string {
 	var out strings.Builder
 	out.WriteString("| planted | the check names first | mended by |\n|---|---|---|\n")
@@ -253,7 +253,7 @@ func Table(faults []Fault) string {
 		if f.Canary {
 			what += " (`--canary`)"
 		}
-		fmt.Fprintf(&out, "| %s | [%s](faults.md#%[2]s) | %s |\n", what, f.Code, f.By)
+		fmt.Fprintf(&out, "| %s | [%s](../../../docs/faults.md#%[2]s) | %s |\n", what, f.Code, f.By)
 	}
 	return out.String()
 }

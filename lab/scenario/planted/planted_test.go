@@ -92,11 +92,11 @@ func theDaemonTestsTheChain(ctx context.Context, t *testing.T, stage *planted.St
 	}
 }
 
-var update = flag.Bool("update", false, "write the table of docs/planted-faults.md")
+var update = flag.Bool("update", false, "write the table of README.md")
 
 func TestTheDocumentationListsThePlantedFaults(t *testing.T) {
 	t.Parallel()
-	const page, mark = "../../../docs/planted-faults.md", "<!-- in lab: go test ./scenario/planted -run Documentation -update -->\n"
+	const page, mark = "README.md", "<!-- in lab: go test ./scenario/planted -run Documentation -update -->\n"
 	text, err := os.ReadFile(page)
 	head, table, _ := strings.Cut(string(text), mark)
 	if want := planted.Table(planted.Faults()); err == nil && *update {
