@@ -17,7 +17,7 @@ import (
 // Notify is one destination of events besides Wazuh: a person's chat or pager, or another system.
 type Notify struct {
 	Name string `yaml:"name" doc:"Name of the destination, as commands, metrics and the log show it." required:"true"`
-	Kind string `yaml:"kind" doc:"webhook, ocsf, slack, mattermost, teams, pagerduty, opsgenie, thehive, mail or template: docs/notify.md has a page for each." required:"true"`
+	Kind string `yaml:"kind" doc:"webhook, ocsf, slack, mattermost, teams, pagerduty, opsgenie, thehive, mail or template: docs/notify.md describes each." required:"true"`
 	URL  string `yaml:"url" doc:"The address that messages are sent to, such as https://siem.example.com/vault. Use url_file if whoever knows the address may write there. Slack with a channel, PagerDuty and Opsgenie have one by default."`
 
 	URLFile string `yaml:"url_file" doc:"File with the address, mode 0400 or 0600. It is read again for each message."`
