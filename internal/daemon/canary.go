@@ -66,17 +66,17 @@ func (inst *instance) deadLink(ctx context.Context, cluster config.Cluster, v *v
 	return ""
 }
 
-// canaryBack tells the canaries about requests and events of ours in alerts.json.
-func (inst *instance) canaryBack(what any) {
-	switch what := what.(type) {
-	case pipeline.Screened:
-		// The record of a refusal is suspect if it arrives before the refusal itself.
-		if c := inst.canaries[what.Cluster]; c != nil && (what.Verdict == screen.Lookup || what.Verdict == screen.Suspect) {
-			c.Came(what.RequestID, what.Path)
-		}
-	case pipeline.Seen:
-		for _, c := range inst.canaries {
-			c.Came(what.ID)
-		}
+// canaryRequest tells a cluster's canary about a request of ours in its audit log. The record of a refusal is suspect if
+// it arrives before the refusal itself.
+func (inst *instance) canaryRequest(s pipeline.Screened) {
+	if c := inst.canaries[s.Cluster]; c != nil && (s.Verdict == screen.Lookup || s.Verdict == screen.Suspect) {
+		c.Came(s.RequestID, s.Path)
+	}
+}
+
+// canaryEcho tells the canaries about an event of ours that came back.
+func (inst *instance) canaryEcho(eventID string) {
+	for _, c := range inst.canaries {
+		c.Came(eventID)
 	}
 }

@@ -19,12 +19,13 @@ import (
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/vaultcluster"
+	"custom-vault/internal/wazuh/source"
 )
 
 // What commands do once, beside a daemon that may run. They write down what they ask of Vault, so that the daemon does
 // not take it for an intruder's.
 
-// DryRun takes a line through all stages but the last: nothing is kept, so that no daemon acts on it.
+// DryRun takes a line through a pipeline whose store discards, so that no daemon acts on it.
 func DryRun(ctx context.Context, cfg config.Config, line []byte, log logrus.FieldLogger) (result pipeline.Result, err error) {
 	cas, wrong := readAuthorities(cfg, func(what string) { log.Warn(what) })
 	if len(wrong) > 0 {
@@ -41,7 +42,7 @@ func DryRun(ctx context.Context, cfg config.Config, line []byte, log logrus.Fiel
 	if err := inst.resolvers.login(ctx); err != nil {
 		log.WithError(err).Warn("lookup: Vault does not accept the daemon's token, so only the audit log names the actor")
 	}
-	result, err = inst.pipeline.DryRun(ctx, []pipeline.Line{{Source: "command", Text: line}})
+	result, err = inst.pipeline.Take(ctx, source.Parse("command", source.Line{Text: line}))
 	return result, errors.Join(err, inst.close(), s.close())
 }
 

@@ -17,7 +17,7 @@ import (
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
-	"custom-vault/internal/wazuh/follow"
+	"custom-vault/internal/wazuh/source"
 )
 
 // Options is what a daemon is started with.
@@ -36,6 +36,15 @@ type Options struct {
 	FeedEvery time.Duration
 	// Stderr takes the log, beside the file that the configuration names.
 	Stderr io.Writer
+	Seams  Seams
+}
+
+// Seams let a program that embeds the daemon wrap or replace its parts, at the start and at each reload. enrich sets none.
+type Seams struct {
+	// Sources takes the manager's sources, and returns those that the daemon reads.
+	Sources func([]source.Source) []source.Source
+	// Store wraps the store of the pipeline.
+	Store func(pipeline.Store) pipeline.Store
 }
 
 // ConfigError says that the configuration is wrong, or a file that it names.
@@ -78,7 +87,7 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	if d.sharedState, err = openSharedState(ctx, cfg, o.Since, d.log); err != nil {
 		return nil, errors.Join(err, d.closeLog())
 	}
-	d.monitor = newMonitor(o.Version, o.ConfigPath)
+	d.seams, d.monitor = o.Seams, newMonitor(o.Version, o.ConfigPath)
 	if err := d.monitor.restoreFaults(ctx, d.store); err != nil {
 		d.log.WithError(err).Warn("health: the faults from before the restart cannot be read")
 	}
@@ -225,7 +234,7 @@ func (d *Daemon) logNotify(err error) {
 
 // run runs the pipeline and the workers until ctx ends. Each goroutine is waited for.
 func (inst *instance) run(ctx context.Context, d *Daemon) error {
-	alerts, journal, err := inst.openSources(ctx, d)
+	err := inst.openSources(ctx, d)
 	if err != nil {
 		if ctx.Err() != nil {
 			return nil // asked to end before it had begun
@@ -241,11 +250,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { inst.watchReadiness(ctx); return nil }) // status waits for it, so it does not wait for Vault
 	inst.firstLogin(ctx)
 	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(), "journal": inst.cfg.Wazuh.JournalDir()}).Info("serve: following")
-	running.Go(func() error {
-		return inst.pipeline.Run(ctx, &pipeline.FollowerSource{Follower: alerts}, &pipeline.FollowerSource{
-			Follower: journal, Committed: inst.bookmarkOf(follow.Journal), Report: inst.report,
-		})
-	})
+	running.Go(func() error { return inst.pipeline.Run(ctx, inst.sources...) })
 	for _, publisher := range inst.publishers {
 		running.Go(func() error { return publisher.Run(ctx) })
 	}
@@ -271,8 +276,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		err = nil
 	}
-	inst.progress.setCaughtUp(alerts, journal)
-	return errors.Join(err, alerts.Close(), journal.Close())
+	return errors.Join(err, closeSources(inst.sources))
 }
 
 // firstLoginTime bounds the wait for Vault at start: without it, identities come from the record until it is there.

@@ -24,6 +24,7 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/vault/sealwatch"
+	"custom-vault/internal/wazuh/source"
 	"custom-vault/internal/wazuhapi"
 )
 
@@ -36,6 +37,7 @@ type instance struct {
 	log        logrus.FieldLogger
 	resolvers  *resolvers
 	pipeline   *pipeline.Pipeline
+	sources    []source.Source
 	publishers map[event.Destination]*publish.Publisher
 	responder  *response.Responder
 	trial      *trial           // of the rules; nil in a dry run
@@ -85,16 +87,13 @@ func (inst *instance) assemble() (err error) {
 	inst.rules.refresh(inst.cfg, time.Now())
 	deps := pipeline.Deps{
 		Meaning: inst.rules.meaning, Tuned: inst.rules.tuned, Directory: inst.resolvers.directory, Unhide: inst.unhide,
-		Store: inst.pipelineStore(), Resolver: inst.resolvers, Screen: inst.screen, Rules: set.RuleSet, Report: inst.report, Committed: inst.committed,
-		OnRead:       inst.progress.setReadUntil,
+		Store: inst.pipelineStore(), Resolver: inst.resolvers, Screen: inst.screen, Rules: set.RuleSet, Report: inst.report,
 		RetryLookups: inst.resolvers.retry, Memory: inst.memory,
 		Unable: inst.resolvers.unable, Revocations: inst.revocations.all, HostAt: inst.hosts.at,
 	}
 	if inst.store != nil {
 		inst.trial = newTrial(inst.dir, set.Hash())
-		deps.History, deps.KeepMemory = clusterHistory{&inst.history, inst.resolvers}, inst.keepMemory
-	}
-	if inst.store != nil {
+		deps.History, deps.Hooks, inst.sources = clusterHistory{&inst.history, inst.resolvers}, inst.hooks(), inst.newSources()
 		if err := inst.watchSeals(); err != nil {
 			return err
 		}
@@ -105,6 +104,21 @@ func (inst *instance) assemble() (err error) {
 		return nil
 	}
 	return inst.workers()
+}
+
+// hooks connects the pipeline to the parts that act on what it sees.
+func (inst *instance) hooks() pipeline.Hooks {
+	m := inst.monitor
+	return pipeline.Hooks{
+		OnProgress: m.pipeline.beat, OnDated: m.noteRecordsAhead, OnUndated: m.noteUndated,
+		OnEcho: inst.canaryEcho, OnScreened: inst.canaryRequest,
+		OnDecided: func(d *pipeline.Decided) {
+			m.noteSealer(d)
+			inst.hearSealer(d)
+			inst.lastReads.note(d)
+		},
+		Committed: inst.committed, OnRead: inst.progress.setReadUntil, KeepMemory: inst.keepMemory,
+	}
 }
 
 // watchSeals makes what asks the nodes whether they are sealed.

@@ -19,7 +19,6 @@ import (
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wazuh/follow"
 )
 
 // monitor knows how the running daemon stands, for status, metrics, log and watchdog. The pipeline and the workers
@@ -34,7 +33,7 @@ type monitor struct {
 	mu           sync.Mutex
 	instance     *instance // the one that runs
 	publishers   map[event.Destination]*heartbeat
-	sourceErrors map[follow.Source]sourceError
+	sourceErrors map[string]sourceError
 	undated      map[[2]string]health.Dating // by cluster and agent
 	recordsAhead map[[2]string]health.Dating // by cluster and agent
 	sealers      map[wazuh.AgentID]tokenReport
@@ -56,7 +55,7 @@ type sourceError struct {
 
 func newMonitor(version, configFile string) *monitor {
 	m := &monitor{
-		Metrics: metrics.New(version, nil), configFile: configFile, board: health.NewBoard(), started: time.Now(), sourceErrors: make(map[follow.Source]sourceError), closed: make(map[string]string),
+		Metrics: metrics.New(version, nil), configFile: configFile, board: health.NewBoard(), started: time.Now(), sourceErrors: make(map[string]sourceError), closed: make(map[string]string),
 		undated:      make(map[[2]string]health.Dating),
 		recordsAhead: make(map[[2]string]health.Dating), sealers: make(map[wazuh.AgentID]tokenReport),
 		pipeline: newHeartbeat("line of stages"), publishers: map[event.Destination]*heartbeat{event.Analysisd: newPublisherHeartbeat(event.Analysisd)},
@@ -140,7 +139,7 @@ func (m *monitor) clearSourceErrors() {
 }
 
 // setSourceError notes why a source cannot be read; nil says that it can.
-func (m *monitor) setSourceError(source follow.Source, err error) {
+func (m *monitor) setSourceError(source string, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err == nil {

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/platform/wait"
-	"custom-vault/internal/wazuh/follow"
 )
 
 // tryReload reads the configuration anew, whole or not at all; an error says that the old one goes on. The log is
@@ -95,25 +93,4 @@ func (d *Daemon) reopenLog(cfg config.Config) {
 		d.log.WithError(err).Warn("log: the old log file could not be closed")
 	}
 	d.closeLog = closeFresh
-}
-
-// reopenAfter is how long a daemon that has served already waits before it looks for its place in the files again.
-const reopenAfter = time.Second
-
-// openSources finds the place in both files. Where the store fails, a daemon that has served already tries again: a
-// reload must not end it.
-func (inst *instance) openSources(ctx context.Context, d *Daemon) (alerts, journal *follow.Follower, err error) {
-	for {
-		if alerts, journal, err = inst.openSourcesOnce(ctx, d.options.Since); err == nil {
-			return alerts, journal, nil
-		}
-		if !d.served || ctx.Err() != nil {
-			return nil, nil, err
-		}
-		inst.log.WithError(err).Error("serve: alerts cannot be read; the daemon tries again")
-		inst.monitor.pipeline.beat() // a disk that fails is no reason to be restarted
-		if !wait.For(ctx, reopenAfter) {
-			return nil, nil, ctx.Err()
-		}
-	}
 }

@@ -4,9 +4,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/report"
-	"custom-vault/internal/wazuh/follow"
 )
 
 // reporter passes on what happened to a log, and where a daemon runs to its monitor.
@@ -19,14 +17,7 @@ func (s *sharedState) reporter(log logrus.FieldLogger) report.Func {
 	}
 }
 
-func (inst *instance) report(what any) {
-	inst.reporter(inst.log)(what)
-	inst.canaryBack(what)
-	if d, ok := what.(*pipeline.Decided); ok && inst.responder != nil {
-		inst.hearSealer(d)
-		inst.lastReads.note(d)
-	}
-}
+func (inst *instance) report(what any) { inst.reporter(inst.log)(what) }
 
 var logLevels = map[report.Level]logrus.Level{report.Info: logrus.InfoLevel, report.Warning: logrus.WarnLevel, report.Error: logrus.ErrorLevel}
 
@@ -47,20 +38,10 @@ func logTo(log logrus.FieldLogger, what any) {
 	line.Log(logLevels[e.Level], e.Text)
 }
 
-// Report is a report.Func. It feeds the metrics, the faults and the heartbeats.
+// Report is a report.Func. It feeds the metrics, and the heartbeats of the publishers.
 func (m *monitor) Report(what any) {
 	m.Metrics.Report(what)
 	switch what := what.(type) {
-	case follow.SourceStatus:
-		m.setSourceError(what.Source, what.Err)
-	case pipeline.Dated:
-		m.noteRecordsAhead(what)
-	case pipeline.Undated:
-		m.noteUndated(what)
-	case *pipeline.Decided:
-		m.noteSealer(what)
-	case pipeline.Heartbeat:
-		m.pipeline.beat()
 	case publish.Heartbeat:
 		m.noteContact(what.To, false)
 	case publish.Sent:

@@ -21,6 +21,7 @@ import (
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/wazuh/source"
 )
 
 // sharedState is what one instance hands on to the next: a daemon that reads its configuration anew forgets nothing.
@@ -32,6 +33,8 @@ type sharedState struct {
 	requestLog       *conn.RequestWriter // what is asked of Vault
 	memory           *pipeline.Memory
 	progress         readProgress
+	files            source.Files
+	seams            Seams
 	currentResolvers atomic.Pointer[resolvers] // they know how our own token shows now
 	monitor          *monitor                  // nil in a dry run
 	history          history
@@ -141,7 +144,10 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 // pipelineStore is where the pipeline keeps what it finds.
 func (s *sharedState) pipelineStore() pipeline.Store {
 	if s.store == nil {
-		return pipeline.NopStore{}
+		return pipeline.Discard{}
+	}
+	if s.seams.Store != nil {
+		return s.seams.Store(s.store)
 	}
 	return s.store
 }

@@ -4,81 +4,115 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
-	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wazuh/follow"
+	"custom-vault/internal/wazuh/source"
 )
 
-// openSourcesOnce finds the place in both files where the last commit left them. At the very first start that is their
-// end, or in alerts.json since that long ago. After a loss alerts.json is read on where the lost store had come to. The
-// journal has nothing from before that alerts.json does not have, too.
-func (inst *instance) openSourcesOnce(ctx context.Context, since time.Duration) (alerts, journal *follow.Follower, err error) {
-	inst.monitor.clearSourceErrors() // those of followers before; these report their own
-	if err := inst.pipeline.TakeOver(ctx); err != nil {
-		return nil, nil, err
+// newSources lists where alerts come from, the complete source first. It opens none.
+func (inst *instance) newSources() []source.Source {
+	sources := inst.files.Sources(source.Config{
+		AlertsFile: inst.cfg.Wazuh.AlertsFile(), JournalDir: inst.cfg.Wazuh.JournalDir(),
+		Committed: inst.cursorOf, OnStatus: inst.monitor.setSourceError, Report: inst.report,
+	})
+	if inst.seams.Sources != nil {
+		return inst.seams.Sources(sources)
 	}
-	if err := inst.seals.Load(ctx); err != nil {
-		return nil, nil, err
-	}
-	from, err := inst.bookmarkOf(follow.Alerts)(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	options := inst.followOptions(follow.Alerts)
-	if since > 0 {
-		options.Since = time.Now().Add(-since)
-	}
-	if alerts, err = follow.OpenAlerts(inst.cfg.Wazuh.AlertsFile(), from, options); err != nil {
-		return nil, nil, err
-	}
-	if from, err = inst.bookmarkOf(follow.Journal)(ctx); err != nil {
-		return nil, nil, errors.Join(err, alerts.Close())
-	}
-	options = inst.followOptions(follow.Journal)
-	options.NotBefore = inst.storeReplaced
-	if journal, err = follow.OpenJournal(inst.cfg.Wazuh.JournalDir(), from, options); err != nil {
-		return nil, nil, errors.Join(err, alerts.Close())
-	}
-	if err := inst.saveBookmarks(ctx, alerts, journal); err != nil {
-		return nil, nil, errors.Join(err, alerts.Close(), journal.Close())
-	}
-	return alerts, journal, nil
+	return sources
 }
 
-func (inst *instance) followOptions(source follow.Source) follow.Options {
-	return follow.Options{
-		Keep: alert.MayConcern, MaxLine: alert.MaxLine, Quiet: quiet, CaughtUp: inst.progress.lastCaughtUp(source),
-		Report: inst.report,
-	}
-}
+// reopenAfter is the backoff of openSources.
+const reopenAfter = time.Second
 
-// saveBookmarks stores where both readers stand: a crash before the first alert would otherwise begin at the end anew.
-func (inst *instance) saveBookmarks(ctx context.Context, followers ...*follow.Follower) error {
-	marks := make(map[string]string)
-	for _, follower := range followers {
-		if place := follower.Position(); !place.IsZero() {
-			marks[string(place.Source)] = place.String()
+// openSources opens all sources or none. A daemon that has served already retries: a reload must not end it.
+func (inst *instance) openSources(ctx context.Context, d *Daemon) error {
+	for {
+		err := inst.openSourcesOnce(ctx, d.options.Since)
+		if err == nil || !d.served || ctx.Err() != nil {
+			return err
+		}
+		inst.log.WithError(err).Error("serve: alerts cannot be read; the daemon tries again")
+		inst.monitor.pipeline.beat() // a disk that fails is no reason to be restarted
+		if !wait.For(ctx, reopenAfter) {
+			return ctx.Err()
 		}
 	}
-	if err := inst.store.Commit(ctx, store.Commit{At: time.Now(), Bookmarks: marks}); err != nil {
-		return fmt.Errorf("keep in the store where reading begins: %w", err)
+}
+
+// openSourcesOnce opens each source at its committed cursor; one without begins with alerts as old as since. It stores
+// where they begin, or a crash before the first alert would skip what came meanwhile.
+func (inst *instance) openSourcesOnce(ctx context.Context, since time.Duration) (err error) {
+	inst.monitor.clearSourceErrors() // those of the sources before; these report their own
+	if err := inst.pipeline.TakeOver(ctx); err != nil {
+		return err
+	}
+	if err := inst.seals.Load(ctx); err != nil {
+		return err
+	}
+	start, cursors := source.Start{Reset: inst.storeReplaced}, make(map[string]string)
+	if since > 0 {
+		start.Since = time.Now().Add(-since)
+	}
+	for i, s := range inst.sources {
+		var at source.Cursor
+		if start.Cursor, err = inst.cursorOf(ctx, s.Name()); err == nil {
+			at, err = s.Open(start)
+		}
+		if err != nil {
+			return errors.Join(err, closeSources(inst.sources[:i]))
+		}
+		if at != "" {
+			cursors[s.Name()] = string(at)
+		}
+	}
+	if err := inst.store.Commit(ctx, store.Commit{At: time.Now(), Bookmarks: cursors}); err != nil {
+		return errors.Join(fmt.Errorf("keep in the store where reading begins: %w", err), closeSources(inst.sources))
 	}
 	return nil
 }
 
-// bookmarkOf reads how far a source was handled; the zero bookmark says that it never was.
-func (inst *instance) bookmarkOf(source follow.Source) func(context.Context) (follow.Bookmark, error) {
-	return func(ctx context.Context) (follow.Bookmark, error) {
-		mark, ok, err := inst.store.Bookmark(ctx, string(source))
-		if err != nil || !ok {
-			return follow.Bookmark{}, err
-		}
-		bookmark, err := follow.ParseBookmark(mark)
-		if err != nil {
-			return follow.Bookmark{}, fmt.Errorf("bookmark of %s in the store: %w", source, err)
-		}
-		return bookmark, nil
+func closeSources(sources []source.Source) (err error) {
+	for _, s := range sources {
+		err = errors.Join(err, s.Close())
 	}
+	return err
 }
+
+// cursorOf reads how far a source was committed; empty if it never was.
+func (inst *instance) cursorOf(ctx context.Context, name string) (source.Cursor, error) {
+	cursor, _, err := inst.store.Bookmark(ctx, name)
+	return source.Cursor(cursor), err
+}
+
+// lag is how many bytes of a source are not committed yet; 0 where it cannot be read, which the source reports itself.
+func (inst *instance) lag(ctx context.Context, s source.Source) int64 {
+	cursor, err := inst.cursorOf(ctx, s.Name())
+	if err != nil {
+		return 0
+	}
+	lag, err := s.Lag(cursor)
+	if err != nil {
+		return 0
+	}
+	return lag
+}
+
+// readProgress is until when each source was read and committed. It outlives a reload, and is safe for concurrent use.
+type readProgress struct {
+	until sync.Map // name of the source → time.Time
+}
+
+func (p *readProgress) setReadUntil(name string, until time.Time) { p.until.Store(name, until) }
+
+// readUntil is zero for a source that has not caught up yet.
+func (p *readProgress) readUntil(name string) time.Time {
+	stored, _ := p.until.Load(name)
+	until, _ := stored.(time.Time)
+	return until
+}
+
+// alertsReadUntil is readUntil of the source that brings our own events back.
+func (p *readProgress) alertsReadUntil() time.Time { return p.readUntil(source.Alerts) }

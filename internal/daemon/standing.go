@@ -41,10 +41,11 @@ func (m *monitor) standing(ctx context.Context) health.Standing {
 		f.StoreFailing = err.Error()
 	}
 	f.Suspects = inst.screen.Waiting()
-	for _, source := range []follow.Source{follow.Alerts, follow.Journal} {
+	for _, s := range inst.sources {
+		name := s.Name()
 		f.Sources = append(f.Sources, health.Source{
-			Name: string(source), Unread: inst.unread(ctx, source), Trouble: troubles[source].why, Since: troubles[source].since,
-			Read: inst.progress.readUntil(source).After(f.Loaded),
+			Name: name, Unread: inst.lag(ctx, s), Trouble: troubles[name].why, Since: troubles[name].since,
+			Read: inst.progress.readUntil(name).After(f.Loaded),
 		})
 	}
 	f.Receivers = inst.receiverStandings()
@@ -151,25 +152,6 @@ func (inst *instance) outcome(ctx context.Context, plan response.Plan, now time.
 		err = inst.store.Reopened(ctx, plan.ID, now)
 	}
 	return last, err
-}
-
-// unread is how many bytes of a source are behind what was committed; 0 where it cannot be looked at, which the
-// follower reports.
-func (inst *instance) unread(ctx context.Context, source follow.Source) int64 {
-	from, err := inst.bookmarkOf(source)(ctx)
-	if err != nil {
-		return 0
-	}
-	var unread int64
-	if source == follow.Alerts {
-		unread, err = follow.UnreadAlerts(inst.cfg.Wazuh.AlertsFile(), from)
-	} else {
-		unread, err = follow.UnreadJournal(inst.cfg.Wazuh.JournalDir(), from)
-	}
-	if err != nil {
-		return 0
-	}
-	return unread
 }
 
 // strayNames is how many of the files that do not belong into the journal's folder are named.

@@ -13,7 +13,7 @@ import (
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
-	"custom-vault/internal/wazuh/follow"
+	"custom-vault/internal/wazuh/source"
 )
 
 // checkStore finds out whether the store is new, was lost, or was put back from a copy, and writes down where it
@@ -73,7 +73,7 @@ func beginningOf(finding sqlite.Finding, h store.History, mark sqlite.Mark, now 
 	b.Doubt = finding == sqlite.Unsure
 	if finding == sqlite.Lost || finding == sqlite.Copied {
 		b.Instead, b.Store, b.Writes = true, mark.Store, max(h.Writes, mark.Writes)+1
-		if place, err := follow.ParseBookmark(mark.Place); err == nil && place.Source == follow.Alerts {
+		if source.IsCursor(source.Alerts, mark.Place) {
 			b.Place = mark.Place
 		}
 	}

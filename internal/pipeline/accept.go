@@ -2,38 +2,53 @@ package pipeline
 
 import (
 	"context"
-	"errors"
-	"slices"
 	"time"
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/wazuh/source"
 )
 
-// parse reads lines as alerts, on all processors, and leaves out those that are not ours.
-func (p *Pipeline) parse(lines []Line) []Accepted {
-	parsed := make([]Accepted, len(lines))
-	wait.All(len(lines), func(i int) { parsed[i] = p.parseLine(lines[i]) })
-	return slices.DeleteFunc(parsed, func(a Accepted) bool { return a.Alert == nil })
+// newJob finds out whose each alert of a batch is, and sets apart those that need no stage. It touches nothing that the
+// stages own, so Run calls it on the goroutine of the source.
+func (p *Pipeline) newJob(batch source.Batch) *job {
+	j := &job{source: batch.Source, cursor: batch.Cursor, until: batch.Until, gaps: batch.Gaps, lines: batch.Lines, bytes: batch.Bytes}
+	for _, rejected := range batch.Rejected {
+		p.report(rejected)
+	}
+	for range batch.Unrelated {
+		p.report(Unrelated{batch.Source})
+	}
+	for _, buffer := range batch.Buffers {
+		p.trackBuffer(buffer)
+	}
+	all := make([]Accepted, len(batch.Alerts))
+	wait.All(len(all), func(i int) { all[i] = p.attribute(batch.Source, batch.Alerts[i]) })
+	now := p.deps.Now()
+	j.parsed = all[:0]
+	for _, a := range all {
+		switch {
+		case screen.IsForeignLine(a.Alert, a.Origin): // no lookup, in Vault or in the store: a flood must cost little
+			p.report(Foreign{a.Source})
+			j.foreign = append(j.foreign, a)
+		case a.Alert.Kind == alert.KindOwn: // its row in the outbox says that it was handled, so it needs none as an alert
+			p.report(Arrived{a.Source, a.Alert, true})
+			p.report(Screened{Verdict: screen.Echo})
+			p.report(Seen{a.Alert.Own.EventID, now})
+			p.deps.OnEcho(a.Alert.Own.EventID)
+			j.echoes = append(j.echoes, a.Alert)
+		default:
+			a.Arrived = arrivedAt(a.Alert.Timestamp, batch.Since, now)
+			j.parsed, j.acting = append(j.parsed, a), j.acting || a.Rule != ""
+		}
+	}
+	return j
 }
 
-func (p *Pipeline) parseLine(line Line) Accepted {
-	a, err := line.Parsed, error(nil)
-	if a == nil {
-		a, err = alert.Parse(line.Text)
-	}
-	switch {
-	case errors.Is(err, alert.ErrNotVault):
-		if buffer, ok := errors.AsType[alert.Buffer](err); ok {
-			p.trackBuffer(buffer)
-		}
-		p.report(Unrelated{line.Source})
-		return Accepted{}
-	case err != nil:
-		p.report(Refused{line, alert.RefusalOf(err), err})
-		return Accepted{}
-	}
+// attribute completes an alert with what the configuration says of it.
+func (p *Pipeline) attribute(from string, a *alert.Alert) Accepted {
 	if meaning := p.deps.Meaning(a.Rule.ID); meaning != a.Rule.ID {
 		a.Rule.ID, a.Rule.MovedTo = meaning, a.Rule.ID
 	}
@@ -42,11 +57,7 @@ func (p *Pipeline) parseLine(line Line) Accepted {
 	if !origin.Foreign() {
 		p.setClock(a, origin.Cluster)
 	}
-	accepted := Accepted{Line: line, Alert: a, Origin: origin}
-	if line.Parsed == nil { // of an alert of the past nobody is asked who it was, so nothing presses
-		accepted.Rule = p.deps.Rules.MayAct(a, p.cfg.Declared.PlaceOf(a.Record))
-	}
-	return accepted
+	return Accepted{Source: from, Alert: a, Origin: origin, Rule: p.deps.Rules.MayAct(a, p.cfg.Declared.PlaceOf(a.Record))}
 }
 
 // originOf finds out whose line an alert is about.
@@ -91,7 +102,7 @@ func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, e
 	}
 	accepted := make([]Accepted, 0, len(parsed))
 	for _, a := range parsed {
-		first := !known[a.Alert.Key] && !p.pending.have(a.Alert.Key)
+		first := !known[a.Alert.Key]
 		p.report(Arrived{a.Source, a.Alert, first})
 		if first {
 			known[a.Alert.Key] = true // a second arrival may be in the same batch

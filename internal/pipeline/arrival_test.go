@@ -27,7 +27,7 @@ func TestOnlyWhatArrivedOldIsStale(t *testing.T) {
 	} {
 		w := newWorld(t) // an hour is stale
 		w.clock.pass(dated.Add(c.read).Sub(w.clock.now()))
-		j := w.newJob(Batch{Source: "alerts", Bookmark: "b", Lines: linesOf(lineOf("1", "100617", 14, "bob")), Since: c.since})
+		j := w.jobSince(c.since, lineOf("1", "100617", 14, "bob"))
 		w.clock.pass(c.kept)
 		if err := w.process(t.Context(), j); err != nil {
 			t.Fatal(err)

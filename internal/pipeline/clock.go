@@ -22,12 +22,17 @@ type Undated struct {
 	Agent   wazuh.AgentID
 }
 
+type agentKey struct {
+	cluster string
+	agent   wazuh.AgentID
+}
+
 // nodesOf names the nodes of each cluster on which an agent runs.
-func nodesOf(clusters []config.Cluster) map[[2]string][]string {
-	nodes := make(map[[2]string][]string)
+func nodesOf(clusters []config.Cluster) map[agentKey][]string {
+	nodes := make(map[agentKey][]string)
 	for _, cluster := range clusters {
 		for _, node := range cluster.Nodes {
-			on := [2]string{cluster.Name, string(node.Agent)}
+			on := agentKey{cluster.Name, node.Agent}
 			nodes[on] = append(nodes[on], node.Name)
 		}
 	}
@@ -38,7 +43,7 @@ func nodesOf(clusters []config.Cluster) map[[2]string][]string {
 // themselves, over TLS, so nobody makes an old record a new one by what he writes into a log.
 func (p *Pipeline) setClock(a *alert.Alert, cluster string) {
 	if a.Record != nil && cluster != "" && p.deps.Seals != nil {
-		a.SetClock(p.deps.Seals.Ahead(cluster, p.nodes[[2]string{cluster, string(a.Agent.ID)}]))
+		a.SetClock(p.deps.Seals.Ahead(cluster, p.nodes[agentKey{cluster, a.Agent.ID}]))
 	}
 }
 
@@ -50,8 +55,10 @@ func (p *Pipeline) checkClock(in Identified) {
 		return
 	}
 	if record.Undated {
-		p.report(Undated{Cluster: in.Cluster, Agent: in.Alert.Agent.ID})
+		p.deps.OnUndated(Undated{Cluster: in.Cluster, Agent: in.Alert.Agent.ID})
 	} else if by := record.Time.Sub(in.Arrived); by > observe.Ahead {
-		p.report(Dated{Cluster: in.Cluster, Agent: in.Alert.Agent.ID, Ahead: by})
+		dated := Dated{Cluster: in.Cluster, Agent: in.Alert.Agent.ID, Ahead: by}
+		p.report(dated)
+		p.deps.OnDated(dated)
 	}
 }

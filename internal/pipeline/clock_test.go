@@ -46,11 +46,7 @@ func TestABurstIsJudgedByTheClockThatDatedIt(t *testing.T) {
 			w := newWorld(t)
 			w.deps.Seals = &told{ahead: c.nodes}
 			var ahead []string
-			w.report = func(what any) {
-				if d, ok := what.(Dated); ok {
-					ahead = append(ahead, d.Ahead.Round(time.Second).String())
-				}
-			}
+			w.deps.OnDated = func(d Dated) { ahead = append(ahead, d.Ahead.Round(time.Second).String()) }
 			decided := w.handle(t, c.records.arrive(10)...).Decided
 			last := decided[len(decided)-1]
 			if held := slices.ContainsFunc(last.Decision.Held, func(h escalation.Held) bool { return h.Guard == c.held }); held != (c.held != "") || held != (last.Decision.Action == escalation.Notify) {
@@ -77,7 +73,7 @@ func TestAClockThatIsSetBackHoldsNothingBack(t *testing.T) {
 	w.cfg.Decide.StaleAfter = 15 * time.Minute
 	var j *job
 	for _, line := range apart(10, time.Second).arrive(10) {
-		j = w.newJob(Batch{Source: "alerts", Bookmark: "b", Lines: linesOf(line), Since: recordedAt.Add(time.Hour)}) // nothing was left to read then
+		j = w.jobSince(recordedAt.Add(time.Hour), line) // nothing was left to read then
 		if err := w.process(t.Context(), j); err != nil {
 			t.Fatal(err)
 		}

@@ -4,99 +4,39 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/report"
 	"custom-vault/internal/store"
 )
 
-// maxPending is how many commits may be on their way. Every few commits SQLite takes three times as long, for a
-// checkpoint; with room for one only, pipeline and disk would wait for each other in turns.
-const maxPending = 3
-
-// pendingCommits go to the disk in their order while the pipeline decides about the next batch. There are some only in
-// a backlog. After an error nothing more is committed: a later bookmark would skip the lines of the failed commit.
-type pendingCommits []*pendingCommit
-
-type pendingCommit struct {
-	commit  store.Commit
-	keys    map[alert.Key]bool // of its alerts, which the store may not know yet
-	writing sync.WaitGroup
-	err     error // its own, or that of a commit before it
-}
-
-// add runs write as soon as the commits before it are on the disk.
-func (q *pendingCommits) add(c store.Commit, write func() error) {
-	next, before := &pendingCommit{commit: c, keys: make(map[alert.Key]bool, len(c.Alerts))}, slices.Clone(*q)
-	for i := range c.Alerts {
-		next.keys[c.Alerts[i].Key] = true
-	}
-	next.writing.Go(func() {
-		if next.err = before.wait(0); next.err == nil {
-			next.err = write()
-		}
-	})
-	*q = append(*q, next)
-}
-
-// wait returns when all commits but the last few are on the disk.
-func (q *pendingCommits) wait(but int) error {
-	n := len(*q) - but
-	if n <= 0 {
+// commit stores all that a batch has led to, in one transaction. It does so also when ctx has ended: after a reload the
+// memory still knows what was decided.
+func (p *Pipeline) commit(ctx context.Context, c store.Commit) error {
+	if len(c.Bookmarks)+len(c.Alerts)+len(c.Late)+len(c.Incidents)+len(c.Events)+len(c.Intents)+len(c.Seen)+len(c.Suspects)+
+		len(c.Settled)+len(c.Waits)+len(c.Memories) == 0 {
 		return nil
 	}
-	last := (*q)[n-1]
-	if last.writing.Wait(); last.err != nil {
-		return last.err
-	}
-	*q = slices.Delete(*q, 0, n)
-	return nil
-}
-
-// drain waits for all commits, and returns those that are not on the disk.
-func (q *pendingCommits) drain() (failed []store.Commit) {
-	for _, c := range *q {
-		if c.writing.Wait(); c.err != nil {
-			failed = append(failed, c.commit)
-		}
-	}
-	*q = nil
-	return failed
-}
-
-func (q *pendingCommits) have(key alert.Key) bool {
-	return slices.ContainsFunc(*q, func(c *pendingCommit) bool { return c.keys[key] })
-}
-
-// commit stores what a job has led to, behind the commits before it.
-func (p *Pipeline) commit(ctx context.Context, j *job) error {
-	c := j.commit
-	// Decisions read incidents, intents and approvals from the store, so the next batch has to wait for these.
-	if !j.backlog || j.empty() || len(c.Incidents)+len(c.Intents)+len(c.Approvals) > 0 {
-		if err := p.pending.wait(0); err != nil || j.empty() {
-			return err
-		}
-		return p.write(ctx, c)
-	}
-	if err := p.pending.wait(maxPending - 1); err != nil {
+	began := time.Now()
+	err := p.deps.Store.Commit(context.WithoutCancel(ctx), c)
+	p.report(CommitResult{Took: time.Since(began), Err: err})
+	if err != nil {
 		return err
 	}
-	p.pending.add(c, func() error {
-		if p.write(ctx, c) == nil {
-			return nil
-		}
-		return p.retry(ctx, func() error { return p.write(ctx, c) })
-	})
+	if len(c.Events)+len(c.Intents) > 0 {
+		p.deps.Committed(len(c.Events), len(c.Intents))
+	}
 	return nil
 }
 
-// TakeOver stores what the pipeline before a reload has decided and could not store. It must succeed before the
-// bookmarks are read for Run. The memory knows those decisions, so an alert that was read again would rest in its own
-// cooldown.
+// TakeOver stores what the pipeline before a reload has decided and could not store. It must succeed before the cursors
+// are read for Run: the memory knows those decisions, so an alert that was read again would rest in its own cooldown.
 func (p *Pipeline) TakeOver(ctx context.Context) error {
 	for len(p.unstored) > 0 {
-		if err := p.write(ctx, p.unstored[0]); err != nil {
+		if err := p.commit(ctx, p.unstored[0]); err != nil {
 			return fmt.Errorf("store the decisions from before the reload: %w", err)
 		}
 		p.unstored = slices.Delete(p.unstored, 0, 1)
@@ -104,19 +44,77 @@ func (p *Pipeline) TakeOver(ctx context.Context) error {
 	return nil
 }
 
-// write stores a commit, also when ctx has ended: after a reload the memory still knows what was decided.
-func (p *Pipeline) write(ctx context.Context, c store.Commit) error {
-	began := time.Now()
-	err := p.deps.Store.Commit(context.WithoutCancel(ctx), c)
-	p.report(CommitResult{Took: time.Since(began), Err: err})
+// addProgress gathers how far the source was read: its cursor, its gaps, and our events that it brought back.
+func (p *Pipeline) addProgress(j *job) {
+	if j.source != "" && j.cursor != "" {
+		j.commit.Bookmarks = map[string]string{j.source: string(j.cursor)}
+	}
+	for _, gap := range j.gaps {
+		p.report(gap)
+		p.publish(j, event.Lost(gap.Gap, string(gap.Behind)), nil)
+	}
+	for _, echo := range j.echoes {
+		j.commit.Seen = append(j.commit.Seen, echo.Own.EventID)
+	}
+}
+
+// addDecided gathers what a decided alert leads to.
+func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
+	p.decided(j, d, firstRow)
+	if d.Event != nil {
+		p.publish(j, *d.Event, d.Alert)
+	}
+	j.commit.Offspring = append(j.commit.Offspring, d.offspring()...)
+	j.commit.Memories = append(j.commit.Memories, d.replacement()...)
+	p.addIntent(j, d, snap)
+	p.addApproval(j, d, snap)
+	p.addSuspect(j, d, snap)
+	if p.mayImprove(d) {
+		p.late.add(*d, snap.now)
+	}
+}
+
+// decided gathers the row of a decided alert, and reports it.
+func (p *Pipeline) decided(j *job, d *Decided, row rowKind) {
+	p.addRow(j, d, row)
+	p.report(d)
+	p.deps.OnDecided(d)
+}
+
+func encodeFailure(d *Decided, err error) report.Entry {
+	return report.Failure("keep: an alert is stored without its decision, which could not be encoded", err, report.Fields{"alert": d.Alert.ID})
+}
+
+// addIntent gathers the response that was decided on.
+func (p *Pipeline) addIntent(j *job, d *Decided, snap *snapshot) {
+	p.recordHeld(j, d, snap.now)
+	switch intent, ok, err := d.intent(snap.now); {
+	case err != nil:
+		p.report(report.Failure("keep: a response was decided and could not be stored; it will not be carried out", err, report.Fields{"alert": d.Alert.ID}))
+	case ok:
+		j.commit.Intents = append(j.commit.Intents, intent)
+		if intent.Action == escalation.Seal {
+			snap.markPlanned(d.Cluster)
+			p.lastIntents.Store(d.Cluster, escalation.EvidenceTime(d.Alert))
+		}
+	}
+}
+
+// publish gathers an event, and says which alert it is about; nil: none. An event about an alert that an earlier daemon
+// may have handled may have been published: it has the same id then, and stands further on in alerts.json.
+func (p *Pipeline) publish(j *job, e event.Event, about *alert.Alert) {
+	message, err := event.MessageFor(event.Analysisd, e)
 	if err != nil {
-		return err
+		p.report(report.Failure("keep: an event could not be encoded; Wazuh does not get it", err, report.Fields{"event_id": e.ID}))
+		return
 	}
-	for _, n := range c.Incidents {
-		p.incidents.Set([2]string{n.Cluster, n.Subject}, &n)
+	var alerted time.Time
+	if about != nil {
+		message.Alert, alerted = about.Key, about.Timestamp
+		if p.deps.History.Forgot(alerted) {
+			message.Await = j.commit.At
+		}
 	}
-	if len(c.Events)+len(c.Intents) > 0 {
-		p.deps.Committed(len(c.Events), len(c.Intents))
-	}
-	return nil
+	j.commit.Events = append(j.commit.Events, message)
+	p.report(Published{e.Kind, e.ID, alerted})
 }

@@ -26,7 +26,7 @@ func (p *Pipeline) findUnordered(ctx context.Context, snap *snapshot, in Identif
 	if !unorderedSeal(in.Alert.Report) || in.Cluster == "" || in.Foreign() {
 		return nil
 	}
-	p.reportedSeals[in.Cluster] = in.Alert.Timestamp
+	p.intruders.NoteSealReport(in.Cluster, in.Alert.Timestamp)
 	if snap.now.Sub(in.Alert.Timestamp) > p.cfg.Decide.StaleAfter {
 		return nil
 	}
@@ -47,17 +47,14 @@ func (p *Pipeline) findUnordered(ctx context.Context, snap *snapshot, in Identif
 	if current != nil {
 		subject = current.Subject
 	}
-	snap.unordered[in.Alert.Key] = unordered{in.Cluster, subject}
-	return p.loadIncident(ctx, snap, [2]string{in.Cluster, subject})
+	snap.unordered[in.Alert.Key] = subjectKey{in.Cluster, subject}
+	return p.loadIncident(ctx, snap, subjectKey{in.Cluster, subject})
 }
 
-// unordered is a seal that custom-vault has not ordered, and the subject of the incident that it is a part of.
-type unordered struct{ cluster, subject string }
-
 // joinUnordered adds such a seal to what goes on at the cluster: most likely it is why somebody has sealed it.
-func (snap *snapshot) joinUnordered(d Decided, u unordered) *incident.Incident {
+func (snap *snapshot) joinUnordered(d Decided, u subjectKey) *incident.Incident {
 	name := "a seal by hand"
-	if current := snap.incidents[[2]string{u.cluster, u.subject}]; current != nil && u.subject != byHand {
+	if current := snap.incidents[u]; current != nil && u.subject != byHand {
 		name = current.Name
 	}
 	decision := d.Decision

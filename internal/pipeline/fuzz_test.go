@@ -26,10 +26,11 @@ func FuzzLine(f *testing.F) {
 	f.Add([]byte(strings.Replace(lineOf("3", "100605", 12, "acc"), `"name":"vault-1"`, `"name":"x) any->y:\u0000"`, 1)))
 	f.Add([]byte(`{"rule":{"groups":["vault"]}}`))
 	world := newWorld(f, func(cfg *config.Config) { cfg.Publish.What = "all" })
+	world.deps.Store = Discard{}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		told := new(witness)
 		world.report = told.report
-		result, err := world.DryRun(t.Context(), []Line{{Source: "alerts", Text: text}})
+		result, err := world.Take(t.Context(), batchOf("alerts", "", string(text)))
 		if err != nil {
 			t.Fatal(err)
 		}

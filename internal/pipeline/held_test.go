@@ -15,7 +15,7 @@ func observing(cfg *config.Config) { cfg.Decide.Seal = config.ModeObserve }
 // recorded is what the ledger gets because of alerts, beside what intents bring along.
 func (w *world) recorded(t *testing.T, lines ...string) []ledger.Entry {
 	t.Helper()
-	j := w.newJob(Batch{Source: "alerts", Bookmark: "b", Lines: linesOf(lines...)})
+	j := w.jobOf("b", lines...)
 	if err := w.process(t.Context(), j); err != nil {
 		t.Fatal(err)
 	}

@@ -104,5 +104,5 @@ func (p *Pipeline) ask(ctx context.Context, acting, informing []*Identified, pre
 
 func (p *Pipeline) askAbout(ctx context.Context, in *Identified) {
 	in.Identity = p.deps.Resolver.Ask(ctx, in.Cluster, in.Alert, vaultlookup.Purpose{Rule: in.Rule})
-	p.report(Heartbeat{})
+	p.deps.OnProgress()
 }

@@ -1,17 +1,18 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 
-	"custom-vault/internal/wazuh/follow"
+	"custom-vault/internal/wazuh/source"
 )
 
-// read reads a source, and parses ahead. What the pipeline has not taken yet is held, and what comes meanwhile is
-// added, up to the limits of one batch: so an alert that a rule could act on is seen while the pipeline still waits for
-// Vault. When the source fails, its error comes behind what it gave.
-func (p *Pipeline) read(ctx context.Context, source Source, jobs chan<- *job) error {
+// read reads a source ahead of the stages. It joins what the pipeline has not taken yet into one job, up to the limits
+// of a batch, so that an alert that a rule could act on is seen while the pipeline still waits for Vault. When the source
+// fails, read hands on what it has before it returns the error.
+func (p *Pipeline) read(ctx context.Context, from source.Source, primary bool, jobs chan<- *job) error {
 	parsed, failed := make(chan *job), make(chan error, 1)
-	go func() { failed <- p.parseAhead(ctx, source, parsed) }() // ended when its error is taken
+	go func() { failed <- p.readAhead(ctx, from, primary, parsed) }() // ended when its error is taken
 	var held *job
 	var err error
 	for held != nil || err == nil {
@@ -41,14 +42,16 @@ func (p *Pipeline) read(ctx context.Context, source Source, jobs chan<- *job) er
 	return err
 }
 
-func (p *Pipeline) parseAhead(ctx context.Context, source Source, parsed chan<- *job) error {
+func (p *Pipeline) readAhead(ctx context.Context, from source.Source, primary bool, parsed chan<- *job) error {
 	for {
-		batch, err := source.Next(ctx)
+		batch, err := from.Next(ctx)
 		if err != nil {
 			return err
 		}
+		j := p.newJob(batch)
+		j.primary = primary
 		select {
-		case parsed <- p.newJob(batch):
+		case parsed <- j:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -60,18 +63,12 @@ func (j *job) join(next *job) *job {
 	if j == nil {
 		return next
 	}
-	if next.Bookmark != "" {
-		j.Bookmark = next.Bookmark
-	}
-	j.Until = next.Until
-	j.Gaps, j.echoes = append(j.Gaps, next.Gaps...), append(j.echoes, next.echoes...)
+	j.cursor, j.until = cmp.Or(next.cursor, j.cursor), next.until
+	j.gaps, j.echoes = append(j.gaps, next.gaps...), append(j.echoes, next.echoes...)
 	j.parsed, j.foreign = append(j.parsed, next.parsed...), append(j.foreign, next.foreign...)
 	j.lines, j.bytes, j.acting = j.lines+next.lines, j.bytes+next.bytes, j.acting || next.acting
 	return j
 }
 
 // full says that nothing more is to be held: then nobody knows what comes behind it.
-func (j *job) full() bool { return j.lines >= limits.Lines || j.bytes >= limits.Bytes }
-
-// catchesUp says that alerts.json had no more lines behind those of the job.
-func (j *job) catchesUp() bool { return j.Source == string(follow.Alerts) && !j.Until.IsZero() }
+func (j *job) full() bool { return j.lines >= source.MaxLines || j.bytes >= source.MaxBytes }

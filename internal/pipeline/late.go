@@ -48,7 +48,6 @@ func (p *Pipeline) mayImprove(d *Decided) bool {
 // add puts an alert on the list. Where it is full, the oldest alert that only informs is given up, and where there is
 // none, the oldest of the rule that has the most: a flood drives out nothing but itself.
 func (l *late) add(d Decided, now time.Time) {
-	d.Line.Text = nil // it may be megabytes, and was read
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.number >= maxLate {
@@ -212,9 +211,6 @@ func (p *Pipeline) addLate(j *job, in Identified, snap *snapshot) {
 	seen.Subject = in.subject()
 	d := p.decide(Observed{Identified: in, Seen: seen, common: in.before.common}, snap)
 	p.decided(j, &d, lateRow)
-	if j.dry {
-		return
-	}
 	if d.Event != nil {
 		p.publish(j, *d.Event, d.Alert)
 	}

@@ -142,7 +142,7 @@ func TestWaitingForABetterAnswerIsBounded(t *testing.T) {
 		lines = append(lines, lineOf(fmt.Sprint(i), "100601", 3, "bob"))
 	}
 	w.handle(t, lines...)
-	if all := w.late.all(); len(all) != maxLate || all[0].decided.Alert.ID != "1.10" || all[0].decided.Text != nil {
+	if all := w.late.all(); len(all) != maxLate || all[0].decided.Alert.ID != "1.10" {
 		t.Errorf("%d wait, the oldest is %s", len(all), all[0].decided.Alert.ID)
 	}
 	// What the bound drops is counted, and becomes an event.

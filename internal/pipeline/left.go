@@ -42,7 +42,6 @@ func (p *Pipeline) leaveToResponse(d Decided) {
 	if !left || covered {
 		return
 	}
-	d.Line.Text = nil // it may be megabytes, and was read
 	p.left = append(p.left, d)
 	p.leaving.set(d.Alert.Key, waiting{decided: d, since: d.Input.Now})
 	sortByEvidence(p.left)

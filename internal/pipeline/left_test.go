@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -134,42 +135,50 @@ func TestOneSealFollowsForAllThatWereLeft(t *testing.T) {
 // The line looks by itself, though nothing comes.
 func TestTheLineLooksWhetherAResponseHasEnded(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.handle(t, readsAt("1", "bob", 39))
-	plan := w.beginPlan(t)
-	w.handle(t, readsAt("2", "bob", 44))
-	w.endPlan(t, plan, response.PlanFailed, w.clock.now())
-	acted := make(chan int, 10)
-	w.deps.Committed = func(_, intents int) { acted <- intents }
-	stop, ended := running(t, w, scriptOf("alerts"))
-	for await(t, acted, "a response") == 0 {
-		continue
-	}
-	stop()
-	if err := await(t, ended, "the end of Run"); err != nil {
-		t.Error(err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.handle(t, readsAt("1", "bob", 39))
+		plan := w.beginPlan(t)
+		w.handle(t, readsAt("2", "bob", 44))
+		w.endPlan(t, plan, response.PlanFailed, w.clock.now())
+		acted := make(chan int, 10)
+		w.deps.Committed = func(_, intents int) { acted <- intents }
+		stop, ended := running(t, w, scriptOf("alerts"))
+		for await(t, acted, "a response") == 0 {
+			continue
+		}
+		stop()
+		if err := await(t, ended, "the end of Run"); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // A daemon that never lived for a second did not seal.
 func TestWaitingAlertsAreDecidedAsSoonAsTheDaemonHasCaughtUp(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.handle(t, readsAt("1", "bob", 39))
-	plan := w.beginPlan(t)
-	w.handle(t, readsAt("2", "bob", 44))
-	w.endPlan(t, plan, response.PlanFailed, w.clock.now())
-	w.restart(t)
-	acted := make(chan int, 10)
-	w.pollEvery, w.deps.Committed = time.Hour, func(_, intents int) { acted <- intents }
-	stop, ended := running(t, w, scriptOf("alerts", nil))
-	for await(t, acted, "a response") == 0 {
-		continue
-	}
-	stop()
-	if err := await(t, ended, "the end of Run"); err != nil {
-		t.Error(err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.handle(t, readsAt("1", "bob", 39))
+		plan := w.beginPlan(t)
+		w.handle(t, readsAt("2", "bob", 44))
+		w.endPlan(t, plan, response.PlanFailed, w.clock.now())
+		w.restart(t)
+		acted := make(chan int, 10)
+		w.deps.Committed = func(_, intents int) { acted <- intents }
+		began := time.Now()
+		stop, ended := running(t, w, scriptOf("alerts", nil))
+		for await(t, acted, "a response") == 0 {
+			continue
+		}
+		if waited := time.Since(began); waited >= pollEvery {
+			t.Errorf("the response waited %s", waited)
+		}
+		stop()
+		if err := await(t, ended, "the end of Run"); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // Who it was is found out while the alert's own response is under way.

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"context"
 	"io"
 	"time"
 
@@ -20,17 +21,13 @@ type Memory struct {
 	fired    map[string]time.Time // by what records have in common: when a frequency rule last fired for them
 	findings *observe.Findings
 	late     late
-	unproved []Decided             // alerts that wait for records that prove their claim, the latest last
-	proving  waits                 // those of them that the store does not know as they are
-	left     []Decided             // alerts that were left to a response under way, the latest evidence last
-	leaving  waits                 // those of them that the store does not know as they are
-	misuses  map[[2]string]*misuse // by cluster and token
+	unproved []Decided // alerts that wait for records that prove their claim, the latest last
+	proving  waits     // those of them that the store does not know as they are
+	left     []Decided // alerts that were left to a response under way, the latest evidence last
+	leaving  waits     // those of them that the store does not know as they are
 
-	unexplained   []unexplained        // seals that vault-seal has not reported yet; a restart forgets them
-	reportedSeals map[string]time.Time // by cluster: when vault-seal last reported one without a plan
-
-	foreign *screen.ForeignLines
-
+	intruders *screen.Intruders
+	foreign   *screen.ForeignLines
 	newcomers map[string]*newcomers // by cluster
 	held      held
 
@@ -57,6 +54,46 @@ func (m *Memory) Load(from io.Reader, whole bool, now time.Time) error {
 func NewMemory() *Memory {
 	return &Memory{
 		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
-		misuses: make(map[[2]string]*misuse), reportedSeals: make(map[string]time.Time), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
+		intruders: screen.NewIntruders(), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
+	}
+}
+
+// keepEvery is how often the memory is written down. A crash costs what was counted since.
+const keepEvery = 5 * time.Minute
+
+// keepMemory has the memory written down now and then. That goes on beside the stages, which are asked for one part after
+// the other: no alert waits for more than one.
+func (p *Pipeline) keepMemory(ctx context.Context, copying chan<- func()) error {
+	ticks := time.NewTicker(keepEvery)
+	defer ticks.Stop()
+	for {
+		select {
+		case <-ticks.C:
+			p.deps.KeepMemory(p.partsOf(ctx, copying))
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// partsOf gives the memory part by part, each copied on the pipeline's goroutine, which owns it.
+func (p *Pipeline) partsOf(ctx context.Context, copying chan<- func()) func() (observe.Part, error) {
+	var next func() (observe.Part, error)
+	return func() (part observe.Part, err error) {
+		copied := make(chan struct{})
+		copyPart := func() {
+			defer close(copied)
+			if next == nil {
+				next = p.Copy()
+			}
+			part, err = next()
+		}
+		select {
+		case copying <- copyPart:
+			<-copied
+			return part, err
+		case <-ctx.Done():
+			return observe.Part{}, ctx.Err()
+		}
 	}
 }

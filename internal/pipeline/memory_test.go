@@ -5,9 +5,10 @@ import (
 	"errors"
 	"io"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/wazuh/source"
 )
 
 // later is a source that gives nothing before something has begun.
@@ -16,7 +17,7 @@ type later struct {
 	begun <-chan struct{}
 }
 
-func (l *later) Next(ctx context.Context) (Batch, error) {
+func (l *later) Next(ctx context.Context) (source.Batch, error) {
 	<-l.begun
 	return l.script.Next(ctx)
 }
@@ -24,35 +25,36 @@ func (l *later) Next(ctx context.Context) (Batch, error) {
 // A disk may take minutes for the memory. Alerts are decided on meanwhile.
 func TestNoAlertWaitsUntilTheMemoryIsWrittenDown(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.keepEvery = time.Millisecond
-	begun, decided, written := make(chan struct{}), make(chan struct{}), make(chan error, 1)
-	once := false
-	w.deps.KeepMemory = func(next func() (observe.Part, error)) {
-		if once {
-			return
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		begun, decided, written := make(chan struct{}), make(chan struct{}), make(chan error, 1)
+		once := false
+		w.deps.KeepMemory = func(next func() (observe.Part, error)) {
+			if once {
+				return
+			}
+			once = true
+			_, err := next()
+			close(begun)
+			<-decided
+			for err == nil {
+				_, err = next()
+			}
+			written <- err
 		}
-		once = true
-		_, err := next()
-		close(begun)
-		<-decided
-		for err == nil {
-			_, err = next()
+		acted := make(chan int, 10)
+		w.deps.Committed = func(_, intents int) { acted <- intents }
+		stop, ended := running(t, w, &later{scriptOf("alerts", burst()), begun})
+		for await(t, acted, "the seal") == 0 {
+			continue
 		}
-		written <- err
-	}
-	acted := make(chan int, 10)
-	w.deps.Committed = func(_, intents int) { acted <- intents }
-	stop, ended := running(t, w, &later{scriptOf("alerts", burst()), begun})
-	for await(t, acted, "the seal") == 0 {
-		continue
-	}
-	close(decided)
-	if err := await(t, written, "the end of writing"); !errors.Is(err, io.EOF) {
-		t.Errorf("the memory was not given whole: %v", err)
-	}
-	stop()
-	if err := await(t, ended, "the end of Run"); err != nil {
-		t.Error(err)
-	}
+		close(decided)
+		if err := await(t, written, "the end of writing"); !errors.Is(err, io.EOF) {
+			t.Errorf("the memory was not given whole: %v", err)
+		}
+		stop()
+		if err := await(t, ended, "the end of Run"); err != nil {
+			t.Error(err)
+		}
+	})
 }

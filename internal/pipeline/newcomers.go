@@ -28,7 +28,7 @@ type newcomers struct {
 }
 
 // newcomersOf is the cluster and the subject of the one incident that they make together.
-func newcomersOf(cluster string) [2]string { return [2]string{cluster, "newcomers"} }
+func newcomersOf(cluster string) subjectKey { return subjectKey{cluster, "newcomers"} }
 
 // isNewcomer says whether the alert is the first of its actor that day. Our own token does not count: it is mostly us,
 // a moment too early.
@@ -64,7 +64,7 @@ func (p *Pipeline) addNewcomer(d *Decided, snap *snapshot) {
 	}
 	key := newcomersOf(d.Cluster)
 	snap.addSighting(incident.Sighting{
-		Key: d.Alert.Key.String(), Cluster: key[0], Subject: key[1], Name: "tokens and addresses without an entity", At: d.Alert.Timestamp,
+		Key: d.Alert.Key.String(), Cluster: key.cluster, Subject: key.subject, Name: "tokens and addresses without an entity", At: d.Alert.Timestamp,
 		Decision: escalation.Decision{Wanted: escalation.Watch, Rule: "newcomers"},
 	})
 	p.newcomersAt(d.Cluster).last = d.Alert

@@ -104,11 +104,13 @@ func TestWithoutSourcesEverythingButActsGoesOn(t *testing.T) {
 		}
 	}
 	w.handle(t, from(lineOf("7", "100611", 3, "bob"), "007", "/anywhere"))
+	w.announceNoSources(t.Context())
+	w.announceNoSources(t.Context())
 	if kinds := w.kinds(t); kinds["no-sources"] != 1 || kinds["enriched"] != 4 || kinds["foreign-source"] != 0 || len(w.intents(t)) != 0 {
 		t.Errorf("events %v", kinds)
 	}
 	w.clock.pass(24 * time.Hour)
-	w.handle(t)
+	w.announceNoSources(t.Context())
 	if got := w.kinds(t)["no-sources"]; got != 2 {
 		t.Errorf("%d events on the second day", got)
 	}

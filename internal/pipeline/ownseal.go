@@ -46,12 +46,12 @@ func (p *Pipeline) loadSealingPlan(ctx context.Context, snap *snapshot, in Ident
 		p.report(report.Failure("keep: a plan in the store cannot be read", err, nil))
 	}
 	snap.triggers[in.Alert.Key] = trigger
-	return p.loadIncident(ctx, snap, [2]string{in.Cluster, trigger.Subject})
+	return p.loadIncident(ctx, snap, subjectKey{in.Cluster, trigger.Subject})
 }
 
 // joinSealingIncident adds an alert to the incident because of which we seal.
 func (snap *snapshot) joinSealingIncident(d Decided, cause response.Trigger) *incident.Incident {
-	current := snap.incidents[[2]string{d.Cluster, cause.Subject}]
+	current := snap.incidents[subjectKey{d.Cluster, cause.Subject}]
 	if current == nil || !current.Open(d.Alert.Timestamp) {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
 )
 
@@ -101,7 +102,7 @@ func TestASealThatWeDidNotOrderIsTold(t *testing.T) {
 	}
 	w := newWorld(t)
 	w.handle(t, sealedLines(t)[:2]...) // a thief has the token, and not vault-seal
-	w.clock.pass(explainedWithin)
+	w.clock.pass(screen.ReportWithin)
 	w.handle(t)
 	if _, misuses := w.incidentsOf(t); len(misuses) != 1 || misuses[0].Get("intruder.token").String() != "sealer" || misuses[0].Get("alert_id").String() != "1.seal" {
 		t.Errorf("told %s", misuses)
@@ -114,7 +115,7 @@ func TestASealThatVaultSealReportsIsFollowed(t *testing.T) {
 	w := newWorld(t)
 	w.handle(t, append(sealedLines(t)[:2], reported("none"))...)
 	w.handle(t, strings.Replace(reported("none"), "SUCCESS", alert.ReportStopped, 1))
-	w.clock.pass(explainedWithin)
+	w.clock.pass(screen.ReportWithin)
 	w.handle(t)
 	if _, misuses := w.incidentsOf(t); len(misuses) != 0 {
 		t.Errorf("vault-seal is taken for an intruder: %s", misuses)

@@ -18,8 +18,8 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/pipeline/screen"
-	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/manager"
+	"custom-vault/internal/wazuh/source"
 )
 
 func TestBobsStoryLeadsToOneSealAndOneIncident(t *testing.T) {
@@ -217,7 +217,7 @@ func TestAnIntruderWithOurTokenIsToldAfterHalfAMinute(t *testing.T) {
 		want int
 	}{{screen.SuspectTimeout - time.Second, 0}, {time.Second, 1}, {time.Hour, 0}} {
 		w.clock.pass(step.pass)
-		result, err := w.Take(t.Context(), Batch{}) // the tick
+		result, err := w.Take(t.Context(), source.Batch{}) // the tick
 		if err != nil || result.Events != step.want {
 			t.Errorf("after %s more: %d events, %v", step.pass, result.Events, err)
 		}
@@ -271,13 +271,13 @@ func TestManyRequestsOfAnIntruderAreOneIncidentAndFewEvents(t *testing.T) {
 func TestAGapIsToldOnceHoweverOftenItIsRead(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	gap := Gap{Gap: event.Gap{Source: "alerts", File: "2026/Nov/ossec-alerts-23.json", Reason: "gone", Bytes: -1}, Behind: "behind"}
+	gap := source.Gap{Gap: event.Gap{Source: "alerts", File: "2026/Nov/ossec-alerts-23.json", Reason: "gone", Bytes: -1}, Behind: "behind"}
 	other := gap
 	other.Behind = "behind the next"
-	for _, batch := range []Batch{
-		{Source: "alerts", Bookmark: "1", Gaps: []Gap{gap}},
-		{Source: "alerts", Bookmark: "2", Gaps: []Gap{gap}, Lines: linesOf(lineOf("1", "100611", 3, ""))}, // read again, in another batch
-		{Source: "alerts", Bookmark: "3", Gaps: []Gap{other}},
+	for _, batch := range []source.Batch{
+		{Source: "alerts", Cursor: "1", Gaps: []source.Gap{gap}},
+		{Source: "alerts", Cursor: "2", Gaps: []source.Gap{gap}, Alerts: batchOf("", "", lineOf("1", "100611", 3, "")).Alerts}, // read again, in another batch
+		{Source: "alerts", Cursor: "3", Gaps: []source.Gap{other}},
 	} {
 		if _, err := w.Take(t.Context(), batch); err != nil {
 			t.Fatal(err)
@@ -307,15 +307,13 @@ func TestOrdinaryRequestsAreKeptAndOnlyTheFirstOfTheDayIsTold(t *testing.T) {
 func TestATrialKeepsNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	result, err := w.DryRun(t.Context(), linesOf(lineOf("1", "100617", 14, "bob")))
+	w.deps.Store = Discard{}
+	result, err := w.Take(t.Context(), batchOf("command", "", lineOf("1", "100617", 14, "bob")))
 	if err != nil || len(result.Decided) != 1 || result.Decided[0].Decision.Action != escalation.Seal {
 		t.Fatalf("%+v, %v", result, err)
 	}
-	if len(w.outbox(t)) != 0 || len(w.intents(t)) != 0 || w.store.tried != 0 {
-		t.Error("the trial left something behind")
-	}
-	if err := (NopStore{}).Commit(t.Context(), store.Commit{}); err == nil {
-		t.Error("the store of a trial took a commit")
+	if again := w.handle(t, lineOf("1", "100617", 14, "bob")); len(again.Decided) != 1 {
+		t.Error("the dry run has remembered the alert")
 	}
 }
 
@@ -371,12 +369,12 @@ func TestABatchThatFailsHasNoEffectUntilItSucceeds(t *testing.T) {
 			if fault != "Commit of an intruder" {
 				arm()
 			}
-			w.insistOn(t, Batch{Source: "alerts", Bookmark: "b", Lines: linesOf(lines...)})
+			w.insistOn(t, batchOf("alerts", "b", lines...))
 			w.clock.pass(screen.SuspectTimeout)
 			if fault == "Commit of an intruder" {
 				arm()
 			}
-			w.insistOn(t, Batch{})
+			w.insistOn(t, source.Batch{})
 			if w.store.reads != "" || w.store.commits > 0 {
 				t.Fatal("the fault did not come about")
 			}
@@ -397,7 +395,7 @@ func TestABatchThatFailsHasNoEffectUntilItSucceeds(t *testing.T) {
 }
 
 // insistOn is insist with a look at the store after each failure.
-func (w *world) insistOn(t *testing.T, batch Batch) {
+func (w *world) insistOn(t *testing.T, batch source.Batch) {
 	t.Helper()
 	before := len(w.outbox(t))
 	j := w.newJob(batch)

@@ -35,7 +35,7 @@ func TestAnySplitOfTheSameLinesLeadsToTheSame(t *testing.T) {
 			// Up to seven lines more, behind some that came before.
 			from := rapid.IntRange(0, next).Draw(r, "from")
 			next = rapid.IntRange(next+1, min(next+7, len(lines))).Draw(r, "to")
-			w.insistOn(t, Batch{Source: "alerts", Bookmark: "b", Lines: linesOf(lines[from:next]...)})
+			w.insistOn(t, batchOf("alerts", "b", lines[from:next]...))
 		}
 		events, intents := w.ids(t)
 		if diff := cmp.Diff(wantEvents, events); diff != "" {
@@ -58,8 +58,8 @@ func TestDecisionsDependOnNoOrderOfWork(t *testing.T) {
 	decide := func(lines []string, processors int) (all []escalation.Decision) {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(processors))
 		deps := w.deps
-		deps.Memory = nil
-		result, err := New(w.cfg, deps).DryRun(t.Context(), linesOf(lines...))
+		deps.Memory, deps.Store = nil, Discard{}
+		result, err := New(w.cfg, deps).Take(t.Context(), batchOf("alerts", "", lines...))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/wazuh/source"
 )
 
 // witness counts what is reported to it.
@@ -28,8 +29,8 @@ func (w *witness) report(what any) {
 
 func words(what any) string {
 	switch what := what.(type) {
-	case Refused:
-		return fmt.Sprintf("%s refused %s", what.Line.Source, what.Reason)
+	case source.Rejected:
+		return fmt.Sprintf("%s refused %s", what.Source, what.Reason)
 	case Unrelated:
 		return what.Source + " passed"
 	case Foreign:
@@ -40,7 +41,7 @@ func words(what any) string {
 		return fmt.Sprintf("judged %s", what.Verdict)
 	case Seen:
 		return "seen"
-	case Gap:
+	case source.Gap:
 		return "lost " + what.Reason
 	case Dropped:
 		return fmt.Sprintf("dropped %d", what.Alerts)
@@ -61,9 +62,9 @@ func TestEachLineIsReportedOnce(t *testing.T) {
 	told := new(witness)
 	world.report = told.report
 	world.store.commits = 2
-	lines := append(linesOf(lineOf("a", "100605", 12, "acc"), lineOf("a", "100605", 12, "acc"), `{`, `{"rule":{"groups":["web"]}}`),
-		Line{Source: "journal", Text: []byte(lineOf("b", "100605", 3, "acc"))}, Line{Source: "alerts", Text: []byte(echoOf("e"))})
-	j := world.newJob(Batch{Source: "alerts", Bookmark: "m", Lines: lines, Gaps: []Gap{{Gap: event.Gap{Source: "alerts", Reason: "gone"}}}})
+	j := world.jobOf("m", lineOf("a", "100605", 12, "acc"), lineOf("a", "100605", 12, "acc"), `{`, `{"rule":{"groups":["web"]}}`, echoOf("e"))
+	j.gaps = []source.Gap{{Gap: event.Gap{Source: "alerts", Reason: "gone"}}}
+	j.join(world.newJob(batchOf("journal", "", lineOf("b", "100605", 3, "acc"))))
 	for err := errors.New("not tried"); err != nil; {
 		err = world.process(t.Context(), j)
 	}
@@ -72,7 +73,6 @@ func TestEachLineIsReportedOnce(t *testing.T) {
 		"alerts refused not-json": 1, "alerts passed": 1, "judged foreign": 2, "judged echo": 1, "seen": 1, "lost gone": 1,
 		"decided accessor notify": 1, "decided accessor record": 1,
 		"published enriched about=true": 1, "published gap about=false": 1, "kept err=true": 2, "kept err=false": 1,
-		"pipeline.Heartbeat": 2, // Vault has answered about two accessors
 	}
 	if diff := cmp.Diff(want, told.times); diff != "" {
 		t.Error(diff)

@@ -1,10 +1,9 @@
 package pipeline
 
 import (
+	"encoding/json"
 	"errors"
 	"time"
-
-	"github.com/goccy/go-json"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/report"
@@ -24,11 +23,8 @@ const (
 // addRow writes a decision down, while all that it went by is still in the processor's cache. What cannot be written
 // down is logged and left out: the rest of the alert, and all that come behind it, must not wait for that.
 func (p *Pipeline) addRow(j *job, d *Decided, kind rowKind) {
-	if !j.unattended {
+	if j.collect {
 		j.result.Decided = append(j.result.Decided, *d)
-	}
-	if j.dry {
-		return
 	}
 	row, err := d.row(p.deps.Rules.Hash())
 	if err != nil {

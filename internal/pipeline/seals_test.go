@@ -3,11 +3,11 @@ package pipeline
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"custom-vault/internal/config"
@@ -15,9 +15,8 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/platform/wait"
-	"custom-vault/internal/store"
 	"custom-vault/internal/vault/sealwatch"
-	"custom-vault/internal/wazuh/follow"
+	"custom-vault/internal/wazuh/source"
 )
 
 // told believes of every request to seal that it was granted and undone.
@@ -143,107 +142,58 @@ func TestWhoTellsOfASeal(t *testing.T) {
 	}
 }
 
-// missed follows alerts.json from where a daemon stopped before these lines were written.
-func missed(t *testing.T, lines []string) *follow.Follower {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "alerts.json")
-	var bookmark follow.Bookmark
-	for _, text := range []string{"", strings.Join(lines, "\n")} {
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		follower, err := follow.OpenAlerts(path, bookmark, follow.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if text != "" {
-			return follower
-		}
-		bookmark = follower.Position()
-		if err := follower.Close(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return nil
-}
-
-// stepwise tells of each commit before it goes on.
-type stepwise struct {
-	*faulty
-	tried chan<- struct{}
-}
-
-func (s stepwise) Commit(ctx context.Context, c store.Commit) error {
-	err := s.faulty.Commit(ctx, c)
-	select {
-	case s.tried <- struct{}{}:
-	case <-ctx.Done():
-	}
-	return err
-}
-
 // There is more than one batch between the alert and what came after it. Until all of that is read, the guards say so.
 func TestItIsKnownWhetherLinesFromBeforeTheStartAreLeft(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.deps.Seals, w.deps.Tuned = new(told), func(string) bool { return true } // alice's reads only fill the batches
-	lines := []string{lineOf("1", "100617", 14, "bob")}
-	for i := range 2 * limits.Lines {
-		lines = append(lines, lineOf(fmt.Sprint("a", i), "100611", 3, "alice"))
-	}
-	follower := missed(t, append(lines, sealedByRoot("2"), ""))
-	a := &alert.Alert{Agent: alert.Agent{ID: "001"}}
-	stands := func() escalation.State {
-		t.Helper()
-		state, err := w.State(t.Context(), a)
-		if err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.deps.Seals, w.deps.Tuned = new(told), func(string) bool { return true } // alice's reads only fill the batches
+		lines := []string{lineOf("1", "100617", 14, "bob")}
+		for i := range 2 * source.MaxLines {
+			lines = append(lines, lineOf(fmt.Sprint("a", i), "100611", 3, "alice"))
 		}
-		return state
-	}
-	tried := make(chan struct{})
-	w.Pipeline.deps.Store = stepwise{w.store, tried}
-	stop, ended := running(t, w, &FollowerSource{Follower: follower})
-	await(t, tried, "the first batch")
-	if state := stands(); !state.CatchingUp || !state.Closed.At.IsZero() {
-		t.Errorf("after the first batch: %+v", state)
-	}
-	for deadline := time.Now().Add(patience); stands().CatchingUp && time.Now().Before(deadline); {
-		select {
-		case <-tried:
-		case <-time.After(time.Millisecond): // the line's last step leaves no other trace
+		alerts := slow{scriptOf("alerts", slices.Collect(slices.Chunk(append(lines, sealedByRoot("2")), source.MaxLines))...)}
+		a := &alert.Alert{Agent: alert.Agent{ID: "001"}}
+		stands := func() escalation.State {
+			t.Helper()
+			state, err := w.State(t.Context(), a)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return state
 		}
-	}
-	if state := stands(); state.CatchingUp || state.Closed.At.IsZero() {
-		t.Errorf("at the end: %+v", state)
-	}
-	stop()
-	if err := await(t, ended, "the end of Run"); err != nil {
-		t.Error(err)
-	}
-	if err := follower.Close(); err != nil {
-		t.Error(err)
-	}
+		stop, ended := running(t, w, alerts)
+		time.Sleep(150 * time.Millisecond)
+		if state := stands(); !state.CatchingUp || !state.Closed.At.IsZero() {
+			t.Errorf("after the first batch: %+v", state)
+		}
+		time.Sleep(time.Second)
+		if state := stands(); state.CatchingUp || state.Closed.At.IsZero() {
+			t.Errorf("at the end: %+v", state)
+		}
+		stop()
+		if err := await(t, ended, "the end of Run"); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // slow is a Source that takes a while for each batch.
-type slow struct{ Source }
+type slow struct{ source.Source }
 
-func (s slow) Next(ctx context.Context) (Batch, error) {
+func (s slow) Next(ctx context.Context) (source.Batch, error) {
 	wait.For(ctx, 100*time.Millisecond)
 	return s.Source.Next(ctx)
 }
 
 // firstDecision runs the pipeline until it has decided about an alert.
-func firstDecision(t *testing.T, w *world, sources ...Source) Decided {
+func firstDecision(t *testing.T, w *world, sources ...source.Source) Decided {
 	t.Helper()
 	first := make(chan Decided, 1)
-	w.Pipeline.report = func(happened any) {
-		if d, ok := happened.(*Decided); ok {
-			select {
-			case first <- *d:
-			default:
-			}
+	w.deps.OnDecided = func(d *Decided) {
+		select {
+		case first <- *d:
+		default:
 		}
 	}
 	stop, ended := running(t, w, sources...)
@@ -254,32 +204,35 @@ func firstDecision(t *testing.T, w *world, sources ...Source) Decided {
 // integratord is behind: at the start the journal has the theft, and only alerts.json has the operators' seal, too.
 func TestTheJournalDoesNotOvertakeAlertsJSONAtTheStart(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.deps.Seals, w.headStart = new(told), patience
-	theft := lineOf("1", "100617", 14, "bob")
-	d := firstDecision(t, w, slow{scriptOf("alerts", []string{theft, sealedByRoot("2")})}, scriptOf("journal", []string{theft}))
-	if len(d.Decision.Held) != 1 || d.Decision.Held[0].Guard != escalation.MovedOn {
-		t.Errorf("%s: %+v", d.Event.Sentence, d.Decision)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.deps.Seals = new(told)
+		theft := lineOf("1", "100617", 14, "bob")
+		d := firstDecision(t, w, slow{scriptOf("alerts", []string{theft, sealedByRoot("2")})}, scriptOf("journal", []string{theft}))
+		if len(d.Decision.Held) != 1 || d.Decision.Held[0].Guard != escalation.MovedOn {
+			t.Errorf("%s: %+v", d.Event.Sentence, d.Decision)
+		}
+	})
 }
 
 func TestAnEventPromisesASealOnlyIfAllOldAlertsAreRead(t *testing.T) {
 	t.Parallel()
-	theft := []string{lineOf("1", "100617", 14, "bob")}
-	backlog := scriptOf("alerts", theft)
-	backlog.batches[0].Until = time.Time{}
-	for name, c := range map[string]struct {
-		sources []Source
-		says    string
-	}{
-		"the last batch":             {[]Source{scriptOf("alerts", theft)}, "is being sealed now"},
-		"more batches follow":        {[]Source{backlog}, "is about to be sealed, unless"},
-		"alerts.json cannot be read": {[]Source{scriptOf("alerts"), scriptOf("journal", theft)}, "is about to be sealed, unless"},
-	} {
-		w := newWorld(t)
-		w.headStart = time.Millisecond
-		if d := firstDecision(t, w, c.sources...); d.Decision.Action != escalation.Seal || !strings.Contains(d.Event.Sentence, c.says) {
-			t.Errorf("%s: %s: %s", name, d.Decision.Action, d.Event.Sentence)
+	synctest.Test(t, func(t *testing.T) {
+		theft := []string{lineOf("1", "100617", 14, "bob")}
+		backlog := scriptOf("alerts", theft)
+		backlog.batches[0].Until = time.Time{}
+		for name, c := range map[string]struct {
+			sources []source.Source
+			says    string
+		}{
+			"the last batch":             {[]source.Source{scriptOf("alerts", theft)}, "is being sealed now"},
+			"more batches follow":        {[]source.Source{backlog}, "is about to be sealed, unless"},
+			"alerts.json cannot be read": {[]source.Source{scriptOf("alerts"), scriptOf("journal", theft)}, "is about to be sealed, unless"},
+		} {
+			w := newWorld(t)
+			if d := firstDecision(t, w, c.sources...); d.Decision.Action != escalation.Seal || !strings.Contains(d.Event.Sentence, c.says) {
+				t.Errorf("%s: %s: %s", name, d.Decision.Action, d.Event.Sentence)
+			}
 		}
-	}
+	})
 }

@@ -10,7 +10,6 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/halt"
@@ -21,12 +20,12 @@ import (
 type snapshot struct {
 	now         time.Time
 	guards      map[string]escalation.State // by cluster
-	incidents   map[[2]string]*incident.Incident
+	incidents   map[subjectKey]*incident.Incident
 	changed     map[string]*incident.Incident  // by id
 	triggers    map[alert.Key]response.Trigger // why we sealed, for alerts that are a consequence of it
 	silences    []escalation.Silence
-	unordered   map[alert.Key]unordered // alerts that report a seal which custom-vault has not ordered
-	foreignPlan *foreignPlan            // of another manager; nil: none was met
+	unordered   map[alert.Key]subjectKey // alerts that report a seal which custom-vault has not ordered
+	foreignPlan *screen.ForeignPlan      // of another manager; nil: none was met
 
 	maintenance struct { // the last answer of maintenanceAt
 		at     time.Time
@@ -48,18 +47,19 @@ func (snap *snapshot) maintenanceAt(d *declared.Declared, at time.Time) string {
 func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) {
 	snap := &snapshot{
 		now: p.deps.Now(), guards: make(map[string]escalation.State),
-		incidents: make(map[[2]string]*incident.Incident), changed: make(map[string]*incident.Incident),
-		triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]unordered),
+		incidents: make(map[subjectKey]*incident.Incident), changed: make(map[string]*incident.Incident),
+		triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]subjectKey),
 	}
 	p.windows.Know(p.deps.Revocations())
 	var err error
 	if snap.silences, err = p.deps.Store.Silences(ctx, snap.now); err != nil {
 		return nil, err
 	}
-	if !j.dry {
-		if err := errors.Join(p.loadCrowds(ctx, snap), p.findForeignPlan(ctx, snap, j.identified, j.echoes)); err != nil {
-			return nil, err
-		}
+	if err := p.loadCrowds(ctx, snap); err != nil {
+		return nil, err
+	}
+	if snap.foreignPlan, err = p.findForeignPlan(ctx, j); err != nil {
+		return nil, err
 	}
 	if err := p.recordSeals(ctx, j.identified); err != nil {
 		return nil, err
@@ -90,35 +90,6 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 	}
 	return snap, nil
 }
-
-// loadCrowds reads the incidents that many subjects make together.
-func (p *Pipeline) loadCrowds(ctx context.Context, snap *snapshot) error {
-	for _, cluster := range p.cfg.Clusters {
-		if err := p.loadIncident(ctx, snap, newcomersOf(cluster.Name)); err != nil {
-			return err
-		}
-		for _, token := range event.Credentials() {
-			if err := p.loadIncident(ctx, snap, misused(cluster.Name, token)); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// loadIncident reads the last incident of a subject at a cluster.
-func (p *Pipeline) loadIncident(ctx context.Context, snap *snapshot, key [2]string) error {
-	if _, ok := snap.incidents[key]; ok || key[1] == "" {
-		return nil
-	}
-	current, err := p.lastIncident(ctx, key)
-	if err == nil {
-		snap.incidents[key] = current
-	}
-	return err
-}
-
-func (in *Identified) incidentKey() [2]string { return [2]string{in.Cluster, in.subject()} }
 
 func (in *Identified) own() bool { return in.Verdict == screen.Lookup }
 
@@ -208,17 +179,4 @@ func (snap *snapshot) markPlanned(cluster string) {
 func (p *Pipeline) outdated(cluster string, closed escalation.Closure) bool {
 	evidence, ok := p.lastIntents.Load(cluster)
 	return ok && evidence.(time.Time).Before(closed.At)
-}
-
-// lastIncident asks the store but once about each subject, most of which never have an incident.
-func (p *Pipeline) lastIncident(ctx context.Context, key [2]string) (*incident.Incident, error) {
-	if current, ok := p.incidents.GetIfPresent(key); ok {
-		return current, nil
-	}
-	current, err := p.deps.Store.LastIncident(ctx, key[0], key[1])
-	if err != nil {
-		return nil, err
-	}
-	p.incidents.Set(key, current)
-	return current, nil
 }

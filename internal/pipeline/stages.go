@@ -16,18 +16,10 @@ import (
 // An alert is one value that grows from stage to stage. Each stage takes what the one before gave, so that its
 // signature says what it may know.
 type (
-	// Line is what a source gave, and where it stands: File is relative to the source's folder.
-	Line struct {
-		Source string
-		File   string
-		Offset int64
-		Text   []byte
-		Parsed *alert.Alert // an alert of the past; nil: the text is still to be parsed
-	}
-	// Accepted is a line that is an alert of ours, for the first time.
+	// Accepted is an alert of ours that has come for the first time.
 	Accepted struct {
-		Line
-		Alert *alert.Alert
+		Source string
+		Alert  *alert.Alert
 		config.Origin
 		Rule    string // that could act on the alert, whoever it was; empty: the alert only informs
 		Arrived time.Time

@@ -25,7 +25,6 @@ func (p *Pipeline) awaitProof(d *Decided) {
 	if len(p.unproved) >= maxUnproved {
 		p.forgetUnproved(0)
 	}
-	d.Line.Text = nil // it may be megabytes, and was read
 	p.unproved = append(p.unproved, *d)
 	p.proving.set(d.Alert.Key, waiting{decided: *d, since: d.Input.Now})
 }

@@ -26,6 +26,7 @@ import (
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wazuh/source"
 )
 
 // recordedAt is shortly after the last line of bob's story, as it was recorded on a real manager: he logs in, lists,
@@ -86,12 +87,31 @@ func echoOf(eventID string) string {
 		`"decoder":{"name":"json"},"location":"custom-vault","data":{"integration":"custom-vault","custom_vault":{"event":"enriched","event_id":%q}}}`, eventID)
 }
 
-func linesOf(texts ...string) []Line {
-	lines := make([]Line, len(texts))
+// batchOf is what a source yields for some lines.
+func batchOf(from, cursor string, texts ...string) source.Batch {
+	lines := make([]source.Line, len(texts))
 	for i, text := range texts {
-		lines[i] = Line{Source: "alerts", Text: []byte(text)}
+		lines[i].Text = []byte(text)
 	}
-	return lines
+	batch := source.Parse(from, lines...)
+	batch.Cursor = source.Cursor(cursor)
+	return batch
+}
+
+// jobOf is a job of alerts.json whose decisions are collected.
+func (w *world) jobOf(cursor string, texts ...string) *job {
+	j := w.newJob(batchOf("alerts", cursor, texts...))
+	j.collect = true
+	return j
+}
+
+// jobSince is one of a source that was last caught up at a time.
+func (w *world) jobSince(since time.Time, text string) *job {
+	batch := batchOf("alerts", "b", text)
+	batch.Since = since
+	j := w.newJob(batch)
+	j.collect = true
+	return j
 }
 
 // clock stands still until it is moved.
@@ -275,14 +295,14 @@ func newWorld(t testing.TB, change ...func(*config.Config)) *world {
 	own := screen.New(func(string) screen.Self { return screen.Self{Accessors: []string{"our-accessor"}} }, w.notes)
 	w.Pipeline = New(cfg, Deps{
 		Store: w.store, Resolver: w.vault, Screen: own, Rules: set.RuleSet, Now: w.clock.now,
-		Committed: func(events, intents int) { w.woken[0] += events; w.woken[1] += intents },
+		Hooks: Hooks{Committed: func(events, intents int) { w.woken[0] += events; w.woken[1] += intents }},
 	})
 	return w
 }
 
 func (w *world) handle(t testing.TB, texts ...string) Result {
 	t.Helper()
-	result, err := w.Take(t.Context(), Batch{Source: "alerts", Bookmark: "b", Lines: linesOf(texts...)})
+	result, err := w.Take(t.Context(), batchOf("alerts", "b", texts...))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,7 @@ import (
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/sealwatch"
+	"custom-vault/internal/wazuh/source"
 )
 
 // Where the agent of Vault's node reads its logs in all stories (lab/scenario/recorded).
@@ -66,7 +67,7 @@ func play(ctx context.Context, opts options, folder string, known truth) ([]step
 		return nil, err
 	}
 	s := &stage{known: known, stopped: newStopped(known), keeps: opts.keep != ""}
-	var kept pipeline.Store = pipeline.NopStore{}
+	var kept pipeline.Store = pipeline.Discard{}
 	if s.keeps {
 		state, err := openStore(ctx, filepath.Join(opts.keep, filepath.Base(folder)))
 		if err != nil {
@@ -140,13 +141,7 @@ func (s *stage) take(ctx context.Context, line []byte, ours []string) (step, err
 		s.stopped.revoke(s.known.Targets[a.Record.RequestID], s.now)
 	}
 	began := time.Now()
-	handle := s.DryRun
-	if s.keeps {
-		handle = func(ctx context.Context, lines []pipeline.Line) (pipeline.Result, error) {
-			return s.Take(ctx, pipeline.Batch{Lines: lines})
-		}
-	}
-	result, err := handle(ctx, []pipeline.Line{{Source: "alerts", Text: line}})
+	result, err := s.Take(ctx, source.Parse("alerts", source.Line{Text: line}))
 	next.took, next.decided = time.Since(began), result.Decided
 	if !s.keeps {
 		s.reportIntruder(next.decided)
@@ -155,7 +150,7 @@ func (s *stage) take(ctx context.Context, line []byte, ours []string) (step, err
 	return next, err
 }
 
-// reportIntruder counts the event about a stranger with our token as a notification. A dry run makes no such event.
+// reportIntruder counts the event about a stranger with our token as a notification. In a dry run nobody reads that event.
 func (s *stage) reportIntruder(decided []pipeline.Decided) {
 	if intruders, _ := s.screen.Due(s.now.Add(screen.SuspectTimeout)); len(intruders) > 0 && len(decided) > 0 {
 		d := &decided[0].Decision

@@ -21,6 +21,7 @@ import (
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wazuh/source"
 )
 
 // Read reads a file of alerts.json that is packed with gzip.
@@ -60,7 +61,7 @@ func Keep(ctx context.Context, dir string, alerts []byte, sets ...string) error 
 			return err
 		}
 		now = a.Timestamp
-		if _, err := p.Take(ctx, pipeline.Batch{Lines: []pipeline.Line{{Source: "alerts", Text: line}}}); err != nil {
+		if _, err := p.Take(ctx, source.Parse("alerts", source.Line{Text: line})); err != nil {
 			return err
 		}
 	}

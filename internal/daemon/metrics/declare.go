@@ -14,7 +14,7 @@ import (
 	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
-	"custom-vault/internal/wazuh/follow"
+	"custom-vault/internal/wazuh/source"
 )
 
 const namespace = "custom_vault"
@@ -27,7 +27,7 @@ func (m *Metrics) declare() {
 	m.arrivalCounts = m.counter("lines_ways_total", "Alerts that came from alerts.json, from the hook's journal, or from both. An alert is counted two minutes after it first came, or sooner while more than 50,000 alerts wait for that.",
 		label{"ways", arrivalNames[:]})
 	m.gaps = m.counter("gaps_total", "Places in alerts.json or the hook's journal where alerts were lost before the daemon could read them.",
-		label{"source", []string{string(follow.Alerts), string(follow.Journal)}}, label{"reason", labelValues(follow.Reasons())})
+		label{"source", []string{source.Alerts, source.Journal}}, label{"reason", labelValues(source.GapReasons())})
 	m.verdicts = m.counter("verdicts_total", "Alerts by what they show. foreign: something that custom-vault did not do; echo: an event of custom-vault; lookup: a request of the daemon to Vault; peer: a request of another manager's daemon; suspect: a request with the daemon's token that the daemon may not have made; stranger: a request with another token that has the same policy.", label{"verdict", labelValues(screen.Verdicts())})
 	m.rungs = m.counter("identities_total", "Decided alerts, by the way in which the daemon found out who acted (docs/identity.md).", label{"rung", rungs()})
 	m.reasons = m.counter("identity_reasons_total", "Decided alerts, by the reason why it is not certain who acted.", label{"reason", reasons()})
@@ -110,7 +110,7 @@ func labelValues[T ~string](of []T) []string {
 	return list
 }
 
-func sources() []string { return []string{string(follow.Alerts), string(follow.Journal), "command"} }
+func sources() []string { return []string{source.Alerts, source.Journal, "command"} }
 
 func rungs() []string {
 	var list []string

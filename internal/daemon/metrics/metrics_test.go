@@ -28,6 +28,7 @@ import (
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/vaultcluster"
+	"custom-vault/internal/wazuh/source"
 )
 
 var start = time.Date(2026, 11, 24, 3, 0, 0, 0, time.UTC)
@@ -87,7 +88,7 @@ func TestAnAlertOnItsWayIsCounted(t *testing.T) {
 	m := New("v1", c.now)
 	zero := scrape(t, m)
 	a := alertOf("a", start.Add(-time.Second))
-	m.Report(pipeline.Refused{Line: pipeline.Line{Source: "alerts"}, Reason: alert.RefusalNotJSON})
+	m.Report(source.Rejected{Source: "alerts", Reason: alert.RefusalNotJSON})
 	m.Report(pipeline.Unrelated{Source: "alerts"})
 	m.Report(pipeline.Arrived{Source: "alerts", Alert: a, First: true})
 	m.Report(pipeline.Arrived{Source: "journal", Alert: a, First: false})
@@ -108,7 +109,7 @@ func TestAnAlertOnItsWayIsCounted(t *testing.T) {
 	m.Report(pipeline.Seen{ID: "e1", At: start})
 	m.Report(pipeline.Seen{ID: "e1", At: start})
 	m.Report(pipeline.Seen{ID: "of another run", At: start})
-	m.Report(pipeline.Gap{Gap: event.Gap{Source: "journal", Reason: "torn"}})
+	m.Report(source.Gap{Gap: event.Gap{Source: "journal", Reason: "torn"}})
 	m.Report(publish.GivenUp{To: event.Analysisd, Row: event.Row{EventID: "e2"}, Loss: event.LossUnseen})
 	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
 	m.Report(publish.OutboxFailed{To: event.Analysisd, Err: errors.New("locked")})

@@ -8,6 +8,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/wazuh/source"
 )
 
 // counted counts what became of a line.
@@ -15,8 +16,8 @@ func (m *Metrics) counted(source, outcome string) {
 	m.lines.WithLabelValues(sourceLabel(source), outcome).Inc()
 }
 
-func (m *Metrics) lineRefused(r pipeline.Refused) {
-	m.counted(r.Line.Source, "refused")
+func (m *Metrics) lineRefused(r source.Rejected) {
+	m.counted(r.Source, "refused")
 	m.refused.WithLabelValues(string(r.Reason)).Inc()
 }
 

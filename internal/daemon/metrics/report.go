@@ -6,6 +6,7 @@ import (
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/wazuh/source"
 )
 
 // Report is a report.Func. It counts what it knows.
@@ -17,7 +18,7 @@ func (m *Metrics) Report(what any) {
 
 func (m *Metrics) reportPipeline(what any) {
 	switch what := what.(type) {
-	case pipeline.Refused:
+	case source.Rejected:
 		m.lineRefused(what)
 	case pipeline.Unrelated:
 		m.counted(what.Source, "not-ours")
@@ -34,7 +35,7 @@ func (m *Metrics) reportPipeline(what any) {
 		m.alertTimes.put(what.ID, what.AlertTime)
 	case pipeline.Seen:
 		m.seenAgain(what)
-	case pipeline.Gap:
+	case source.Gap:
 		m.gaps.WithLabelValues(sourceLabel(what.Source), what.Reason).Inc()
 	case pipeline.Dated:
 		m.ahead.Inc()

@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/grounds"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wazuh/source"
 )
 
 // Who answers who acted, better than the record does; ok is false where it does not know.
@@ -64,20 +65,13 @@ func New(opts Options) *Replay {
 	nobody := func(string) screen.Self { return screen.Self{} }
 	r.deps = pipeline.Deps{
 		Store: r.past, Resolver: resolver{opts.Who}, Screen: screen.New(nobody, screen.NopRequestLog{}), Rules: opts.Rules, Meaning: opts.Meaning,
-		Now: func() time.Time { return r.now }, Memory: pipeline.NewMemory(), Explain: opts.Explain, Report: r.hear,
+		Now: func() time.Time { return r.now }, Memory: pipeline.NewMemory(), Hooks: pipeline.Hooks{Explain: opts.Explain},
 	}
 	if opts.Recall != nil {
 		r.deps.Recall = opts.recall
 	}
 	r.pipeline = pipeline.New(r.cfg, r.deps)
 	return r
-}
-
-// hear takes what the pipeline reports.
-func (r *Replay) hear(what any) {
-	if _, ok := what.(pipeline.Foreign); ok {
-		r.foreign = true
-	}
 }
 
 // Next decides about an alert at the time that it has, and after all before it.
@@ -87,11 +81,11 @@ func (r *Replay) Next(ctx context.Context, a *alert.Alert) ([]pipeline.Decided, 
 		r.learn(a)
 	}
 	r.setClock(a.Timestamp)
-	r.foreign = false
-	result, err := r.pipeline.DryRun(ctx, []pipeline.Line{{Source: "replay", Parsed: &own}})
+	result, err := r.pipeline.Take(ctx, source.Batch{Source: "replay", Alerts: []*alert.Alert{&own}})
 	if err != nil {
 		return nil, err
 	}
+	r.foreign = result.Foreign > 0
 	r.past.remember(a.Key)
 	for _, d := range result.Decided {
 		if d.Decision.Action == escalation.Seal {
@@ -116,11 +110,11 @@ const maxPlaces = 1000
 // after a reload.
 func (r *Replay) learn(a *alert.Alert) {
 	cluster := r.cfg.Clusters[0]
-	source := sourceOf(a)
-	if slices.Contains(cluster.Sources, source) || len(cluster.Sources) >= maxPlaces {
+	place := sourceOf(a)
+	if slices.Contains(cluster.Sources, place) || len(cluster.Sources) >= maxPlaces {
 		return
 	}
-	cluster.Sources = append(slices.Clone(cluster.Sources), source)
+	cluster.Sources = append(slices.Clone(cluster.Sources), place)
 	if !slices.ContainsFunc(cluster.Nodes, func(n config.Node) bool { return n.Agent == a.Agent.ID }) {
 		cluster.Nodes = append(slices.Clone(cluster.Nodes), config.Node{Name: a.Agent.Name, Agent: a.Agent.ID})
 	}
@@ -216,7 +210,7 @@ const maxKeys = 200_000
 
 // past is the store of a replay.
 type past struct {
-	pipeline.NopStore
+	pipeline.Discard
 	known map[alert.Key]bool
 	keys  []alert.Key // a ring
 	next  int
@@ -252,14 +246,6 @@ func (p *past) Known(_ context.Context, alerts []*alert.Alert) (map[alert.Key]bo
 	}
 	return known, nil
 }
-
-// Questions knows of none: what is replayed asks nobody.
-func (p *past) Questions(context.Context, string, time.Time) ([]escalation.Question, error) {
-	return nil, nil
-}
-
-// Silences knows of none but those that the daemon has noted with an alert.
-func (p *past) Silences(context.Context, time.Time) ([]escalation.Silence, error) { return nil, nil }
 
 // PlanState counts the seals that would have been. What was recorded went on without them.
 func (p *past) PlanState(_ context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error) {

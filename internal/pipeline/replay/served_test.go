@@ -27,6 +27,7 @@ import (
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wazuh/source"
 )
 
 // dayAlerts is how many alerts a day has. A hundred thousand take a minute: REPLAY_ALERTS=100000 go test -run
@@ -108,25 +109,27 @@ func (m *moody) Ask(_ context.Context, _ string, a *alert.Alert, _ vaultlookup.P
 
 // feed gives the lines of a day in batches, at the time of their last one.
 type feed struct {
-	lines  []string
-	random *rand.Rand
-	now    *atomic.Int64
-	retry  chan<- struct{}
+	source.Source // Run calls only Next
+	lines         []string
+	random        *rand.Rand
+	now           *atomic.Int64
+	retry         chan<- struct{}
 }
 
 var errOver = errors.New("the process ends")
 
-func (f *feed) Next(context.Context) (pipeline.Batch, error) {
+func (f *feed) Next(context.Context) (source.Batch, error) {
 	if len(f.lines) == 0 {
-		return pipeline.Batch{}, errOver
+		return source.Batch{}, errOver
 	}
 	number := min(len(f.lines), 1+f.random.IntN(300))
-	batch := pipeline.Batch{Source: "alerts", Bookmark: strconv.Itoa(len(f.lines))}
+	var lines []source.Line
 	for _, text := range f.lines[:number] {
-		batch.Lines = append(batch.Lines, pipeline.Line{Source: "alerts", Text: []byte(strings.TrimSuffix(text, "\n"))})
+		lines = append(lines, source.Line{Text: []byte(strings.TrimSuffix(text, "\n"))})
 	}
-	f.lines = f.lines[number:]
-	a, err := alert.Parse(batch.Lines[number-1].Text)
+	batch := source.Parse("alerts", lines...)
+	batch.Cursor, f.lines = source.Cursor(strconv.Itoa(len(f.lines))), f.lines[number:]
+	a, err := alert.Parse(lines[number-1].Text)
 	f.now.Store(a.Timestamp.UnixNano())
 	select {
 	case f.retry <- struct{}{}:
@@ -157,7 +160,7 @@ func serve(t testing.TB, cfg config.Config, set *escalation.RuleSet, lines []str
 			Store: s, Resolver: new(moody), Screen: screen.New(self, screen.NopRequestLog{}), Rules: set, Memory: memory,
 			Now: func() time.Time { return time.Unix(0, now.Load()) }, RetryLookups: retry,
 		})
-		if err := p.Run(t.Context(), &feed{lines[:number], random, &now, retry}); !errors.Is(err, errOver) {
+		if err := p.Run(t.Context(), &feed{lines: lines[:number], random: random, now: &now, retry: retry}); !errors.Is(err, errOver) {
 			t.Fatal(err)
 		}
 		lines = lines[number:]

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/wazuh"
 )
@@ -20,6 +21,11 @@ const (
 // MaxPlaces bounds the places that are counted apart. Whoever has an agent can make up any number of them, so lines of
 // further ones are counted as if they came from one.
 const MaxPlaces = 50
+
+// IsForeignLine reports whether an alert is about a line that looks like Vault's and came from no declared source.
+func IsForeignLine(a *alert.Alert, origin config.Origin) bool {
+	return origin.Trust == config.Elsewhere && a.Kind != alert.KindOther && a.Kind != alert.KindUnread
+}
 
 // Place is where a line came from, and what it looked like.
 type Place struct {

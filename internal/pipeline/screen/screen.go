@@ -1,5 +1,6 @@
 // Package screen tells what is our own from what is not: our events that come back, our requests in Vault's audit log,
-// and the intruder who uses our token. It must never decide by what an attacker can choose: display names and user
+// the intruder who uses our token (Intruders), the orders of another manager (OtherManager), and lines that only look
+// like Vault's (ForeignLines). Each detector owns its state. The package must never decide by what an attacker can choose: display names and user
 // agents do not count.
 package screen
 

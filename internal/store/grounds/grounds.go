@@ -6,8 +6,6 @@ package grounds
 import (
 	"errors"
 	"fmt"
-	"slices"
-	"sync"
 
 	"github.com/klauspost/compress/s2"
 
@@ -22,37 +20,19 @@ type Grounds struct {
 	Rules string
 }
 
-// The first byte of what is written names its form. The rest is compressed with S2.
+// The first byte of what is stored is its version. The rest is compressed with S2.
 const (
-	formJSON   = 1 // of earlier releases; to write it took longer than to make the decision
-	formFields = 2 // see fields.go
+	formJSON   = 1 // see json.go
+	formBinary = 2 // only read; see binary.go
 )
-
-// scratch is the memory that Write needs, about 2 kB for each alert.
-type scratch struct{ text, packed []byte }
-
-var scratches = sync.Pool{New: func() any { return new(scratch) }}
-
-// Write writes down what a decision went by, and the hash of the rules. It only reads in.
-func Write(in *escalation.Input, rules string) ([]byte, error) {
-	s := scratches.Get().(*scratch)
-	defer scratches.Put(s)
-	var found *past
-	if noted, ok := in.Past.(*Past); ok {
-		found = noted.written()
-	}
-	c := codec{text: s.text[:0]}
-	if c.grounds(in, &rules, &found); c.err != nil {
-		return nil, fmt.Errorf("write down the grounds of a decision: %w", c.err)
-	}
-	s.text, s.packed = c.text, s2.Encode(s.packed[:cap(s.packed)], c.text)
-	return slices.Concat([]byte{formFields}, s.packed), nil
-}
 
 // maxText bounds what is read, in bytes: an alert has at most some hundred texts of 2 kB.
 const maxText = 8 << 20
 
-var errForm = errors.New("it is written in a way that this release does not know")
+var (
+	errForm    = errors.New("it is written in a way that this release does not know")
+	errDamaged = errors.New("it is damaged")
+)
 
 // Read reads what Write has written, in this release or an earlier one. The alert's key and who acted are kept beside
 // it.
@@ -79,19 +59,8 @@ func unpack(text []byte) (Grounds, error) {
 	switch form {
 	case formJSON:
 		return readJSON(packed)
-	case formFields:
-		return readFields(packed)
+	case formBinary:
+		return readBinary(packed)
 	}
 	return Grounds{}, errForm
-}
-
-func readFields(packed []byte) (g Grounds, err error) {
-	c := codec{reading: true}
-	if c.text, err = s2.Decode(nil, packed); err != nil {
-		return Grounds{}, err
-	}
-	var found *past
-	c.grounds(&g.Input, &g.Rules, &found)
-	g.Past = found.read()
-	return g, c.err
 }

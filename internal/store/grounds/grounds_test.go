@@ -84,7 +84,7 @@ func TestDamagedGroundsAreAnError(t *testing.T) {
 	}
 	for name, damaged := range map[string][]byte{
 		"nothing": nil, "another form": append([]byte{9}, text[1:]...), "half": text[:len(text)/2], "no alert": append([]byte{formJSON}, withDictionary.Encode(nil, []byte("{}"))...),
-		"no fields": append([]byte{formFields}, s2.Encode(nil, []byte{2})...),
+		"no fields": append([]byte{formBinary}, s2.Encode(nil, []byte{2})...),
 	} {
 		if _, err := Read(damaged, alert.Key{}, identity.Identity{}); err == nil {
 			t.Errorf("%s: no error", name)

@@ -3,6 +3,7 @@ package grounds
 import (
 	_ "embed"
 	"encoding/json"
+	"fmt"
 	"time"
 
 	"github.com/klauspost/compress/s2"
@@ -13,32 +14,53 @@ import (
 	"custom-vault/internal/domain/observe"
 )
 
-// dictionary is what formJSON was compressed with. It never changes.
+// dictionary is what formJSON is compressed with. It never changes.
 //
 //go:embed dictionary.txt
 var dictionary []byte
 
 var withDictionary = s2.MakeDict(dictionary, nil)
 
-// readJSON reads formJSON.
-func readJSON(packed []byte) (Grounds, error) {
-	var w struct {
-		Rules    string
-		Alert    *alert.Alert
-		Seen     observe.Observations
-		Recent   [4]observe.Span // what the JSON form of Seen leaves out
-		Usual    observe.Usual
-		New      observe.Novelty
-		Pattern  observe.Pattern
-		Place    declared.Place
-		Declared declared.Known
-		Evidence *escalation.Evidence
-		State    escalation.State
-		Now      time.Time
-		Waited   time.Duration
-		Past     *past
-		Again    *escalation.Decision
+// document is formJSON. A new field in it, or in a type below it, needs no new form; a renamed or retyped one does, and
+// testdata/form-1 fails then.
+type document struct {
+	Rules    string
+	Alert    *alert.Alert
+	Seen     observe.Observations
+	Recent   [4]observe.Span // what the JSON form of Seen leaves out
+	Usual    observe.Usual
+	New      observe.Novelty
+	Pattern  observe.Pattern
+	Place    declared.Place
+	Declared declared.Known
+	Evidence *escalation.Evidence
+	State    escalation.State
+	Now      time.Time
+	Waited   time.Duration
+	Past     *past
+	Again    *escalation.Decision
+}
+
+// Write encodes what a decision went by, and the hash of the rules. It only reads in.
+func Write(in *escalation.Input, rules string) ([]byte, error) {
+	seen := &in.Seen
+	doc := document{
+		Rules: rules, Alert: in.Alert, Seen: *seen, Recent: [4]observe.Span{seen.Last1m, seen.Last5m, seen.Last10m, seen.Last1h},
+		Usual: seen.Usual, New: seen.New, Pattern: seen.Pattern, Place: in.Place, Declared: in.Declared, Evidence: in.Evidence,
+		State: in.State, Now: in.Now, Waited: in.Waited, Again: in.Again,
 	}
+	if noted, ok := in.Past.(*Past); ok {
+		doc.Past = noted.written()
+	}
+	text, err := json.Marshal(&doc)
+	if err != nil {
+		return nil, fmt.Errorf("write down the grounds of a decision: %w", err)
+	}
+	return append([]byte{formJSON}, withDictionary.Encode(nil, text)...), nil
+}
+
+func readJSON(packed []byte) (Grounds, error) {
+	var w document
 	text, err := withDictionary.Decode(nil, packed)
 	if err == nil {
 		err = json.Unmarshal(text, &w)

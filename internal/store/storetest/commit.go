@@ -166,35 +166,6 @@ func testAnAlertThatSomebodyHasTakenLeadsToNothingMore(t *testing.T, open Open) 
 	}
 }
 
-// Whichever copy of an incident is kept last, the row knows what each of them knew.
-func testAStaleCopyTakesNothingFromAnIncident(t *testing.T, open Open) {
-	s := open(t)
-	for low := escalation.Record; low <= escalation.Seal; low++ {
-		for high := low; high <= escalation.Seal; high++ {
-			id := low.String() + " " + high.String()
-			stale := incident.Incident{ID: id, Cluster: "prod", Subject: id, Name: "?", Opened: now, Last: now, Alerts: 1, Highest: low, Rule: "low"}
-			grown := incident.Incident{ID: id, Cluster: "prod", Subject: id, Name: "bob", Opened: now, Last: now.Add(time.Minute), Alerts: 3, Highest: high, Rule: "high"}
-			if low == high {
-				grown.Rule = stale.Rule
-			}
-			for _, order := range [][]incident.Incident{{stale, grown}, {grown, stale}} {
-				if _, err := s.SQL.ExecContext(t.Context(), `DELETE FROM incidents`); err != nil {
-					t.Fatal(err)
-				}
-				for _, copied := range order {
-					if err := s.Commit(t.Context(), store.Commit{Incidents: []incident.Incident{copied}}); err != nil {
-						t.Fatal(err)
-					}
-				}
-				got, err := s.LastIncident(t.Context(), "prod", id)
-				if diff := cmp.Diff(&grown, got); diff != "" || err != nil {
-					t.Errorf("%s: %v\n%s", id, err, diff)
-				}
-			}
-		}
-	}
-}
-
 func testAnEndedContextCommitsNothing(t *testing.T, open Open) {
 	s := open(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -204,56 +175,6 @@ func testAnEndedContextCommitsNothing(t *testing.T, open Open) {
 	}
 	if got := Kept(t, s, "a"); got != nil {
 		t.Errorf("kept %v", got)
-	}
-}
-
-func testKnownTellsHandledAlertsHoweverManyAreAsked(t *testing.T, open Open) {
-	s := open(t)
-	var keys []alert.Key
-	var c store.Commit
-	for i := range 97 {
-		key := keyOf(string(rune('a' + i)))
-		keys = append(keys, key)
-		if i%2 == 0 {
-			c.Alerts = append(c.Alerts, store.Alert{Key: key})
-		}
-	}
-	if err := s.Commit(t.Context(), c); err != nil {
-		t.Fatal(err)
-	}
-	for n := range len(keys) + 1 {
-		known, err := s.Known(t.Context(), undated(keys[:n]...))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if want := (n + 1) / 2; len(known) != want {
-			t.Fatalf("of %d keys %d are known, want %d", n, len(known), want)
-		}
-		for i, key := range keys[:n] {
-			if known[key] != (i%2 == 0) {
-				t.Fatalf("key %d of %d: known %t", i, n, known[key])
-			}
-		}
-	}
-}
-
-func testBookmarksAreOnePerSource(t *testing.T, open Open) {
-	s := open(t)
-	ctx := t.Context()
-	if mark, ok, err := s.Bookmark(ctx, "alerts"); mark != "" || ok || err != nil {
-		t.Errorf("before the first: %q, %t, %v", mark, ok, err)
-	}
-	for _, c := range []store.Commit{
-		{Bookmarks: map[string]string{"alerts": "1"}}, {Bookmarks: map[string]string{"journal": "j"}}, {Bookmarks: map[string]string{"alerts": "2"}},
-	} {
-		if err := s.Commit(ctx, c); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for source, want := range map[string]string{"alerts": "2", "journal": "j"} {
-		if mark, ok, err := s.Bookmark(ctx, source); mark != want || !ok || err != nil {
-			t.Errorf("%s: %q, %t, %v", source, mark, ok, err)
-		}
 	}
 }
 

@@ -26,6 +26,7 @@ type Open func(t *testing.T) DB
 
 // Run runs the whole suite, in parallel subtests.
 func Run(t *testing.T, open Open) {
+	RunPipeline(t, func(t *testing.T) PipelineStore { return open(t) })
 	for _, test := range []func(*testing.T, Open){
 		testGuardsSeeEachChangeOfPlansAndSilencesAtOnce,
 		testTheGravestIntentComesFirstAmongEqualsTheOldest,
@@ -46,10 +47,7 @@ func Run(t *testing.T, open Open) {
 		testACommitIsThereWhole,
 		testTheSameCommitAgainChangesNothing,
 		testAnAlertThatSomebodyHasTakenLeadsToNothingMore,
-		testAStaleCopyTakesNothingFromAnIncident,
 		testAnEndedContextCommitsNothing,
-		testKnownTellsHandledAlertsHoweverManyAreAsked,
-		testBookmarksAreOnePerSource,
 		testAnIncidentIsUpdatedAndTheLatestOneReturned,
 		testSuspectsWaitUntilTheyAreSettled,
 		testWhatIsDoneIsInTheLedger,

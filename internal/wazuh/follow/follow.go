@@ -196,6 +196,9 @@ func (f *Follower) reportStatus(err error) {
 	}
 	f.lastProblem = text
 	f.opt.Report(SourceStatus{f.layout.source(), err})
+	if f.opt.OnStatus != nil {
+		f.opt.OnStatus(string(f.layout.source()), err)
+	}
 }
 
 // gone says that an error means "not there", now or any more.

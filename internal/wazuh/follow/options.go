@@ -42,6 +42,9 @@ type Options struct {
 	// Report takes what happens, such as a SourceStatus, from within Next and Open; nil for nobody.
 	Report report.Func
 
+	// OnStatus is told why the source cannot be read, and nil when it can again, from within Next and Open; may be nil.
+	OnStatus func(source string, err error)
+
 	// MaxLine is the longest line in bytes, without its newline. Default 4 MiB.
 	MaxLine int
 	// Poll is how often the files are looked at without having been woken by inotify. Default 1 s.

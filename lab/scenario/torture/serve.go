@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -26,9 +28,10 @@ const endTime = time.Minute
 
 // daemon is enrich serve, started again whenever it ends.
 type daemon struct {
-	program, config string
-	log             *os.File
-	bus             *bus
+	command []string // what stands before "serve"
+	config  string
+	log     *os.File
+	bus     *bus
 
 	mu      sync.Mutex
 	process *os.Process   // nil while none runs
@@ -39,6 +42,22 @@ type daemon struct {
 	ended   []end // by itself, when nobody had killed it
 	full    bool  // the disk of its store
 	starts  int
+}
+
+// buildBroken builds test/brokenserve, and returns the command that runs it broken in one way.
+func buildBroken(ctx context.Context, repository, way, program string) ([]string, error) {
+	program, err := filepath.Abs(program)
+	if err != nil {
+		return nil, err
+	}
+	for _, args := range [][]string{{"go", "build", "-trimpath", "-o", program, "./test/brokenserve"}, {program, way}} {
+		cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+		cmd.Dir, cmd.Env = repository, append(os.Environ(), "CGO_ENABLED=0")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return nil, fmt.Errorf("break the product (%s): %w\n%s", way, err, out)
+		}
+	}
+	return []string{program, way}, nil
 }
 
 // end is how the daemon ended by itself.
@@ -92,7 +111,7 @@ func (d *daemon) run(ctx context.Context) error {
 }
 
 func (d *daemon) start(said *lines) (*exec.Cmd, chan struct{}, error) {
-	cmd := exec.Command(d.program, "serve", "--config", d.config)
+	cmd := exec.Command(d.command[0], slices.Concat(d.command[1:], []string{"serve", "--config", d.config})...)
 	cmd.Stderr = said
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}

@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"custom-vault/lab/scenario/site"
-	"custom-vault/lab/scenario/torture/broken"
 	"custom-vault/lab/testbed/pause"
 	"custom-vault/lab/testbed/scratch"
 	"custom-vault/lab/wazuh/manager"
@@ -38,7 +37,7 @@ type Options struct {
 	Rate float64
 	// SeenWithin is publish.seen_within of the daemon's configuration.
 	SeenWithin time.Duration
-	// Break names a way of package broken in which the product is built first; empty for the product itself.
+	// Break names a way in which test/brokenserve runs in place of the daemon; empty for the product itself.
 	Break      string
 	Repository string
 	Dir        string // kept after a run that failed
@@ -110,13 +109,6 @@ func (r *run) tell(format string, args ...any) {
 
 func (r *run) set(ctx context.Context) (err error) {
 	bin := filepath.Join(r.o.Repository, "build", "bin")
-	if r.o.Break != "" {
-		r.tell("building the product broken: %s", r.o.Break)
-		// "_": the folder lies in the product's module, and is none of its packages.
-		if bin, err = broken.Build(ctx, r.o.Repository, r.o.Break, filepath.Join(r.o.Dir, "_broken")); err != nil {
-			return err
-		}
-	}
 	r.site, err = site.Start(ctx, site.Config{
 		Dir: r.o.Dir, Repository: r.o.Repository, Bin: bin,
 		AgentPoll: 100 * time.Millisecond, Installed: r.mount,
@@ -140,7 +132,13 @@ func (r *run) set(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	r.daemon = &daemon{program: r.site.Enrich(), config: config, log: log, bus: r.bus}
+	r.daemon = &daemon{command: []string{r.site.Enrich()}, config: config, log: log, bus: r.bus}
+	if r.o.Break != "" {
+		r.tell("building the daemon broken: %s", r.o.Break)
+		if r.daemon.command, err = buildBroken(ctx, r.o.Repository, r.o.Break, r.site.Path("brokenserve")); err != nil {
+			return err
+		}
+	}
 	r.killer = &killer{daemon: r.daemon, bus: r.bus, rand: r.random(2), total: r.o.Kills, time: r.o.Time, counts: make(map[string]int)}
 	if o := r.o; o.Full {
 		r.killer.each = leastOfStage

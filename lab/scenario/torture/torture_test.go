@@ -48,6 +48,24 @@ func TestNothingIsLostAndNothingIsDoneTwice(t *testing.T) {
 	}
 }
 
+// A torture that passes proves something only if it can fail.
+func TestSlowABrokenProductIsCaught(t *testing.T) {
+	t.Parallel()
+	lost := func(r Report) bool { return r.Seen < r.Alerts }
+	for way, caught := range map[string]func(Report) bool{
+		"dedupe": func(r Report) bool { return r.Repeats > sum(r.Kills) }, "bookmark": lost, "torn": lost,
+	} {
+		t.Run(way, func(t *testing.T) {
+			t.Parallel()
+			o := short(t, 1)
+			o.Break, o.Hooks, o.Out = way, 16, io.Discard
+			if report, err := Run(t.Context(), o); err != nil || !caught(report) {
+				t.Errorf("problems: %q, %v", report.Problems(), err)
+			}
+		})
+	}
+}
+
 // A killed run leaves its small disks mounted.
 func TestANewRunClearsWhatAKilledOneLeft(t *testing.T) {
 	t.Parallel()

@@ -88,7 +88,7 @@ func fillByKind(v reflect.Value, n uint64, part func(v reflect.Value, suffix str
 
 func readFilled(text []byte) (Grounds, error) { return Read(text, alert.Key{}, identity.Identity{}) }
 
-// If this fails, name the new field in fields.go.
+// If this fails, the new field has no JSON form: add it to document.
 func TestEachFieldIsReadAsItWasWritten(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -104,17 +104,24 @@ func TestEachFieldIsReadAsItWasWritten(t *testing.T) {
 	})
 }
 
-// The file has what the first release of this form wrote for the seeds from 0 on. It never changes. If this fails, a
-// field has changed its place in fields.go, or a new one is missing in later.
-func TestFieldsKeepTheirPlaces(t *testing.T) {
-	t.Parallel()
+// binaryFixture is what the first build with formBinary wrote for the seeds from 0 on. It never changes.
+func binaryFixture(t testing.TB) (texts [][]byte) {
+	t.Helper()
 	file, err := os.ReadFile("testdata/form-2")
-	lines := strings.Fields(string(file))
-	if len(lines) == 0 {
+	for line := range strings.FieldsSeq(string(file)) {
+		text, _ := base64.StdEncoding.DecodeString(line)
+		texts = append(texts, text)
+	}
+	if len(texts) == 0 {
 		t.Fatal("no lines: ", err)
 	}
-	for seed, line := range lines {
-		text, _ := base64.StdEncoding.DecodeString(line)
+	return texts
+}
+
+// If this fails, binary.go was changed, or a new field is missing in later.
+func TestTheBinaryFormIsRead(t *testing.T) {
+	t.Parallel()
+	for seed, text := range binaryFixture(t) {
 		got, err := readFilled(text)
 		if d := difference(filled(uint64(seed), slices.Concat(notFilled, later)), got); d != "" || err != nil {
 			t.Errorf("seed %d: %v, -written +read:\n%s", seed, err, d)
@@ -122,39 +129,17 @@ func TestFieldsKeepTheirPlaces(t *testing.T) {
 	}
 }
 
-func TestAListMayGrowAtItsEnd(t *testing.T) {
-	t.Parallel()
-	text, yes, number, last := "a", true, 7, "last"
-	var earlier codec
-	earlier.texts(&text)
-	earlier.flags(&yes)
-	numbers(&earlier, &number)
-	earlier.texts(&last)
-
-	var got, want struct {
-		texts   [3]string
-		flags   [2]bool
-		numbers [2]int
-	}
-	want.texts, want.flags, want.numbers = [3]string{"a", "", "last"}, [2]bool{true}, [2]int{7}
-	now := codec{reading: true, text: earlier.text}
-	now.texts(&got.texts[0], &got.texts[1])
-	now.flags(&got.flags[0], &got.flags[1])
-	numbers(&now, &got.numbers[0], &got.numbers[1])
-	if now.texts(&got.texts[2]); got != want || now.err != nil {
-		t.Errorf("%+v, %v", got, now.err)
-	}
-}
-
 // FuzzRead holds that damaged fields give an error, or grounds that can be written and read again.
 func FuzzRead(f *testing.F) {
-	for seed := range uint64(3) {
-		g, c := filled(seed, notFilled), new(codec)
-		c.grounds(&g.Input, &g.Rules, new(*past))
-		f.Add(c.text)
+	for _, text := range binaryFixture(f) {
+		fields, err := s2.Decode(nil, text[1:])
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(fields)
 	}
 	f.Fuzz(func(t *testing.T, fields []byte) {
-		first, err := readFilled(append([]byte{formFields}, s2.Encode(nil, fields)...))
+		first, err := readFilled(append([]byte{formBinary}, s2.Encode(nil, fields)...))
 		if err != nil {
 			return
 		}

@@ -1,0 +1,171 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/wazuh/follow"
+)
+
+// Names of the sources on a manager.
+const (
+	Alerts  = string(follow.Alerts)  // the manager's alerts.json
+	Journal = string(follow.Journal) // what the hook writes
+)
+
+// GapReasons lists the values of Gap.Reason, for metrics that begin at zero.
+func GapReasons() []follow.Reason { return follow.Reasons() }
+
+// Files makes the sources that read the manager's files. It outlives a configuration, because it knows when each source
+// was last caught up: what waits in a file over a reload has waited for the daemon, and is not stale. The zero value is
+// ready to use.
+type Files struct {
+	caughtUp sync.Map // name → time.Time
+}
+
+// Config says where the files are. Both functions are called from Open and Next, and must be set.
+type Config struct {
+	AlertsFile, JournalDir string
+	// Committed returns a source's stored cursor. Hours of the journal before it are deleted.
+	Committed func(ctx context.Context, source string) (Cursor, error)
+	// OnStatus is told why a source cannot be read, and nil when it can again.
+	OnStatus func(source string, err error)
+	Report   report.Func
+}
+
+// Sources returns alerts.json, which is complete, and then the journal, which is quicker. Their cursors are the stored
+// form of follow.Bookmark.
+func (f *Files) Sources(cfg Config) []Source {
+	return []Source{
+		&file{Files: f, cfg: cfg, name: Alerts, path: cfg.AlertsFile, open: follow.OpenAlerts, unread: follow.UnreadAlerts},
+		&file{Files: f, cfg: cfg, name: Journal, path: cfg.JournalDir, open: follow.OpenJournal, unread: follow.UnreadJournal},
+	}
+}
+
+// file is a follow.Follower as a Source.
+type file struct {
+	*Files
+	cfg        Config
+	name, path string
+	open       func(path string, from follow.Bookmark, opt follow.Options) (*follow.Follower, error)
+	unread     func(path string, from follow.Bookmark) (int64, error)
+
+	follower *follow.Follower
+	last     Cursor // that Next has returned
+	pruned   time.Time
+}
+
+func (f *file) Name() string { return f.name }
+
+func (f *file) bookmark(cursor Cursor) (follow.Bookmark, error) {
+	if cursor == "" {
+		return follow.Bookmark{}, nil
+	}
+	bookmark, err := follow.ParseBookmark(string(cursor))
+	if err != nil {
+		return follow.Bookmark{}, fmt.Errorf("bookmark of %s in the store: %w", f.name, err)
+	}
+	return bookmark, nil
+}
+
+// IsCursor reports whether text is a cursor of the named file source.
+func IsCursor(source, text string) bool {
+	bookmark, err := follow.ParseBookmark(text)
+	return err == nil && string(bookmark.Source) == source
+}
+
+// Open leaves the past to alerts.json: the journal has nothing that alerts.json lacks.
+func (f *file) Open(from Start) (Cursor, error) {
+	bookmark, err := f.bookmark(from.Cursor)
+	if err != nil {
+		return "", err
+	}
+	options := follow.Options{Keep: alert.MayConcern, MaxLine: alert.MaxLine, Quiet: time.Second, Report: f.cfg.Report, OnStatus: f.cfg.OnStatus}
+	if at, ok := f.caughtUp.Load(f.name); ok {
+		options.CaughtUp = at.(time.Time)
+	}
+	if f.name == Alerts {
+		options.Since = from.Since
+	} else {
+		options.NotBefore = from.Reset
+	}
+	if f.follower, err = f.open(f.path, bookmark, options); err != nil {
+		return "", err
+	}
+	f.last = ""
+	if at := f.follower.Position(); !at.IsZero() {
+		return Cursor(at.String()), nil
+	}
+	return "", nil
+}
+
+func (f *file) Next(ctx context.Context) (Batch, error) {
+	if f.name == Journal {
+		f.prune(ctx)
+	}
+	got, err := f.follower.Next(ctx, follow.Limits{Lines: MaxLines, Bytes: MaxBytes})
+	if err != nil {
+		return Batch{}, err
+	}
+	var lines []Line
+	var gaps []Gap
+	for _, item := range got.Items {
+		if gap := item.Gap; gap != nil {
+			lost := event.Gap{Source: f.name, File: gap.File, Reason: string(gap.Reason), Bytes: gap.Bytes}
+			gaps = append(gaps, Gap{Gap: lost, Offset: gap.Offset, Behind: Cursor(item.After.String())})
+		} else {
+			lines = append(lines, Line{File: item.File, Offset: item.Offset, Text: item.Text})
+		}
+	}
+	batch := Parse(f.name, lines...)
+	batch.Gaps, batch.Since, batch.Until = gaps, got.Since, got.Until
+	if cursor := Cursor(got.After.String()); cursor != f.last || len(got.Items) > 0 {
+		batch.Cursor, f.last = cursor, cursor
+	}
+	return batch, nil
+}
+
+func (f *file) Lag(behind Cursor) (int64, error) {
+	bookmark, err := f.bookmark(behind)
+	if err != nil {
+		return 0, err
+	}
+	return f.unread(f.path, bookmark)
+}
+
+func (f *file) Close() error {
+	f.caughtUp.Store(f.name, f.follower.CaughtUp())
+	return f.follower.Close()
+}
+
+// pruneEvery is how often old hours of the journal are looked for.
+const pruneEvery = 10 * time.Minute
+
+// prune deletes the hours of the journal that were read and committed.
+func (f *file) prune(ctx context.Context) {
+	if time.Since(f.pruned) < pruneEvery {
+		return
+	}
+	f.pruned = time.Now()
+	cursor, err := f.cfg.Committed(ctx, f.name)
+	if err != nil {
+		return // the pipeline reports a store that fails
+	}
+	committed, err := f.bookmark(cursor)
+	if err != nil || committed.IsZero() {
+		return
+	}
+	removed, err := f.follower.Prune(committed)
+	entry := report.Entry{Text: "follow: old hours of the journal deleted", Fields: report.Fields{"files": removed}, Err: err}
+	if err != nil {
+		entry.Level, entry.Text = report.Warning, "follow: some old files of the journal could not be deleted"
+	}
+	if err != nil || len(removed) > 0 {
+		f.cfg.Report(entry)
+	}
+}
