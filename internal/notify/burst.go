@@ -3,8 +3,6 @@ package notify
 import (
 	"maps"
 	"time"
-
-	"custom-vault/internal/notify/notice"
 )
 
 // gatherFor is how long events that only repeat a message are gathered, before one message counts them.
@@ -15,12 +13,12 @@ const gatherFor = 30 * time.Second
 type bursts map[string]burst
 
 type burst struct {
-	first notice.Item
+	first Item
 	sent  time.Time
 }
 
 // note remembers a message that has arrived.
-func (b bursts) note(n notice.Notice, now time.Time) {
+func (b bursts) note(n Notice, now time.Time) {
 	maps.DeleteFunc(b, func(_ string, old burst) bool { return now.Sub(old.sent) >= gatherFor })
 	if n[0].AboutAlerts() {
 		b[n[0].Incident] = burst{n[0], now}
@@ -29,7 +27,7 @@ func (b bursts) note(n notice.Notice, now time.Time) {
 
 // gathers reports whether a notice may wait for more of its kind. It may not if later notices of its incident would
 // overtake it.
-func (b bursts) gathers(n notice.Notice, later []notice.Notice, now time.Time) bool {
+func (b bursts) gathers(n Notice, later []Notice, now time.Time) bool {
 	for _, other := range later {
 		if other.Thread() == n.Thread() {
 			return false

@@ -8,8 +8,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-
-	"custom-vault/internal/notify/notice"
 )
 
 // slackErrors say what an error of chat.postMessage means
@@ -25,9 +23,9 @@ var slackErrors = map[string]Outcome{
 
 // sendSlack posts to a channel, where one is named: later messages about the same incident become replies. An incoming
 // webhook does not say where its message is.
-func (d *Destination) sendSlack(ctx context.Context, n notice.Notice, thread string) (answer, string, *Failure) {
-	message, err := notice.Slack(n, notice.Place{Channel: d.cfg.Channel, Thread: thread})
-	a, f := d.ask(ctx, "Bearer", notice.Request{Message: message}, err)
+func (d *Destination) sendSlack(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
+	message, err := Slack(n, Place{Channel: d.cfg.Channel, Thread: thread})
+	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
 	var says struct {
 		OK    bool   `json:"ok"`
 		Error string `json:"error"`
@@ -49,9 +47,9 @@ func (d *Destination) sendSlack(ctx context.Context, n notice.Notice, thread str
 }
 
 // sendMattermost does the same with a post (https://developers.mattermost.com/api-documentation).
-func (d *Destination) sendMattermost(ctx context.Context, n notice.Notice, thread string) (answer, string, *Failure) {
-	message, err := notice.Mattermost(n, notice.Place{Channel: d.cfg.Channel, Thread: thread})
-	a, f := d.ask(ctx, "Bearer", notice.Request{Message: message}, err)
+func (d *Destination) sendMattermost(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
+	message, err := Mattermost(n, Place{Channel: d.cfg.Channel, Thread: thread})
+	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
 	if f != nil || d.cfg.Channel == "" || thread != "" {
 		return a, thread, cmp.Or(f, saysOK(a))
 	}
@@ -79,9 +77,9 @@ func saysOK(a answer) *Failure {
 var teamsError = regexp.MustCompile(`(?i)returned HTTP error (\d{3})`)
 
 // sendTeams hands a card to a workflow, which does not say where it has put it.
-func (d *Destination) sendTeams(ctx context.Context, n notice.Notice, _ string) (answer, string, *Failure) {
-	message, err := notice.Teams(n)
-	a, f := d.ask(ctx, "Bearer", notice.Request{Message: message}, err)
+func (d *Destination) sendTeams(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+	message, err := Teams(n)
+	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
 	if said := teamsError.FindSubmatch(a.body); f == nil && said != nil {
 		status, _ := strconv.Atoi(string(said[1]))
 		if f = answered(status, ", as "+a.said+" says"); f == nil {

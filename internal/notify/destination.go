@@ -12,7 +12,6 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/notify/notice"
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/platform/report"
 )
@@ -29,7 +28,7 @@ type Destination struct {
 	cfg      config.Notify
 	kind     kind
 	web      *web
-	template *notice.Template // nil: the kind has a form of its own
+	template *Template // nil: the kind has a form of its own
 	threads  Threads
 	bursts   bursts
 	report   report.Func
@@ -121,10 +120,10 @@ func (d *Destination) Close() error {
 // Bundle implements publish.Bundler.
 func (d *Destination) Bundle(rows []event.Row) []publish.Bundle {
 	var bundles []publish.Bundle
-	var all []notice.Item
+	var all []Item
 	byID := make(map[string]event.Row)
 	for _, row := range rows {
-		item, err := notice.Of(row)
+		item, err := Of(row)
 		if err != nil {
 			never := &event.LossError{Loss: event.LossBody, Err: err}
 			bundles = append(bundles, publish.Bundle{Rows: []event.Row{row}, Send: func(context.Context) error { return never }})
@@ -146,7 +145,7 @@ func (d *Destination) Bundle(rows []event.Row) []publish.Bundle {
 	return bundles
 }
 
-func (d *Destination) send(ctx context.Context, n notice.Notice) error {
+func (d *Destination) send(ctx context.Context, n Notice) error {
 	began := time.Now()
 	_, failure := d.sendInThread(ctx, n)
 	if failure != nil && ctx.Err() != nil {
@@ -171,12 +170,12 @@ func (d *Destination) Try(ctx context.Context, sample event.Event) (Answer, erro
 	if err != nil {
 		return Answer{}, err
 	}
-	item, err := notice.Of(event.Row{EventID: sample.ID, Body: body, Created: time.Now()})
+	item, err := Of(event.Row{EventID: sample.ID, Body: body, Created: time.Now()})
 	if err != nil {
 		return Answer{}, err
 	}
 	began := time.Now()
-	text, failure := d.sendInThread(ctx, notice.Notice{item})
+	text, failure := d.sendInThread(ctx, Notice{item})
 	answer := Answer{Delivered, text, time.Since(began)}
 	if failure != nil {
 		answer.Outcome, answer.Text = failure.Outcome, failure.Text

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"time"
 
-	"custom-vault/internal/notify/notice"
 	"custom-vault/internal/platform/secret"
 )
 
@@ -15,7 +14,7 @@ type kind struct {
 	together  bool // one message tells of several events of an incident
 	// send sends a notice. thread is what an earlier message about the same incident has left, and left that of this
 	// one, if it is to be kept.
-	send func(d *Destination, ctx context.Context, n notice.Notice, thread string) (a answer, left string, f *Failure)
+	send func(d *Destination, ctx context.Context, n Notice, thread string) (a answer, left string, f *Failure)
 }
 
 var kinds = map[string]kind{
@@ -32,11 +31,11 @@ var kinds = map[string]kind{
 }
 
 // notices are the messages that tell of events.
-func (k kind) notices(items []notice.Item) []notice.Notice {
+func (k kind) notices(items []Item) []Notice {
 	if k.together {
-		return notice.Together(items)
+		return Together(items)
 	}
-	single := make([]notice.Notice, len(items))
+	single := make([]Notice, len(items))
 	for i := range items {
 		single[i] = items[i : i+1]
 	}
@@ -45,7 +44,7 @@ func (k kind) notices(items []notice.Item) []notice.Notice {
 
 // sendInThread sends a notice, and returns what the destination says. If the store does not know where the incident's
 // earlier messages are, or cannot keep it, people are told all the same: in a new place.
-func (d *Destination) sendInThread(ctx context.Context, n notice.Notice) (string, *Failure) {
+func (d *Destination) sendInThread(ctx context.Context, n Notice) (string, *Failure) {
 	incident, thread := n[0].Incident, ""
 	if incident != "" {
 		thread, _ = d.threads.Thread(ctx, incident)
@@ -81,7 +80,7 @@ func (d *Destination) token() (string, *Failure) {
 }
 
 // ask sends a request with the token. err is why it could not be written.
-func (d *Destination) ask(ctx context.Context, scheme string, request notice.Request, err error) (answer, *Failure) {
+func (d *Destination) ask(ctx context.Context, scheme string, request Request, err error) (answer, *Failure) {
 	if err != nil {
 		return answer{}, failure(Rejected, "the message cannot be written: %v", err)
 	}

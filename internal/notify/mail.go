@@ -15,13 +15,11 @@ import (
 	"time"
 
 	"github.com/wneessen/go-mail"
-
-	"custom-vault/internal/notify/notice"
 )
 
 // sendMail sends a letter. Those about one incident are one conversation: they name the first one.
-func (d *Destination) sendMail(ctx context.Context, n notice.Notice, thread string) (answer, string, *Failure) {
-	letter, taken := notice.Mail(n, thread != ""), answer{said: "the mail server has taken the message"}
+func (d *Destination) sendMail(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
+	letter, taken := Mail(n, thread != ""), answer{said: "the mail server has taken the message"}
 	f := d.mailTo(ctx, letter, d.cfg.To...)
 	if f == nil || f.Outcome != NotFound || len(d.cfg.To) == 1 {
 		return taken, known, f
@@ -50,7 +48,7 @@ func (d *Destination) sendMail(ctx context.Context, n notice.Notice, thread stri
 }
 
 // mailTo is one session with the mail server. The deadline covers all of it: the library has none for the greeting.
-func (d *Destination) mailTo(ctx context.Context, letter notice.Letter, to ...string) *Failure {
+func (d *Destination) mailTo(ctx context.Context, letter Letter, to ...string) *Failure {
 	ctx, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
 	defer cancel()
 	client, f := d.mailClient(ctx)

@@ -11,7 +11,6 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/notify/notice"
 )
 
 // fixture is an answer as the documentation of a service shows it.
@@ -209,7 +208,7 @@ func TestABurstIsGathered(t *testing.T) {
 			t.Errorf("%s waits", name)
 		}
 	}
-	if first := d.bursts["inc-1"]; d.bursts.gathers(notice.Notice{first.first}, nil, first.sent.Add(gatherFor)) {
+	if first := d.bursts["inc-1"]; d.bursts.gathers(Notice{first.first}, nil, first.sent.Add(gatherFor)) {
 		t.Error("a burst waits for ever")
 	}
 }

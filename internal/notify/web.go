@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/notify/notice"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
@@ -114,7 +113,7 @@ type answer struct {
 
 // outgoing is a request to a destination.
 type outgoing struct {
-	notice.Request
+	Request
 	header http.Header
 	secret string // a key that is in no header, and that an answer may repeat
 }

@@ -4,15 +4,14 @@ import (
 	"context"
 	"time"
 
-	"custom-vault/internal/notify/notice"
 	"custom-vault/internal/platform/secret"
 )
 
 // sendWebhook sends an event, signed: as a CloudEvent, or in the schema of OCSF.
-func (d *Destination) sendWebhook(ctx context.Context, n notice.Notice, _ string) (answer, string, *Failure) {
-	write := notice.CloudEvent
+func (d *Destination) sendWebhook(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+	write := CloudEvent
 	if d.cfg.Kind == "ocsf" {
-		write = notice.OCSF
+		write = OCSF
 	}
 	message, err := write(n[0])
 	if err != nil {
@@ -23,7 +22,7 @@ func (d *Destination) sendWebhook(ctx context.Context, n notice.Notice, _ string
 }
 
 // signed sends a message with an idempotency key, the token and a signature by each key.
-func (d *Destination) signed(ctx context.Context, id string, message notice.Message) (answer, *Failure) {
+func (d *Destination) signed(ctx context.Context, id string, message Message) (answer, *Failure) {
 	header, f := d.header("Bearer")
 	if f != nil {
 		return answer{}, f
@@ -39,5 +38,5 @@ func (d *Destination) signed(ctx context.Context, id string, message notice.Mess
 	}
 	header.Set("Idempotency-Key", id)
 	sign(header, keys, id, time.Now(), message.Body)
-	return d.web.post(ctx, outgoing{Request: notice.Request{Message: message}, header: header, secret: string(hidden)})
+	return d.web.post(ctx, outgoing{Request: Request{Message: message}, header: header, secret: string(hidden)})
 }

@@ -1,7 +1,4 @@
-// Package notice says what people and other systems are told of events, in the form that each service wants. It is
-// pure. It must never send anything, nor hold a secret; and nothing that a stranger wrote may change the form of a
-// message, call anybody, or become a link.
-package notice
+package notify
 
 import (
 	"encoding/json"

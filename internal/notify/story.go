@@ -1,4 +1,4 @@
-package notice
+package notify
 
 import (
 	"fmt"
@@ -15,10 +15,10 @@ import (
 type step int
 
 const (
-	calls    step = iota // a person has to look or to act
-	goesOn               // a response does what it should
-	answered             // people have approved or denied, so they know of the incident
-	over                 // somebody has closed the incident
+	calls        step = iota // a person has to look or to act
+	goesOn                   // a response does what it should
+	acknowledged             // people have approved or denied, so they know of the incident
+	over                     // somebody has closed the incident
 )
 
 // troubleLevel is the level of a response that a person has to finish.
@@ -31,7 +31,7 @@ func stepOf(e event.Event) step {
 	case e.Kind == event.KindResponse && e.WazuhLevel() < troubleLevel:
 		return goesOn
 	case e.Approval != nil && (e.Approval.State == event.ApprovalApproved || e.Approval.State == event.ApprovalDenied):
-		return answered
+		return acknowledged
 	}
 	return calls
 }

@@ -1,4 +1,4 @@
-package notice
+package notify
 
 import (
 	"encoding/json"

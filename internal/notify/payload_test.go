@@ -1,4 +1,4 @@
-package notice
+package notify
 
 import (
 	"bytes"
@@ -109,7 +109,7 @@ func messages(t *testing.T, n Notice) map[string][]byte {
 // pageTemplate is the one that the documentation shows.
 func pageTemplate(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/notify.md")
+	page, err := os.ReadFile("../../docs/notify.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +133,7 @@ func TestThePagesShowTheMessages(t *testing.T) {
 	t.Parallel()
 	for kind, body := range messages(t, told(t, bob())) {
 		sample := indented(t, body)
-		page := "../../../docs/notify.md"
+		page := "../../docs/notify.md"
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

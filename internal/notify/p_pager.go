@@ -1,4 +1,4 @@
-package notice
+package notify
 
 import (
 	"encoding/json"
@@ -50,7 +50,7 @@ func PagerDuty(n Notice, key string) (Message, error) {
 	s, e := n.story(), n[0]
 	m := pagerDuty{RoutingKey: key, DedupKey: n.Thread()}
 	switch s.step {
-	case answered:
+	case acknowledged:
 		m.Action = "acknowledge"
 	case over:
 		m.Action = "resolve"
@@ -111,7 +111,7 @@ func Opsgenie(n Notice, known bool) ([]Request, error) {
 		}
 	}
 	m, err := jsonMessage(map[string]string{"source": source, "note": text})
-	action := map[step]string{calls: "notes", goesOn: "notes", answered: "acknowledge", over: "close"}[s.step]
+	action := map[step]string{calls: "notes", goesOn: "notes", acknowledged: "acknowledge", over: "close"}[s.step]
 	return append(requests, Request{m, "/" + n.Thread() + "/" + action + "?identifierType=alias"}), err
 }
 

@@ -1,4 +1,4 @@
-package notice
+package notify
 
 import (
 	"fmt"
@@ -22,7 +22,7 @@ type attribute struct {
 // attributes reads the table, by class and path.
 func attributes(t *testing.T) map[string]attribute {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/notify.md")
+	page, err := os.ReadFile("../../docs/notify.md")
 	if err != nil {
 		t.Fatal(err)
 	}
