@@ -75,7 +75,7 @@ func (c *checker) https(path, value string) {
 	switch {
 	case err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil || u.RawQuery+u.Fragment != "" || (u.Path != "" && u.Path != "/"):
 		c.fail(path, "%q is not an address such as https://host:8200; plain http is never used", value)
-	case u.Port() != "" && !isPort(u.Port()):
+	case u.Port() != "" && !IsPort(u.Port()):
 		c.fail(path, "%q is not a port: they go from 1 to 65535", u.Port())
 	}
 }

@@ -86,7 +86,7 @@ func ReadGuarded(what, path string) ([]byte, error) {
 // told at once, and so is what look finds. An empty document is the default.
 func parse(text []byte, inspect func(Config) []Problem) (Config, error) {
 	cfg := Default()
-	document, err := strictyaml.Read(text, &cfg, "yaml")
+	document, err := strictyaml.ReadExtra(text, &cfg, extraKeys(), "yaml")
 	if document == nil { // it is no YAML
 		return cfg, err
 	}

@@ -1,10 +1,8 @@
 package config
 
 import (
-	"errors"
 	"fmt"
 	"maps"
-	"net/mail"
 	"net/url"
 	"slices"
 	"time"
@@ -12,23 +10,18 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // Notify is one destination of events besides Wazuh: a person's chat or pager, or another system.
 type Notify struct {
 	Name string `yaml:"name" doc:"Name of the destination, as commands, metrics and the log show it." required:"true"`
-	Kind string `yaml:"kind" doc:"webhook, ocsf, slack, mattermost, teams, pagerduty, opsgenie, thehive, mail or template: docs/notify.md describes each." required:"true"`
+	Kind string `yaml:"kind" doc:"One of {kinds}: docs/notify.md describes each." required:"true"`
 	URL  string `yaml:"url" doc:"The address that messages are sent to, such as https://siem.example.com/vault. Use url_file if whoever knows the address may write there. Slack with a channel, PagerDuty and Opsgenie have one by default."`
 
 	URLFile string `yaml:"url_file" doc:"File with the address, mode 0400 or 0600. It is read again for each message."`
 
-	Channel string `yaml:"channel" doc:"Id of the channel, for slack and mattermost. With it and a token, messages about one incident are one thread."`
-
-	From string   `yaml:"from" doc:"For mail: the address that mails come from."`
-	To   []string `yaml:"to" doc:"For mail: the addresses that they go to."`
-	User string   `yaml:"user" doc:"For mail: the user at the mail server, with the password in token_file. Empty: the server wants none."`
-
-	TemplateFile string `yaml:"template_file" doc:"For template: the file with the message."`
+	Own strictyaml.Extra `yaml:"-"` // the keys that its kind adds: see Text and List
 
 	TokenFile    string   `yaml:"token_file" doc:"File with the token, key or password that the destination wants, mode 0400 or 0600."`
 	SignKeyFiles []string `yaml:"sign_key_files" doc:"Files with the keys that sign each request, mode 0400 or 0600. Two while you replace a key: the receiver accepts either signature."`
@@ -53,34 +46,10 @@ type Notify struct {
 // NotifyLevel is the least level of events for a destination that names none. Wazuh sends mail from the same one on.
 const NotifyLevel = 12
 
-// notifyKinds are the kinds of destinations: where each is, if the configuration does not say, and which keys it needs
-// and takes besides those of every destination.
-var notifyKinds = map[string]struct {
-	url          string
-	needs, takes []string
-}{
-	"webhook":    {takes: []string{"token_file", "sign_key_files"}},
-	"ocsf":       {takes: []string{"token_file", "sign_key_files"}},
-	"slack":      {takes: []string{"token_file", "channel"}},
-	"mattermost": {takes: []string{"token_file", "channel"}},
-	"teams":      {},
-	"pagerduty":  {url: "https://events.pagerduty.com/v2/enqueue", needs: []string{"token_file"}},
-	"opsgenie":   {url: "https://api.opsgenie.com/v2/alerts", needs: []string{"token_file"}},
-	"thehive":    {needs: []string{"token_file"}},
-	"mail":       {needs: []string{"from", "to"}, takes: []string{"user", "token_file"}},
-	"template":   {needs: []string{"template_file"}, takes: []string{"token_file", "sign_key_files"}},
-}
-
-// slackPost is where Slack takes messages for a channel.
-const slackPost = "https://slack.com/api/chat.postMessage"
-
 // withDefaults fills in what the file leaves out.
 func (n Notify) withDefaults() Notify {
-	if n.URL == "" && n.URLFile == "" {
-		n.URL = notifyKinds[n.Kind].url
-		if n.Kind == "slack" && n.Channel != "" {
-			n.URL = slackPost
-		}
+	if kind := n.kind(); n.URL == "" && n.URLFile == "" && kind.DefaultURL != nil {
+		n.URL = kind.DefaultURL(n)
 	}
 	set(&n.Level, NotifyLevel)
 	set(&n.Timeout, 10*time.Second)
@@ -135,12 +104,17 @@ func (cfg *Config) checkNotify(c *checker) {
 			c.fail(at+".name", "the name %q is taken", n.Name)
 		}
 		names[n.Name] = true
-		c.oneOf(at+".kind", n.Kind, slices.Sorted(maps.Keys(notifyKinds))...)
+		c.oneOf(at+".kind", n.Kind, slices.Sorted(slices.Values(notifyKindNames()))...)
 		n.checkKeys(c, at)
 		n.checkAddress(c, at)
 		n.checkFilter(c, at, cfg.Clusters)
 		files, _ := n.Secrets()
-		maps.Copy(files, map[string]string{"ca_file": n.CAFile, "certificate_file": n.CertificateFile, "key_file": n.KeyFile, "template_file": n.TemplateFile})
+		maps.Copy(files, map[string]string{"ca_file": n.CAFile, "certificate_file": n.CertificateFile, "key_file": n.KeyFile})
+		for _, key := range notifyKeys() {
+			if key.Path {
+				files[key.Name] = n.Text(key.Name)
+			}
+		}
 		for _, key := range slices.Sorted(maps.Keys(files)) {
 			if files[key] != "" {
 				c.absolute(at+"."+key, files[key])
@@ -161,58 +135,33 @@ func (cfg *Config) checkNotify(c *checker) {
 
 // checkKeys looks for keys that this kind of destination lacks, or that would do nothing.
 func (n *Notify) checkKeys(c *checker, at string) {
-	kind, known := notifyKinds[n.Kind]
-	if !known {
+	kind := n.kind()
+	if kind.Name == "" {
 		return
 	}
-	for key, there := range map[string]bool{
-		"token_file": n.TokenFile != "", "sign_key_files": len(n.SignKeyFiles) > 0, "channel": n.Channel != "", "from": n.From != "", "to": len(n.To) > 0, "user": n.User != "", "template_file": n.TemplateFile != "",
-	} {
-		switch needs := slices.Contains(kind.needs, key); {
+	set := map[string]bool{"token_file": n.TokenFile != "", "sign_key_files": len(n.SignKeyFiles) > 0}
+	for _, key := range notifyKeys() {
+		set[key.Name] = n.Text(key.Name) != "" || len(n.List(key.Name)) > 0
+	}
+	for key, there := range set {
+		switch needs := slices.Contains(kind.Needs, key); {
 		case needs && !there:
 			c.fail(at+"."+key, "is missing: %s needs it", n.Kind)
-		case there && !needs && !slices.Contains(kind.takes, key):
+		case there && !needs && !slices.Contains(kind.Takes, key):
 			c.fail(at+"."+key, "%s has no use for it", n.Kind)
 		}
 	}
-	if n.Channel != "" && n.TokenFile == "" {
-		c.fail(at+".channel", "needs token_file, too: a webhook has a channel of its own")
+	if kind.Check != nil {
+		kind.Check(*n, func(key, format string, args ...any) { c.fail(at+"."+key, format, args...) })
 	}
-	if n.Kind == "mail" {
-		n.checkMail(c, at)
-	}
-}
-
-// checkMail checks what only mail has.
-func (n *Notify) checkMail(c *checker, at string) {
-	if (n.User == "") != (n.TokenFile == "") {
-		c.fail(at+".user", "user and token_file belong together: the file holds the password")
-	}
-	for i, address := range append([]string{n.From}, n.To...) {
-		if parsed, err := mail.ParseAddress(address); address != "" && (err != nil || parsed.Address != address) {
-			c.fail(at+map[bool]string{true: ".from", false: ".to"}[i == 0], "%q is no mail address such as soc@example.com", address)
-		}
-	}
-	if n.Proxy != "" {
-		c.fail(at+".proxy", "mail has no use for it")
-	}
-}
-
-// checkMailServer says what is wrong with the address of a mail server.
-func checkMailServer(address string) error {
-	u, err := url.Parse(address)
-	if err != nil || u.Scheme != "smtp" && u.Scheme != "smtps" || u.Hostname() == "" || u.User != nil || u.Path != "" || u.Port() != "" && !isPort(u.Port()) {
-		return errors.New("is not an address such as smtps://mail.example.com, or smtp://mail.example.com:587, which both use TLS")
-	}
-	return nil
 }
 
 func (n *Notify) checkAddress(c *checker, at string) {
-	switch {
-	case n.Kind == "mail" && n.URLFile != "":
-		c.fail(at+".url_file", "mail has no use for it: write url")
-	case n.Kind == "mail" && n.URL != "":
-		if err := checkMailServer(n.URL); err != nil {
+	switch own := n.kind().CheckURL; {
+	case own != nil && n.URLFile != "":
+		c.fail(at+".url_file", "%s has no use for it: write url", n.Kind)
+	case own != nil && n.URL != "":
+		if err := own(n.URL); err != nil {
 			c.fail(at+".url", "%v", err)
 		}
 	case n.URL != "" && n.URLFile != "":
@@ -242,7 +191,7 @@ func CheckURL(address string) error {
 		return fmt.Errorf("does not begin with https://: plain http is never used")
 	case u.User != nil:
 		return fmt.Errorf("holds a user: write what the receiver wants into token_file")
-	case u.Port() != "" && !isPort(u.Port()):
+	case u.Port() != "" && !IsPort(u.Port()):
 		return fmt.Errorf("holds a port that is none: they go from 1 to 65535")
 	}
 	return nil

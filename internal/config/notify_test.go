@@ -48,7 +48,7 @@ func TestADestinationHasWhatItNeeds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if to := cfg.Destinations()[0]; to.URL != slackPost || to.Level != NotifyLevel || to.Keep != 24*time.Hour || to.Timeout != 10*time.Second {
+	if to := cfg.Destinations()[0]; to.URL != "https://slack.com/api/chat.postMessage" || to.Level != NotifyLevel || to.Keep != 24*time.Hour || to.Timeout != 10*time.Second {
 		t.Errorf("%+v", to)
 	}
 }

@@ -84,13 +84,14 @@ func checkLoopback(address string) error {
 	if ip := net.ParseIP(host); ip == nil || !ip.IsLoopback() {
 		return fmt.Errorf("%q is not a loopback address, such as 127.0.0.1 or [::1]: metrics are not for the network", host)
 	}
-	if !isPort(port) {
+	if !IsPort(port) {
 		return fmt.Errorf("%q is not a port: they go from 1 to 65535", port)
 	}
 	return nil
 }
 
-func isPort(text string) bool {
+// IsPort reports whether a text is a number from 1 to 65535.
+func IsPort(text string) bool {
 	n, err := strconv.ParseUint(text, 10, 16)
 	return err == nil && n != 0
 }

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"strings"
 	"time"
+
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // Key is one documented key of the configuration.
@@ -27,6 +29,9 @@ func keysOf(prefix string, t reflect.Type, defaults reflect.Value) []Key {
 	var keys []Key
 	for i := range t.NumField() {
 		field := t.Field(i)
+		if field.Type == reflect.TypeFor[strictyaml.Extra]() {
+			keys = append(keys, kindKeys(prefix)...)
+		}
 		if field.Tag.Get("yaml") == "-" {
 			continue
 		}
@@ -34,7 +39,7 @@ func keysOf(prefix string, t reflect.Type, defaults reflect.Value) []Key {
 			Path:     prefix + field.Tag.Get("yaml"),
 			Type:     typeName(field.Type),
 			Required: field.Tag.Get("required") == "true",
-			Doc:      field.Tag.Get("doc"),
+			Doc:      strings.ReplaceAll(field.Tag.Get("doc"), "{kinds}", strings.Join(notifyKindNames(), ", ")),
 		}
 		value := reflect.Value{}
 		if defaults.IsValid() {
@@ -49,6 +54,18 @@ func keysOf(prefix string, t reflect.Type, defaults reflect.Value) []Key {
 		case field.Type.Kind() == reflect.Slice && field.Type.Elem().Kind() == reflect.Struct && !isText(field.Type.Elem()):
 			keys = append(keys, keysOf(key.Path+"[].", field.Type.Elem(), reflect.Value{})...)
 		}
+	}
+	return keys
+}
+
+// kindKeys are the keys that the kinds of destinations add.
+func kindKeys(prefix string) (keys []Key) {
+	for _, key := range notifyKeys() {
+		of := reflect.TypeFor[string]()
+		if key.List {
+			of = reflect.SliceOf(of)
+		}
+		keys = append(keys, Key{Path: prefix + key.Name, Type: typeName(of), Doc: key.Doc})
 	}
 	return keys
 }

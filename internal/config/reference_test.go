@@ -50,6 +50,12 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 		}
 	}
 	walk("", reflect.TypeFor[Config]())
+	for _, own := range notifyKeys() {
+		if doc := keys["notify[]."+own.Name].Doc; strings.ContainsAny(doc, "|\n") || !strings.HasSuffix(doc, ".") {
+			t.Errorf("notify[].%s: %q is no sentence that fits a table", own.Name, doc)
+		}
+		delete(keys, "notify[]."+own.Name)
+	}
 	for path := range keys {
 		t.Errorf("the reference has %s, which is no key", path)
 	}

@@ -109,12 +109,8 @@ func readAuthorities(cfg config.Config, warn func(string)) (authorities, []confi
 	if len(cfg.Wazuh.API.Addresses) > 0 {
 		cas.api = read("$.wazuh.api.ca_file", cfg.Wazuh.API.CAFile)
 	}
+	found = append(found, notify.CheckFiles(cfg)...)
 	for i, to := range cfg.Notify {
-		if to.TemplateFile != "" {
-			if _, err := notify.ReadTemplate(to.TemplateFile); err != nil {
-				found = append(found, config.Problem{Path: fmt.Sprintf("$.notify[%d].template_file", i), Text: err.Error()})
-			}
-		}
 		if to.CAFile != "" {
 			cas.notify[to.Name] = read(fmt.Sprintf("$.notify[%d].ca_file", i), to.CAFile)
 		}

@@ -1,6 +1,8 @@
-// Package notify takes events to the destinations that the configuration names besides Wazuh. It sends, and judges the
-// answers; what is said stands in package notice. It must never follow a redirect, never go to a link-local address or
-// a metadata service, and never put an address, a key or a token into an error or a report.
+// Package notify takes events to the destinations that the configuration names besides Wazuh. Each kind of destination is one
+// file kind_NAME.go, with its keys, their checks, its payload and its request; kind.go has the table.
+//
+// It must never follow a redirect, never go to a link-local address or a metadata service, and never put an address, a key or a
+// token into an error or a report. Nothing that a stranger wrote may change the form of a message, call anybody, or become a link.
 package notify
 
 import (
@@ -25,13 +27,12 @@ type Attempt struct {
 
 // Destination is a publish.Bundler.
 type Destination struct {
-	cfg      config.Notify
-	kind     kind
-	web      *web
-	template *Template // nil: the kind has a form of its own
-	threads  Threads
-	bursts   bursts
-	report   report.Func
+	cfg     config.Notify
+	kind    kind
+	web     *web
+	threads Threads
+	bursts  bursts
+	report  report.Func
 
 	mu       sync.Mutex
 	paused   pause
@@ -61,13 +62,11 @@ func New(cfg config.Notify, cas []byte, threads Threads, reports report.Func) (*
 	if err != nil {
 		return nil, fmt.Errorf("notify: %s: %w", cfg.Name, err)
 	}
-	d := &Destination{cfg: cfg, kind: kinds[cfg.Kind], web: web, threads: threads, bursts: make(bursts), report: reports}
-	if cfg.TemplateFile != "" {
-		if d.template, err = ReadTemplate(cfg.TemplateFile); err != nil {
-			return nil, fmt.Errorf("notify: %s: template_file: %w", cfg.Name, err)
-		}
+	k, problem := openKind(cfg)
+	if problem != nil {
+		return nil, fmt.Errorf("notify: %s: %w", cfg.Name, problem)
 	}
-	return d, nil
+	return &Destination{cfg: cfg, kind: k, web: web, threads: threads, bursts: make(bursts), report: reports}, nil
 }
 
 // Name is that in the configuration.

@@ -2,32 +2,67 @@ package notify
 
 import (
 	"context"
-	"net/http"
+	"fmt"
 	"time"
 
-	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/config"
 )
 
-// kind is what one kind of destination needs.
+// kinds is the table of the kinds of destinations. A kind is a file kind_NAME.go and a row here: the configuration and its
+// reference, enrich check, enrich notify test and the metrics follow from it.
+var kinds = register(
+	webhookKind(),
+	ocsfKind(),
+	slackKind(),
+	mattermostKind(),
+	teamsKind(),
+	pagerDutyKind(),
+	opsgenieKind(),
+	theHiveKind(),
+	mailKind(),
+	templateKind(),
+)
+
+// kind is one kind of destination: its part of the configuration, and how it sends.
 type kind struct {
+	config.NotifyKind
 	perMinute int  // messages that it bears, if the configuration does not say
 	together  bool // one message tells of several events of an incident
-	// send sends a notice. thread is what an earlier message about the same incident has left, and left that of this
-	// one, if it is to be kept.
-	send func(d *Destination, ctx context.Context, n Notice, thread string) (a answer, left string, f *Failure)
+	send      sendFunc
+	// open stands in place of send in a kind that reads files first. The problem's path is a key of the destination.
+	open func(config.Notify) (sendFunc, *config.Problem)
 }
 
-var kinds = map[string]kind{
-	"webhook":    {perMinute: 120_000, send: (*Destination).sendWebhook},
-	"ocsf":       {perMinute: 120_000, send: (*Destination).sendWebhook},
-	"slack":      {perMinute: 60, together: true, send: (*Destination).sendSlack}, // https://docs.slack.dev/apis/web-api/rate-limits
-	"mattermost": {perMinute: 120, together: true, send: (*Destination).sendMattermost},
-	"teams":      {perMinute: 60, together: true, send: (*Destination).sendTeams},
-	"pagerduty":  {perMinute: 120, together: true, send: (*Destination).sendPagerDuty},
-	"opsgenie":   {perMinute: 120, together: true, send: (*Destination).sendOpsgenie},
-	"thehive":    {perMinute: 120, together: true, send: (*Destination).sendTheHive},
-	"mail":       {perMinute: 30, together: true, send: (*Destination).sendMail},
-	"template":   {perMinute: 600, together: true, send: (*Destination).sendTemplate},
+// sendFunc sends a notice. thread is what an earlier message about the same incident has left, and left that of this one, if it
+// is to be kept.
+type sendFunc func(d *Destination, ctx context.Context, n Notice, thread string) (a answer, left string, f *Failure)
+
+// register tells package config of the kinds, as a driver tells database/sql: config lies below notify, and cannot import it.
+func register(rows ...kind) map[string]kind {
+	byName := make(map[string]kind)
+	for _, row := range rows {
+		byName[row.Name] = row
+		config.RegisterNotifyKind(row.NotifyKind)
+	}
+	return byName
+}
+
+// openKind gives a destination's kind, ready to send.
+func openKind(to config.Notify) (k kind, problem *config.Problem) {
+	if k = kinds[to.Kind]; k.open != nil {
+		k.send, problem = k.open(to)
+	}
+	return k, problem
+}
+
+// CheckFiles tries the files that only a destination's kind understands, such as templates.
+func CheckFiles(cfg config.Config) (found []config.Problem) {
+	for i, to := range cfg.Notify {
+		if _, p := openKind(to); p != nil {
+			found = append(found, config.Problem{Path: fmt.Sprintf("$.notify[%d].%s", i, p.Path), Text: p.Text})
+		}
+	}
+	return found
 }
 
 // notices are the messages that tell of events.
@@ -57,36 +92,4 @@ func (d *Destination) sendInThread(ctx context.Context, n Notice) (string, *Fail
 		_ = d.threads.KeepThread(ctx, incident, left, time.Now())
 	}
 	return a.said, f
-}
-
-// header is that of a request, with the token behind a word such as Bearer. It is read from its file each time, so that
-// a new one needs no reload.
-func (d *Destination) header(scheme string) (http.Header, *Failure) {
-	header := make(http.Header)
-	if d.cfg.TokenFile == "" {
-		return header, nil
-	}
-	token, f := d.token()
-	header.Set("Authorization", scheme+" "+token)
-	return header, f
-}
-
-func (d *Destination) token() (string, *Failure) {
-	token, err := secret.ReadFile(d.cfg.TokenFile)
-	if err != nil {
-		return "", failure(Misconfigured, "%v", err)
-	}
-	return string(token.Reveal()), nil
-}
-
-// ask sends a request with the token. err is why it could not be written.
-func (d *Destination) ask(ctx context.Context, scheme string, request Request, err error) (answer, *Failure) {
-	if err != nil {
-		return answer{}, failure(Rejected, "the message cannot be written: %v", err)
-	}
-	header, f := d.header(scheme)
-	if f != nil {
-		return answer{}, f
-	}
-	return d.web.post(ctx, outgoing{Request: request, header: header})
 }

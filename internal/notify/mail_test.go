@@ -14,6 +14,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // mailServer speaks SMTP (RFC 5321) with STARTTLS (RFC 3207), or with TLS from the beginning.
@@ -114,7 +115,9 @@ func (s *mailServer) destination(t *testing.T, change func(*config.Notify)) (*De
 	return to(t, s.service, func(cfg *config.Notify) {
 		scheme := map[bool]string{true: "smtps", false: "smtp"}[s.secured]
 		cfg.Kind, cfg.URLFile, cfg.URL, cfg.SignKeyFiles = "mail", "", scheme+"://"+s.Listener.Addr().String(), nil
-		cfg.From, cfg.To, cfg.User = "custom-vault@example.com", []string{"soc@example.com", "bob@example.com"}, "custom-vault"
+		cfg.Own = strictyaml.Extra{
+			"from": {Text: "custom-vault@example.com"}, "to": {List: []string{"soc@example.com", "bob@example.com"}}, "user": {Text: "custom-vault"},
+		}
 		if change != nil {
 			change(cfg)
 		}
@@ -187,7 +190,9 @@ func TestMailServersThatMisbehave(t *testing.T) {
 func TestAMailboxThatIsGoneKeepsTheMailFromNobodyElse(t *testing.T) {
 	t.Parallel()
 	s := serveMail(t, false, map[string]string{"QUIT": "cut"})
-	d, _ := s.destination(t, func(cfg *config.Notify) { cfg.To = []string{"gone@example.com", "soc@example.com", "full@example.com"} })
+	d, _ := s.destination(t, func(cfg *config.Notify) {
+		cfg.Own["to"].List = []string{"gone@example.com", "soc@example.com", "full@example.com"}
+	})
 	if err := send(t, d, sample); err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +210,9 @@ func TestATemplateMakesTheMessage(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := serve(t, status(200))
-	d, _ := to(t, s, func(cfg *config.Notify) { cfg.Kind, cfg.TemplateFile = "template", path })
+	d, _ := to(t, s, func(cfg *config.Notify) {
+		cfg.Kind, cfg.Own = "template", strictyaml.Extra{"template_file": {Text: path}}
+	})
 	if err := send(t, d, sample); err != nil {
 		t.Fatal(err)
 	}
@@ -215,7 +222,7 @@ func TestATemplateMakesTheMessage(t *testing.T) {
 	if err := os.WriteFile(path, []byte(`{"text": {{.Text}}}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := New(config.Notify{Name: "x", Kind: "template", TemplateFile: path}, nil, make(threads), nil); err == nil || !strings.Contains(err.Error(), "does not make JSON") {
+	if _, err := New(config.Notify{Name: "x", Kind: "template", Own: strictyaml.Extra{"template_file": {Text: path}}}, nil, make(threads), nil); err == nil || !strings.Contains(err.Error(), "does not make JSON") {
 		t.Errorf("a broken template is taken: %v", err)
 	}
 }

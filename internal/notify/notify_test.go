@@ -305,8 +305,10 @@ func TestNoNotificationGoesToAMetadataService(t *testing.T) {
 		}
 	}
 	s := serve(t, status(200))
+	// 0.0.0.0 is forbidden too. If the guard failed, this address would lead to the test's own server and nowhere else.
+	own := strings.Replace(s.Listener.Addr().String(), "127.0.0.1", "0.0.0.0", 1)
 	d, attempts := to(t, s, func(cfg *config.Notify) {
-		cfg.URL, cfg.URLFile, cfg.Proxy = "https://169.254.169.254/latest", "", s.URL
+		cfg.URL, cfg.URLFile, cfg.Proxy = "https://"+own+"/latest", "", s.URL
 	})
 	if err := send(t, d, sample); err == nil || (*attempts)[0].Outcome != Forbidden || len(s.requests()) > 0 {
 		t.Errorf("through a proxy: %v, %v", err, *attempts)
@@ -315,7 +317,7 @@ func TestNoNotificationGoesToAMetadataService(t *testing.T) {
 		t.Error("a proxy is asked for a metadata service by its name")
 	}
 	// What a name stands for is looked at when the connection is made.
-	if _, err := d.web.transport.DialContext(t.Context(), "tcp", "169.254.169.254:443"); !errors.Is(err, errForbidden) {
+	if _, err := d.web.transport.DialContext(t.Context(), "tcp", own); !errors.Is(err, errForbidden) {
 		t.Errorf("a connection is tried: %v", err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // fixture is an answer as the documentation of a service shows it.
@@ -68,7 +69,7 @@ var services = map[string]struct {
 func of(t *testing.T, s *service, kind, channel string) (*Destination, *[]Attempt) {
 	t.Helper()
 	return to(t, s, func(cfg *config.Notify) {
-		cfg.Kind, cfg.Channel, cfg.SignKeyFiles = kind, channel, nil
+		cfg.Kind, cfg.Own, cfg.SignKeyFiles = kind, strictyaml.Extra{"channel": {Text: channel}}, nil
 		if kind == "opsgenie" || kind == "thehive" { // there are paths below their addresses
 			cfg.URLFile, cfg.URL = "", s.URL
 		}

@@ -3,7 +3,6 @@ package probe
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -118,14 +117,7 @@ func (i *Installation) named(cfg config.Config) []config.Problem {
 	if _, err := rules.Load(read, cfg.Decide.Rules...); err != nil {
 		found = append(found, config.Problem{Path: "$.decide.rules", Text: err.Error()})
 	}
-	for at, to := range cfg.Notify {
-		if to.TemplateFile == "" {
-			continue
-		}
-		if _, err := notify.ReadTemplate(to.TemplateFile); err != nil {
-			found = append(found, config.Problem{Path: fmt.Sprintf("$.notify[%d].template_file", at), Text: err.Error()})
-		}
-	}
+	found = append(found, notify.CheckFiles(cfg)...)
 	if folder := cfg.Declared.Policies; folder != "" {
 		if _, err := os.ReadDir(folder); err != nil {
 			found = append(found, config.Problem{Path: "$.declared.policies", Text: err.Error()})

@@ -14,6 +14,11 @@ func (r *reader) keys(section string, of reflect.Type) []key {
 	var keys []key
 	for i := range of.NumField() {
 		field := of.Field(i)
+		if field.Type == extraType {
+			for _, extra := range r.extra {
+				keys = append(keys, key{section, extra.Name})
+			}
+		}
 		name := r.keyOf(field)
 		if name == "" {
 			continue

@@ -16,8 +16,9 @@ import (
 // reader takes a document apart as a type declares it.
 type reader struct {
 	*Document
-	tags []string
-	root reflect.Type
+	tags  []string
+	root  reflect.Type
+	extra []ExtraKey
 }
 
 // keyOf is the key of a field; empty for a field that no document has.
@@ -116,6 +117,11 @@ func (r *reader) field(of reflect.Value, key string) (reflect.Value, bool) {
 	for i := range of.NumField() {
 		if key != "" && r.keyOf(of.Type().Field(i)) == key {
 			return of.Field(i), true
+		}
+		if of.Field(i).Type() == extraType {
+			if field, ok := r.extraField(of.Field(i), key); ok {
+				return field, true
+			}
 		}
 	}
 	return reflect.Value{}, false

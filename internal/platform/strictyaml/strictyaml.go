@@ -34,6 +34,11 @@ type place struct {
 // document leaves out keeps its value. An empty document is a good one. Beside an error there is a document where it is
 // YAML: its reader can look for more mistakes in what could be read.
 func Read(text []byte, into any, tags ...string) (*Document, error) {
+	return ReadExtra(text, into, nil, tags...)
+}
+
+// ReadExtra is Read for a type with a field of type Extra, which takes the extra keys.
+func ReadExtra(text []byte, into any, extra []ExtraKey, tags ...string) (*Document, error) {
 	text = []byte(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(text), "\ufeff")))
 	d := &Document{text: []rune(string(text)), lines: strings.Split(string(text), "\n"), places: make(map[string]place), unread: make(map[string]bool)}
 	if strings.ContainsRune(string(text), 0) {
@@ -57,7 +62,7 @@ func Read(text []byte, into any, tags ...string) (*Document, error) {
 		}
 		return nil, Mistakes{d.mistake(placeOf(at), "more than one YAML document in the file: keep only one")}
 	}
-	reader := reader{Document: d, tags: tags, root: reflect.TypeOf(into).Elem()}
+	reader := reader{Document: d, tags: tags, extra: extra, root: reflect.TypeOf(into).Elem()}
 	reader.value("$", documents[0].Body, reflect.ValueOf(into).Elem())
 	return d, d.err()
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	netmail "net/mail"
 	"net/textproto"
 	"net/url"
 	"strconv"
@@ -15,18 +16,84 @@ import (
 	"time"
 
 	"github.com/wneessen/go-mail"
+
+	"custom-vault/internal/config"
 )
+
+func mailKind() kind {
+	return kind{
+		NotifyKind: config.NotifyKind{
+			Name: "mail", Needs: []string{"from", "to"}, Takes: []string{"user", "token_file"}, Check: checkMail, CheckURL: checkMailServer,
+			Keys: []config.NotifyKey{
+				{Name: "from", Doc: "For mail: the address that mails come from."},
+				{Name: "to", List: true, Doc: "For mail: the addresses that they go to."},
+				{Name: "user", Doc: "For mail: the user at the mail server, with the password in token_file. Empty: the server wants none."},
+			},
+		},
+		perMinute: 30, together: true, send: (*Destination).sendMail,
+	}
+}
+
+func checkMail(to config.Notify, fail config.FailFunc) {
+	if (to.Text("user") == "") != (to.TokenFile == "") {
+		fail("user", "user and token_file belong together: the file holds the password")
+	}
+	check := func(key, address string) {
+		if parsed, err := netmail.ParseAddress(address); address != "" && (err != nil || parsed.Address != address) {
+			fail(key, "%q is no mail address such as soc@example.com", address)
+		}
+	}
+	check("from", to.Text("from"))
+	for _, address := range to.List("to") {
+		check("to", address)
+	}
+	if to.Proxy != "" {
+		fail("proxy", "mail has no use for it")
+	}
+}
+
+// checkMailServer says what is wrong with the address of a mail server.
+func checkMailServer(address string) error {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "smtp" && u.Scheme != "smtps" || u.Hostname() == "" || u.User != nil || u.Path != "" ||
+		u.Port() != "" && !config.IsPort(u.Port()) {
+		return errors.New("is not an address such as smtps://mail.example.com, or smtp://mail.example.com:587, which both use TLS")
+	}
+	return nil
+}
+
+// Letter is a mail. Ids are without a domain.
+type Letter struct {
+	Subject, Text string
+	ID            string // the same in each repeat
+	Thread        string // id of the first letter about the same incident; empty: this is the first
+}
+
+// Mail writes a letter. known says that there was one about the same incident.
+func Mail(n Notice, known bool) Letter {
+	s := n.story()
+	form := form{words: inert, command: func(text string) string { return "`" + text + "`" }}
+	text := []string{form.write(4000, words(s.text))}
+	if next := s.whatNext(); next != nil {
+		text = append(text, form.write(4000, next...))
+	}
+	letter := Letter{Subject: "Vault: " + plain.write(150, words(s.title)), Text: strings.Join(append(text, form.write(1000, s.facts()...)), "\n\n") + "\n", ID: n.Thread()}
+	if known {
+		letter.ID, letter.Thread = n.Key(), n.Thread()
+	}
+	return letter
+}
 
 // sendMail sends a letter. Those about one incident are one conversation: they name the first one.
 func (d *Destination) sendMail(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
 	letter, taken := Mail(n, thread != ""), answer{said: "the mail server has taken the message"}
-	f := d.mailTo(ctx, letter, d.cfg.To...)
-	if f == nil || f.Outcome != NotFound || len(d.cfg.To) == 1 {
+	f := d.mailTo(ctx, letter, d.cfg.List("to")...)
+	if f == nil || f.Outcome != NotFound || len(d.cfg.List("to")) == 1 {
 		return taken, known, f
 	}
 	// The library sends to nobody if one mailbox is gone.
 	var refused []string
-	for i, address := range d.cfg.To {
+	for i, address := range d.cfg.List("to") {
 		switch f := d.mailTo(ctx, letter, address); {
 		case f == nil:
 		case f.Outcome == NotFound:
@@ -35,7 +102,7 @@ func (d *Destination) sendMail(ctx context.Context, n Notice, thread string) (an
 			return answer{}, "", f
 		}
 	}
-	if len(refused) == len(d.cfg.To) {
+	if len(refused) == len(d.cfg.List("to")) {
 		return answer{}, "", f
 	}
 	if len(refused) > 0 {
@@ -55,10 +122,10 @@ func (d *Destination) mailTo(ctx context.Context, letter Letter, to ...string) *
 	if f != nil {
 		return f
 	}
-	_, domain, _ := strings.Cut(d.cfg.From, "@")
+	_, domain, _ := strings.Cut(d.cfg.Text("from"), "@")
 	id := func(name string) string { return name + ".custom-vault@" + domain }
 	message := mail.NewMsg()
-	if err := errors.Join(message.From(d.cfg.From), message.To(to...)); err != nil {
+	if err := errors.Join(message.From(d.cfg.Text("from")), message.To(to...)); err != nil {
 		return failure(Misconfigured, "from or to is no address")
 	}
 	message.SetMessageIDWithValue(id(letter.ID))
@@ -108,12 +175,12 @@ func (d *Destination) mailClient(ctx context.Context) (*mail.Client, *Failure) {
 		port, _ = strconv.Atoi(address.Port()) // the configuration was checked
 	}
 	options := []mail.Option{mail.WithPort(port), mail.WithTLSPolicy(policy), mail.WithTLSConfig(trusted), mail.WithTimeout(2 * d.cfg.Timeout), mail.WithDialContextFunc(dial), mail.WithoutNoop()}
-	if d.cfg.User != "" {
+	if d.cfg.Text("user") != "" {
 		password, f := d.token()
 		if f != nil {
 			return nil, f
 		}
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(d.cfg.User), mail.WithPassword(password))
+		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(d.cfg.Text("user")), mail.WithPassword(password))
 	}
 	client, err := mail.NewClient(address.Hostname(), options...)
 	if err != nil {

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,8 +11,43 @@ import (
 	"text/template/parse"
 	"time"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/smallfile"
 )
+
+func templateKind() kind {
+	return kind{
+		NotifyKind: config.NotifyKind{
+			Name: "template", Needs: []string{"template_file"}, Takes: []string{"token_file", "sign_key_files"},
+			Keys: []config.NotifyKey{{Name: "template_file", Path: true, Doc: "For template: the file with the message."}},
+		},
+		perMinute: 600, together: true, open: openTemplate,
+	}
+}
+
+// maxTemplate is the largest template, in bytes.
+const maxTemplate = 64 << 10
+
+// openTemplate reads the destination's template, and tries it.
+func openTemplate(to config.Notify) (sendFunc, *config.Problem) {
+	var form *Template
+	text, err := smallfile.Read(to.Text("template_file"), smallfile.Want{What: "template", Most: maxTemplate, Guard: smallfile.Protected})
+	if err == nil {
+		form, err = NewTemplate(string(text))
+	}
+	if err != nil {
+		return nil, &config.Problem{Path: "template_file", Text: err.Error()}
+	}
+	return func(d *Destination, ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+		message, err := form.Write(n)
+		if err != nil {
+			return answer{}, "", failure(Rejected, "the message cannot be written: %v", err)
+		}
+		a, f := d.signed(ctx, n.Key(), message)
+		return a, "", f
+	}, nil
+}
 
 // Template is JSON that an operator has written for a service that has no kind of its own, with places for what an
 // event says. What goes into them is escaped, so that no name changes the form.

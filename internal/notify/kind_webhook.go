@@ -1,9 +1,26 @@
 package notify
 
 import (
+	"context"
 	"encoding/json"
 	"time"
+
+	"custom-vault/internal/config"
 )
+
+func webhookKind() kind {
+	return kind{
+		NotifyKind: config.NotifyKind{
+			Name: "webhook", Takes: []string{"token_file", "sign_key_files"},
+		},
+		perMinute: 120_000, send: (*Destination).sendWebhook,
+	}
+}
+
+// sendWebhook sends one event as a signed CloudEvent.
+func (d *Destination) sendWebhook(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+	return d.sendEvent(ctx, n, CloudEvent)
+}
 
 // cloudEvent is the JSON form of CloudEvents 1.0
 // (https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md).

@@ -1,10 +1,26 @@
 package notify
 
 import (
+	"context"
 	"encoding/json"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
 )
+
+func ocsfKind() kind {
+	return kind{
+		NotifyKind: config.NotifyKind{
+			Name: "ocsf", Takes: []string{"token_file", "sign_key_files"},
+		},
+		perMinute: 120_000, send: (*Destination).sendOCSF,
+	}
+}
+
+// sendOCSF sends one event, signed, in the schema of OCSF.
+func (d *Destination) sendOCSF(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+	return d.sendEvent(ctx, n, OCSF)
+}
 
 // ocsfVersion is that of the schema at https://schema.ocsf.io/1.8.0. docs/notify.md lists each attribute that is
 // used.

@@ -1,0 +1,105 @@
+package notify
+
+import (
+	"context"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"custom-vault/internal/config"
+)
+
+func teamsKind() kind {
+	return kind{
+		NotifyKind: config.NotifyKind{
+			Name: "teams",
+		},
+		perMinute: 60, together: true, send: (*Destination).sendTeams,
+	}
+}
+
+// teamsError is in an answer with status 200 where Teams has not taken the message
+// (https://learn.microsoft.com/en-us/microsoftteams/platform/webhooks-and-connectors/how-to/connectors-using, on rate
+// limiting).
+var teamsError = regexp.MustCompile(`(?i)returned HTTP error (\d{3})`)
+
+// sendTeams hands a card to a workflow, which does not say where it has put it.
+func (d *Destination) sendTeams(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+	message, err := Teams(n)
+	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
+	if said := teamsError.FindSubmatch(a.body); f == nil && said != nil {
+		status, _ := strconv.Atoi(string(said[1]))
+		if f = answered(status, ", as "+a.said+" says"); f == nil {
+			f = failure(BadAnswer, "%s", a.said)
+		}
+	}
+	return a, "", f
+}
+
+type (
+	teamsMessage struct {
+		Type        string            `json:"type"`
+		Attachments []teamsAttachment `json:"attachments"`
+	}
+	teamsAttachment struct {
+		ContentType string    `json:"contentType"`
+		ContentURL  *string   `json:"contentUrl"`
+		Content     teamsCard `json:"content"`
+	}
+	teamsCard struct {
+		Schema  string       `json:"$schema"`
+		Type    string       `json:"type"`
+		Version string       `json:"version"`
+		Body    []teamsBlock `json:"body"`
+		Teams   teamsWidth   `json:"msteams"`
+	}
+	teamsWidth struct {
+		Width string `json:"width"`
+	}
+	teamsBlock struct {
+		Type    string     `json:"type"`
+		Inlines []teamsRun `json:"inlines"`
+	}
+	// teamsRun is text in which no Markdown counts
+	// (https://learn.microsoft.com/en-us/adaptive-cards/schema-explorer/text-run).
+	teamsRun struct {
+		Type   string `json:"type"`
+		Text   string `json:"text"`
+		Weight string `json:"weight,omitempty"`
+		Font   string `json:"fontType,omitempty"`
+		Subtle bool   `json:"isSubtle,omitempty"`
+	}
+)
+
+// Teams writes an adaptive card for a workflow that begins with "When a Teams webhook request is received". A message
+// may have 28 KB
+// (https://learn.microsoft.com/en-us/microsoftteams/platform/webhooks-and-connectors/how-to/connectors-using).
+func Teams(n Notice) (Message, error) {
+	s := n.story()
+	block := func(style teamsRun, all ...piece) teamsBlock {
+		b := teamsBlock{Type: "RichTextBlock"}
+		for _, p := range all {
+			run := style
+			run.Type, run.Text = "TextRun", plain.write(2500, p)
+			if p.command {
+				run.Font = "Monospace"
+			}
+			b.Inlines = append(b.Inlines, run)
+		}
+		return b
+	}
+	title, rest := s.text, ""
+	if s.title != s.text {
+		title, rest = s.title, s.text[len(s.title):]
+	}
+	card := teamsCard{Schema: "http://adaptivecards.io/schemas/adaptive-card.json", Type: "AdaptiveCard", Version: "1.4", Teams: teamsWidth{"Full"}}
+	card.Body = append(card.Body, block(teamsRun{Weight: "Bolder"}, words(title)))
+	if rest != "" {
+		card.Body = append(card.Body, block(teamsRun{}, words(strings.TrimSpace(rest))))
+	}
+	if next := s.whatNext(); next != nil {
+		card.Body = append(card.Body, block(teamsRun{}, next[:min(len(next), 12)]...))
+	}
+	card.Body = append(card.Body, block(teamsRun{Subtle: true}, s.facts()...))
+	return jsonMessage(teamsMessage{Type: "message", Attachments: []teamsAttachment{{ContentType: "application/vnd.microsoft.card.adaptive", Content: card}}})
+}

@@ -1,0 +1,73 @@
+package notify
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"strings"
+	"testing"
+
+	"custom-vault/internal/config"
+)
+
+// The file of a kind that the product does not have, with a key of its own.
+func ntfyKind() kind {
+	return kind{
+		NotifyKind: config.NotifyKind{
+			Name: "ntfy", Keys: []config.NotifyKey{{Name: "topic", Doc: "For ntfy: the topic."}}, Needs: []string{"topic"},
+			Check: func(to config.Notify, fail config.FailFunc) {
+				if strings.Contains(to.Text("topic"), "/") {
+					fail("topic", "holds a slash")
+				}
+			},
+		},
+		perMinute: 6,
+		send: func(d *Destination, ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+			message, err := jsonMessage(map[string]string{"topic": d.cfg.Text("topic"), "id": n.Key()})
+			a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
+			return a, "", f
+		},
+	}
+}
+
+// Its row.
+func init() { maps.Copy(kinds, register(ntfyKind())) }
+
+func TestANewKindIsOneFileAndOneRow(t *testing.T) {
+	t.Parallel()
+	s := serve(t, status(http.StatusOK))
+	load := func(keys string) (config.Config, error) {
+		return config.File{Text: fmt.Appendf(nil, "notify: [{name: phone, url: %q, %s}]", s.URL, keys)}.Check(nil)
+	}
+	for keys, want := range map[string]string{
+		"kind: ntfy": "topic: is missing", "kind: ntfy, topic: a/b": "topic: holds a slash", "kind: ntfy, topik: a": `did you mean "topic"`,
+		"kind: ntfy, topic: [a]": "a list stands here", "kind: teams, topic: a": "teams has no use for it",
+	} {
+		if _, err := load(keys); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", keys, err, want)
+		}
+	}
+	var reference strings.Builder
+	if err := config.WriteReference(&reference); err != nil || !strings.Contains(reference.String(), "template, ntfy: ") ||
+		!strings.Contains(reference.String(), "| `notify[].topic` | text |  | For ntfy: the topic. |") {
+		t.Errorf("the reference lacks the kind or its key: %v", err)
+	}
+	cfg, err := load("kind: ntfy, topic: vault")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var counted []any // by the metrics
+	d, err := New(cfg.Destinations()[0], s.ca(), make(threads), func(what any) { counted = append(counted, what) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer d.Close()
+	got, err := d.Try(t.Context(), sample) // enrich notify test
+	if err != nil || got.Outcome != Delivered || len(counted) != 1 || d.PerSecond() != 0.1 {
+		t.Fatalf("%+v, %v; counted %v", got, err, counted)
+	}
+	if body, want := string(s.requests()[0].body), `{"id":"`+sample.ID+`","topic":"vault"}`; body != want {
+		t.Errorf("sent %s, want %s", body, want)
+	}
+}
