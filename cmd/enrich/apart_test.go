@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/test/vaultfake"
 )
@@ -117,7 +117,7 @@ func TestAStuckSocketDelaysNoSeal(t *testing.T) {
 	for i := range 100 { // more than the queue takes
 		m.alerts(strings.ReplaceAll(alertLine(fmt.Sprintf("2.%d", i), 3), "100617", "100605")) // which seals nothing
 	}
-	full := func(s api.Status) bool {
+	full := func(s service.Status) bool {
 		away := func(fault health.Fault) bool { return fault.Code == catalog.AnalysisdAway }
 		return slices.ContainsFunc(s.Faults, away) && s.Outbox.Pending > 50
 	}
@@ -128,12 +128,12 @@ func TestAStuckSocketDelaysNoSeal(t *testing.T) {
 }
 
 // until asks for the daemon's status until something holds of it.
-func (m *machine) until(what string, holds func(api.Status) bool) {
+func (m *machine) until(what string, holds func(service.Status) bool) {
 	m.t.Helper()
 	var last string
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
 		_, last = m.asks(true)
-		var s api.Status
+		var s service.Status
 		if json.Unmarshal([]byte(last), &s) == nil && holds(s) {
 			return
 		}

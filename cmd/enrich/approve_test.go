@@ -15,7 +15,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 )
 
@@ -215,10 +215,10 @@ func TestOthersMayOnlyWhatIsWritten(t *testing.T) {
 			t.Errorf("after the reload user %d ends with %d, want %d: %s", uid, cmd.ProcessState.ExitCode(), want, said)
 		}
 	}
-	r.until("it is halted", func(s api.Status) bool { return s.Halted })
+	r.until("it is halted", func(s service.Status) bool { return s.Halted })
 	if code, said := r.quiet("resume"); code != exit.Done || !strings.Contains(said, "may respond again") {
 		t.Errorf("root resumes: exit code %d: %s", code, said)
 	}
-	r.until("it is not halted", func(s api.Status) bool { return !s.Halted })
+	r.until("it is not halted", func(s service.Status) bool { return !s.Halted })
 	r.ends()
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
@@ -100,7 +100,7 @@ func (p *past) works(alerts ...string) {
 // rests waits until no event and no plan is under way.
 func (p *past) rests() {
 	p.t.Helper()
-	p.until("nothing is under way", func(s api.Status) bool {
+	p.until("nothing is under way", func(s service.Status) bool {
 		return s.Outbox.Pending+s.Outbox.Sent+s.Responses.Waiting+s.Responses.Running == 0
 	})
 }
@@ -273,7 +273,7 @@ func TestAStoreThatIsDeletedUnderTheDaemon(t *testing.T) {
 	must(t, os.RemoveAll(p.path("state")))
 	must(t, os.Mkdir(p.path("state"), 0o700))
 	p.alerts(alertLine("1.2", 12))
-	p.until("status says so", func(s api.Status) bool { return strings.Contains(codesOf(s.Faults), "store-failing") })
+	p.until("status says so", func(s service.Status) bool { return strings.Contains(codesOf(s.Faults), "store-failing") })
 	must(t, p.end())
 	p.start()
 	p.untilEvent("about the store", ofKind("store"))
@@ -321,9 +321,9 @@ func TestNothingIsActedOnBeforeOurOwnTokenIsKnown(t *testing.T) {
 	p.start()
 	p.alerts(alertLine("1.1", 12))
 	p.untilEvent("held back", aboutAlert("1.1", "own-unknown"))
-	p.until("status says so", func(s api.Status) bool { return strings.Contains(codesOf(s.Faults), "own-token-unknown") })
+	p.until("status says so", func(s service.Status) bool { return strings.Contains(codesOf(s.Faults), "own-token-unknown") })
 	vault.Always("", nil)
-	p.until("it is known", func(s api.Status) bool { return !strings.Contains(codesOf(s.Faults), "own-token-unknown") })
+	p.until("it is known", func(s service.Status) bool { return !strings.Contains(codesOf(s.Faults), "own-token-unknown") })
 	must(t, p.end())
 	p.ordered(0)
 	vault.Always("", vaultfake.Status(503, "Vault is sealed"))

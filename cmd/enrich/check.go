@@ -5,6 +5,7 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/setup"
+	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon/probe"
 )
 
@@ -28,7 +29,7 @@ func newCheck(opts *cli.Options) *cobra.Command {
 			return cli.Coded(err)
 		}
 		installation.Indexer = indexer
-		report := installation.Check(cmd.Context(), *canary)
+		report := view.Check(installation.Check(cmd.Context(), *canary))
 		if err := cli.Show(cmd, *asJSON, report, report.Write); err != nil {
 			return err
 		}

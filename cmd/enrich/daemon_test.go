@@ -22,7 +22,7 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/unixhttp"
@@ -390,7 +390,7 @@ func TestStatusSaysWhatIsWrong(t *testing.T) {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 	code, said = m.asks(true)
-	var s api.Status
+	var s service.Status
 	must(t, json.Unmarshal([]byte(said), &s))
 	if code != exit.Failed || s.Healthy || len(s.Faults) != 1 || s.Faults[0].Code != "halted" || !s.Halted || s.Seal != "observe" {
 		t.Errorf("exit code %d: %s", code, said)

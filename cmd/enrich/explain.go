@@ -11,9 +11,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
+	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/replay"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/wazuh/recorded"
 )
 
@@ -71,9 +75,9 @@ func explainFile(cmd *cobra.Command, opts *cli.Options, flags explainOptions, pa
 	}
 	return cli.Show(cmd, flags.asJSON, replay.ExplainReplayed(why), func(w io.Writer) error {
 		if flags.whyNot != "" {
-			return why.WriteWhyNot(w, action)
+			return view.Explanation(*why).WriteWhyNot(w, action)
 		}
-		return errors.Join(replay.WriteSteps(w, why.Decided), why.WriteRules(w))
+		return errors.Join(view.WriteSteps(w, why.Decided), view.Explanation(*why).WriteRules(w))
 	})
 }
 
@@ -83,15 +87,20 @@ func explainKept(cmd *cobra.Command, opts *cli.Options, flags explainOptions, id
 	if err != nil {
 		return err
 	}
-	kept, err := replay.ExplainStored(cmd.Context(), cfg, id)
+	records, err := sqlite.OpenReader(cfg.Store.Dir)
+	if err != nil {
+		return cli.Coded(err)
+	}
+	defer func() { _ = records.Close() }() // it was only read
+	kept, err := service.NewHistory(records).Explain(cmd.Context(), access.StoreReader(), cfg, id)
 	if err != nil {
 		return cli.Coded(err)
 	}
 	return cli.Show(cmd, flags.asJSON, kept.ExplainedAlert, func(w io.Writer) error {
 		if flags.whyNot != "" {
-			return kept.WriteWhyNot(w, action)
+			return view.StoredAlert(kept).WriteWhyNot(w, action)
 		}
-		return kept.Write(w)
+		return view.StoredAlert(kept).Write(w)
 	})
 }
 
@@ -139,7 +148,7 @@ func runAlert(cmd *cobra.Command, opts *cli.Options, path string, asJSON bool) e
 	if err != nil {
 		return cli.Failed(err)
 	}
-	return cli.Show(cmd, asJSON, out, func(w io.Writer) error { return replay.WriteSteps(w, result.Decided[0]) })
+	return cli.Show(cmd, asJSON, out, func(w io.Writer) error { return view.WriteSteps(w, result.Decided[0]) })
 }
 
 func newReplay(opts *cli.Options) *cobra.Command {
@@ -171,5 +180,5 @@ func runReplay(cmd *cobra.Command, opts *cli.Options, wanted replay.Wanted, asJS
 	if err != nil {
 		return cli.Failed(err)
 	}
-	return errors.Join(cli.Failed(report.Save(wanted.Report)), cli.Show(cmd, asJSON, report, report.WriteText))
+	return errors.Join(cli.Failed(report.Save(wanted.Report)), cli.Show(cmd, asJSON, report, view.Replay(report).WriteText))
 }

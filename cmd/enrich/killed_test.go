@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/test/vaultfake"
 )
@@ -36,7 +36,7 @@ func TestWhereverTheDaemonIsKilledThereIsOnePlanAndItCloses(t *testing.T) {
 			must(t, daemon.Process.Kill())
 			_ = daemon.Wait()
 			daemon = m.startProcess()
-			m.until("the cluster is known to be sealed by us", func(s api.Status) bool { // the event may come late, since it may have left
+			m.until("the cluster is known to be sealed by us", func(s service.Status) bool { // the event may come late, since it may have left
 				return s.Responses.Running+s.Responses.Waiting == 0 && strings.Contains(codesOf(s.Faults), string(catalog.SealedByUs))
 			})
 			must(t, daemon.Process.Signal(syscall.SIGTERM))

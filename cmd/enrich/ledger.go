@@ -9,8 +9,11 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/audit"
-	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/cli/view"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/access"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
 )
@@ -28,7 +31,12 @@ func newLedgerShow(flags *cli.StoreOptions) *cobra.Command {
 	command := &cobra.Command{
 		Use: "show", Short: "Show what the ledger says", Args: cobra.NoArgs,
 		RunE: flags.Reads(func(cmd *cobra.Command, kept *store.Reader, _ string, _ []string) error {
-			return cli.Failed(audit.Show(cmd.Context(), cmd.OutOrStdout(), kept, incident, from, flags.JSON))
+			var unwritten error
+			err := service.NewHistory(kept).Ledger(cmd.Context(), access.StoreReader(), incident, from, func(row ledger.Row) bool {
+				unwritten = view.LedgerRow(cmd.OutOrStdout(), row, flags.JSON)
+				return unwritten == nil
+			})
+			return cli.Failed(errors.Join(err, unwritten))
 		}),
 	}
 	command.Flags().StringVar(&incident, "incident", "", "only entries about the incident with this `id`")
@@ -79,8 +87,9 @@ func newLedgerHead(flags *cli.StoreOptions) *cobra.Command {
 }
 
 func newIncidentCertificate(opts *cli.Options) *cobra.Command {
-	return cli.Reading(opts, "certificate ID|last|PLAN", "Print the signed proof that a cluster was closed", cobra.ExactArgs(1), func(ctx context.Context, from *store.Reader, args []string) (cli.Said, error) {
-		return casefile.ReadCertificate(ctx, from, args[0])
+	return cli.Reading(opts, "certificate ID|last|PLAN", "Print the signed proof that a cluster was closed", cobra.ExactArgs(1), func(ctx context.Context, history service.History, args []string) (view.Result, error) {
+		found, err := history.Certificate(ctx, access.StoreReader(), args[0])
+		return view.Certificate(found), err
 	})
 }
 

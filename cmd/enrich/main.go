@@ -50,8 +50,8 @@ func newRoot() *cobra.Command {
 	cli.Section(root, "Respond", newSeal(opts), newRevoke(opts), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
 		newAnswer(opts, "approve", "Approve a response that waits for people", true),
 		newAnswer(opts, "deny", "Refuse a response that waits for people", false),
-		newHalting(opts, "halt", "Stop all responses until enrich resume", (*api.Finder).Halt),
-		newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Finder).Resume))
+		newHalting(opts, "halt", "Stop all responses until enrich resume", (*api.Client).Halt),
+		newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume))
 	cli.Section(root, "Try before you arm", newRules(), newReplay(opts), newAlert(opts), newDrill(opts))
 	cli.Section(root, "Prove what was done", newLedger(opts), newVerify(opts), newReport(opts))
 	cli.Section(root, "Install and run", newSetup(opts), newCheck(opts), newStatus(opts), newServe(opts), newConfig(opts),

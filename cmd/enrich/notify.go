@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/tail"
+	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/terminal"
@@ -16,12 +17,14 @@ import (
 func newNotify(opts *cli.Options) *cobra.Command {
 	return cli.Group("notify", "See and try who is told of events besides Wazuh",
 		cli.Asking(opts, "list", "Show each destination: what waits for it, and whether it takes messages", cobra.NoArgs,
-			func(ctx context.Context, daemon *api.Finder, _ []string) (cli.Said, error) {
-				return daemon.Destinations(ctx)
+			func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
+				found, err := api.Destinations.Call(ctx, daemon, api.None{})
+				return view.Destinations(found), err
 			}),
 		cli.Asking(opts, "test DESTINATION", "Send a marked sample to a destination, and show its answer", cobra.ExactArgs(1),
-			func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
-				return daemon.SendSample(ctx, args[0])
+			func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+				found, err := api.SendSample.Call(ctx, daemon, args[0])
+				return view.Sample(found), err
 			}))
 }
 
@@ -58,22 +61,25 @@ func newTail(opts *cli.Options) *cobra.Command {
 
 func newSilence(opts *cli.Options) *cobra.Command {
 	return cli.Group("silence", "Make events quiet for a while, but never a response", newSilenceAdd(opts),
-		cli.Asking(opts, "list", "Show what is silenced", cobra.NoArgs, func(ctx context.Context, daemon *api.Finder, _ []string) (cli.Said, error) {
-			return daemon.Silences(ctx)
+		cli.Asking(opts, "list", "Show what is silenced", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
+			found, err := api.Silences.Call(ctx, daemon, api.None{})
+			return view.Silences(found), err
 		}),
-		cli.Asking(opts, "remove ID", "End a silence before its time", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
-			return daemon.EndSilence(ctx, args[0])
+		cli.Asking(opts, "remove ID", "End a silence before its time", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+			found, err := api.EndSilence.Call(ctx, daemon, args[0])
+			return view.Said(found), err
 		}))
 }
 
 func newSilenceAdd(opts *cli.Options) *cobra.Command {
 	var s escalation.Silence
 	var until string
-	command := cli.Asking(opts, "add", "Make events about an actor or of a rule quiet for a while", cobra.NoArgs, func(ctx context.Context, daemon *api.Finder, _ []string) (_ cli.Said, err error) {
+	command := cli.Asking(opts, "add", "Make events about an actor or of a rule quiet for a while", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (_ view.Result, err error) {
 		if s.Until, err = terminal.ParseUntil(until, time.Now()); err != nil {
 			return nil, cli.Usage(err)
 		}
-		return daemon.Silence(ctx, s)
+		found, err := api.Silence.Call(ctx, daemon, s)
+		return view.Silences{found}, err
 	})
 	command.Flags().StringVar(&s.Subject, "subject", "", "`actor`: a login name, a role, an entity, an accessor, or what an incident calls its subject")
 	command.Flags().StringVar(&s.Rule, "rule", "", "`name` of a rule of custom-vault, or id of a rule of Wazuh")

@@ -16,6 +16,7 @@ import (
 
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/test/vaultfake"
 )
@@ -102,9 +103,9 @@ func (r *reloading) signals(signal syscall.Signal) {
 }
 
 // works holds that the daemon does all that it is for: it answers, follows both ways in, and decides.
-func (r *reloading) works(round int) api.Status {
+func (r *reloading) works(round int) service.Status {
 	r.t.Helper()
-	s, err := api.NewClient(r.path("control")).Status(r.t.Context())
+	s, err := api.Status.Call(r.t.Context(), api.Find(r.path("config.yml"), r.path("control")), api.None{})
 	must(r.t, err)
 	first, second := fmt.Sprintf("%d.1", round), fmt.Sprintf("%d.2", round)
 	r.alerts(alertLine(first, 12))
@@ -287,7 +288,7 @@ func TestAReloadInTheMiddleOfTroubleHurtsNothing(t *testing.T) {
 			r.signals(syscall.SIGHUP)
 			r.hears("READY=1")
 			r.alerts(alertLine("1.1", 12))
-			r.until("a plan runs", func(s api.Status) bool { return s.Responses.Running == 1 })
+			r.until("a plan runs", func(s service.Status) bool { return s.Responses.Running == 1 })
 			r.changes("name: prod", "name: renamed")
 		},
 	} {

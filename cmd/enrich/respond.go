@@ -10,8 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
+	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/respond/response"
@@ -22,13 +24,13 @@ func newSeal(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Seal}
 	var yes, dryRun bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "seal", "Seal a Vault cluster now, and prove it", cobra.NoArgs, func(ctx context.Context, running *api.Finder, _ []string) (said cli.Said, err error) {
-		err = orStandIn(command, opts, running, func(daemon *api.Finder) (err error) {
+	command = cli.Asking(opts, "seal", "Seal a Vault cluster now, and prove it", cobra.NoArgs, func(ctx context.Context, running *api.Client, _ []string) (said view.Result, err error) {
+		err = orStandIn(command, opts, running, func(daemon *api.Client) (err error) {
 			if dryRun {
-				said, err = daemon.Check(ctx, order)
+				said, err = cli.CheckOrder(ctx, daemon, order)
 				return err
 			}
-			said, err = cli.CarryOut(ctx, command, daemon, order, func(api.Preview) string {
+			said, err = cli.CarryOut(ctx, command, daemon, order, func(view.Preview) string {
 				if yes {
 					return ""
 				}
@@ -47,7 +49,7 @@ func newSeal(opts *cli.Options) *cobra.Command {
 }
 
 // orStandIn asks the daemon, and where it does not run, does in this process what it would do.
-func orStandIn(command *cobra.Command, opts *cli.Options, running *api.Finder, ask func(*api.Finder) error) error {
+func orStandIn(command *cobra.Command, opts *cli.Options, running *api.Client, ask func(*api.Client) error) error {
 	err := ask(running)
 	if !errors.Is(err, api.ErrNotRunning) {
 		return err
@@ -67,8 +69,8 @@ func newDrill(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Drill}
 	var yes bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "drill", "Try all of a seal but the seal itself", cobra.NoArgs, func(ctx context.Context, daemon *api.Finder, _ []string) (cli.Said, error) {
-		return cli.CarryOut(ctx, command, daemon, order, func(preview api.Preview) string {
+	command = cli.Asking(opts, "drill", "Try all of a seal but the seal itself", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
+		return cli.CarryOut(ctx, command, daemon, order, func(preview view.Preview) string {
 			if yes || !preview.Drilled.IsZero() {
 				return ""
 			}
@@ -84,12 +86,12 @@ func newDrill(opts *cli.Options) *cobra.Command {
 }
 
 func newRevoke(opts *cli.Options) *cobra.Command {
-	var asked api.Revoking
+	var asked service.Revoking
 	var lasts time.Duration
 	var dryRun bool
 	var command *cobra.Command
 	command = cli.Asking(opts, "revoke ACCESSOR|NAME", "Revoke a token, or disable an entity, and see Vault confirm it", cobra.ExactArgs(1),
-		func(ctx context.Context, daemon *api.Finder, args []string) (_ cli.Said, err error) {
+		func(ctx context.Context, daemon *api.Client, args []string) (_ view.Result, err error) {
 			if asked.Whom, err = vaultlookup.ReadKey(args[0], command.InOrStdin()); err != nil {
 				return nil, cli.Usage(err)
 			}
@@ -98,9 +100,14 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 			}
 			asked.ForS = int64(lasts.Seconds())
 			if dryRun {
-				return daemon.Revocable(ctx, asked)
+				found, err := api.Revocable.Call(ctx, daemon, asked)
+				return view.Said(found), err
 			}
-			return daemon.Revoke(ctx, asked, cli.Progress(command))
+			ordered, err := api.Revoke.Call(ctx, daemon, asked)
+			if err == nil {
+				ordered, err = daemon.Await(ctx, ordered, cli.Progress(command))
+			}
+			return view.Ordered{Standing: ordered}, err
 		})
 	command.Flags().StringVar(&asked.Why, "reason", "", "`reason`, which events and the ledger show")
 	command.Flags().StringVar(&asked.Cluster, "cluster", "", "`name` of the cluster; needed where several are configured")
@@ -111,21 +118,24 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 }
 
 func newUndo(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "undo INCIDENT|NAME", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
-		return daemon.Undo(ctx, args[0])
+	return cli.Asking(opts, "undo INCIDENT|NAME", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+		found, err := api.Undo.Call(ctx, daemon, service.Undoing{Of: args[0]})
+		return view.Said(found), err
 	})
 }
 
 func newRelease(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "release INCIDENT|PLAN", "Before you unseal: end the watch, and list what to replace", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
-		return daemon.Release(ctx, args[0])
+	return cli.Asking(opts, "release INCIDENT|PLAN", "Before you unseal: end the watch, and list what to replace", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+		found, err := api.Release.Call(ctx, daemon, args[0])
+		return view.Checklist(found), err
 	})
 }
 
 func newIncidentRotate(opts *cli.Options) *cobra.Command {
 	var why string
-	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what is left to revoke or replace, and tick it off", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Finder, args []string) (cli.Said, error) {
-		return daemon.Rotate(ctx, args[0], api.Ticks{Items: args[1:], Why: why})
+	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what is left to revoke or replace, and tick it off", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+		found, err := api.Rotate.Call(ctx, daemon, service.Ticks{ID: args[0], Items: args[1:], Why: why})
+		return view.Checklist(found), err
 	})
 	command.Flags().StringVar(&why, "why", "", "`text` that says what you have done about the items")
 	return command

@@ -9,7 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/store/sqlite"
@@ -59,7 +59,7 @@ func TestAReloadToObserveStopsAPlanThatIsUnderWay(t *testing.T) {
 	if got := client.count(); got != orders {
 		t.Errorf("%d orders, %d of them before the reload", got, orders)
 	}
-	m.until("no plan runs", func(s api.Status) bool { return s.Responses.Running == 0 })
+	m.until("no plan runs", func(s service.Status) bool { return s.Responses.Running == 0 })
 	if err := m.end(); err != nil {
 		t.Error(err)
 	}
@@ -92,7 +92,7 @@ func TestAClusterThatHangsDelaysNoOther(t *testing.T) {
 	if e := m.responded("sealed"); e.Get("cluster").String() != "c2" {
 		t.Errorf("told %s", e)
 	}
-	m.until("the other plan runs on", func(s api.Status) bool { return s.Responses.Running == 1 })
+	m.until("the other plan runs on", func(s service.Status) bool { return s.Responses.Running == 1 })
 	if err := m.end(); err != nil {
 		t.Error(err)
 	}
@@ -113,7 +113,7 @@ func TestASealThatWasUndoneIsNotRepeatedForOldReads(t *testing.T) {
 	m.alerts(alertLine("1.1", 12))
 	m.responded("sealed")
 	node.Seal(false)
-	m.until("the node is known to serve again, and that is kept", func(s api.Status) bool {
+	m.until("the node is known to serve again, and that is kept", func(s service.Status) bool {
 		return strings.Contains(m.said.String(), "closed=false") && !strings.Contains(codesOf(s.Faults), string(catalog.SealedByUs))
 	})
 	for i, line := range late {

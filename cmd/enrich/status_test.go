@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
@@ -172,7 +172,7 @@ func TestTheDaemonIsAskedAlthoughItsConfigurationIsBroken(t *testing.T) {
 		if code != exit.Failed || !strings.Contains(said, "configuration-refused") || !strings.Contains(said, "would not start again") || !strings.Contains(said, "daemon ") {
 			t.Errorf("%s: exit code %d: %s", name, code, said)
 		}
-		var s api.Status
+		var s service.Status
 		code, said = r.statusSays("--json")
 		if err := json.Unmarshal([]byte(said), &s); err != nil || code != exit.Failed || s.Healthy || !strings.Contains(codesOf(s.Faults), "configuration-refused") {
 			t.Errorf("%s: exit code %d, %v: %s", name, code, err, said)
@@ -254,7 +254,7 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 	r.changes("seal: observe", "seal: armed")
 	r.cmd = r.startProcess()
 	r.alerts(alertLine("1.1", 12))
-	sealed := func(s api.Status) bool {
+	sealed := func(s service.Status) bool {
 		return slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.SealedByUs && f.Of == "prod" })
 	}
 	r.until("the cluster is sealed by us", sealed)
@@ -269,7 +269,7 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 		r.cmd = r.startProcess()
 	}
 	r.vault.Seal(false)
-	r.until("it is over", func(s api.Status) bool { return !sealed(s) })
+	r.until("it is over", func(s service.Status) bool { return !sealed(s) })
 	r.ends()
 }
 

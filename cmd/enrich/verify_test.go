@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 )
 
@@ -16,7 +16,7 @@ import (
 func (m *machine) certified(plan string) {
 	m.t.Helper()
 	var text string
-	m.until("the certificate", func(api.Status) bool {
+	m.until("the certificate", func(service.Status) bool {
 		code, said := m.quiet("incident", "certificate", plan)
 		text = said
 		return code == exit.Done

@@ -7,19 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
 )
 
-// Said is what the daemon has answered, or its store.
-type Said interface {
-	Write(w io.Writer, now time.Time) error
-}
-
 // Asking makes a command that asks the running daemon, and shows what it says. An answer can be an exit.Coder.
-func Asking(opts *Options, use, short string, args cobra.PositionalArgs, ask func(context.Context, *api.Finder, []string) (Said, error)) *cobra.Command {
+func Asking(opts *Options, use, short string, args cobra.PositionalArgs, ask func(context.Context, *api.Client, []string) (view.Result, error)) *cobra.Command {
 	command := &cobra.Command{Use: use, Short: short, Args: args}
 	asJSON := command.Flags().Bool("json", false, "print the answer as JSON")
 	socket := command.Flags().String("socket", "", "`path` of the daemon's control socket, if it is not the one in the configuration")
@@ -65,12 +62,12 @@ func (o *StoreOptions) Reads(do func(cmd *cobra.Command, kept *store.Reader, dir
 }
 
 // Reading makes a command that reads the store, and shows what it finds.
-func Reading(opts *Options, use, short string, args cobra.PositionalArgs, read func(context.Context, *store.Reader, []string) (Said, error)) *cobra.Command {
+func Reading(opts *Options, use, short string, args cobra.PositionalArgs, read func(context.Context, service.History, []string) (view.Result, error)) *cobra.Command {
 	flags, command := &StoreOptions{Options: opts}, &cobra.Command{Use: use, Short: short, Args: args}
 	command.Flags().StringVar(&flags.Store, "store", "", "`folder` with a copy of the store, in place of the one in the configuration")
 	command.Flags().BoolVar(&flags.JSON, "json", false, "print JSON")
 	command.RunE = flags.Reads(func(cmd *cobra.Command, kept *store.Reader, _ string, args []string) error {
-		found, err := read(cmd.Context(), kept, args)
+		found, err := read(cmd.Context(), service.NewHistory(kept), args)
 		if err != nil {
 			return Coded(err)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/vault/vaultcluster"
@@ -53,9 +54,9 @@ func codeOf(err error) int {
 		return exit.NotPermitted
 	case errors.Is(err, vaultcluster.ErrGone):
 		return exit.Dead
-	case errors.Is(err, vaultcluster.ErrUnknown), errors.Is(err, replay.ErrNoAlert), errors.Is(err, casefile.ErrNone), errors.Is(err, api.ErrUnknown):
+	case errors.Is(err, vaultcluster.ErrUnknown), errors.Is(err, replay.ErrNoAlert), errors.Is(err, casefile.ErrNone), errors.Is(err, service.ErrUnknown):
 		return exit.Unknown
-	case errors.Is(err, api.ErrHeld):
+	case errors.Is(err, service.ErrHeld):
 		return exit.Held
 	case errors.Is(err, vaultcluster.ErrUnreachable):
 		return exit.Unreachable

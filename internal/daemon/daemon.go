@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
@@ -64,6 +65,7 @@ type Daemon struct {
 	log          *logrus.Logger
 	closeLog     func() error
 	endpoints    *endpoints
+	auth         api.UnixAuth
 	first        *instance       // that Run begins with; nil once it has begun
 	reloads      chan chan error // each takes the answer
 	ended        chan struct{}   // closed when Run has ended
@@ -157,7 +159,7 @@ func (d *Daemon) Close() error {
 // run serves until ctx ends, with one instance after the other.
 func (d *Daemon) run(ctx context.Context, inst *instance) (err error) {
 	d.log.WithFields(d.about(inst.cfg)).Info("serve: started")
-	d.permissions.Store(&inst.people)
+	d.auth.SetGrants(inst.people)
 	err = d.endpoints.open(ctx, inst.cfg) // before ready is said: who was told so may ask
 	for inst != nil && err == nil {
 		inst, err = d.runInstance(ctx, inst)

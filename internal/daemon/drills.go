@@ -66,7 +66,7 @@ func (inst *instance) presenceChanged(ctx context.Context, cluster string, last 
 // drillAgain begins a drill at a cluster if one is due. It repeats only what a person has seen succeed, with the same
 // agents: another one may have a vault-seal that takes a drill for an order to seal.
 func (inst *instance) drillAgain(ctx context.Context, cluster config.Cluster, last *rollCall) error {
-	known, err := inst.drilled(ctx, cluster.Name)
+	known, err := inst.Drilled(ctx, cluster.Name)
 	if err != nil || known.IsZero() {
 		return err
 	}
@@ -97,8 +97,8 @@ func (inst *instance) drillAgain(ctx context.Context, cluster config.Cluster, la
 	return nil
 }
 
-// drilled is when a drill last succeeded with the agents that the cluster has now; zero: never.
-func (inst *instance) drilled(ctx context.Context, cluster string) (time.Time, error) {
+// Drilled is when a drill last succeeded with the agents that the cluster has now; zero: never.
+func (inst *instance) Drilled(ctx context.Context, cluster string) (time.Time, error) {
 	last, ok, err := inst.store.LastDrill(ctx, cluster)
 	i := slices.IndexFunc(inst.cfg.Clusters, func(c config.Cluster) bool { return c.Name == cluster })
 	if err != nil || !ok || i < 0 {

@@ -40,7 +40,7 @@ type endpoints struct {
 
 func newEndpoints(cfg config.Config, d *Daemon) *endpoints {
 	all := []*endpoint{
-		{name: "control socket", place: controlPlace, listen: listenControl, handler: api.Handler(d), known: d.knows},
+		{name: "control socket", place: controlPlace, listen: listenControl, handler: api.Handler(d.service, d.auth.Authenticate), known: d.auth.Knows},
 		{name: "metrics", place: metricsPlace, listen: listenMetrics, handler: metricsOnly(d.monitor.Handler())},
 	}
 	for _, e := range all {

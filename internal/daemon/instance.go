@@ -11,6 +11,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
@@ -46,6 +47,7 @@ type instance struct {
 	api        *wazuhapi.Client // nil: none is configured
 	people     access.Table     // who may do what
 	approvals  *approval.Desk
+	service    *service.Service
 	receivers  []*notify.Destination
 	lockouts   *revoke.Desk
 	closers    []func() error
@@ -71,8 +73,9 @@ func newInstance(s *sharedState, cfg config.Config, cas authorities, log logrus.
 }
 
 func (inst *instance) assemble() (err error) {
-	if inst.people, err = permissionsOf(inst.cfg); err != nil {
-		return err
+	var unknown []config.Problem
+	if inst.people, unknown = inst.cfg.Permissions(); len(unknown) > 0 {
+		return &ConfigError{joined(unknown)}
 	}
 	set, err := rulesOf(&inst.cfg)
 	if err != nil {
@@ -164,12 +167,13 @@ func (inst *instance) workers() error {
 		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide), Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
 	})
 	inst.approvals = approval.NewDesk(approval.Config{
-		Store: inst.store, Targets: pipeline.TargetsOf(inst.cfg), People: inst.people, NameOf: nameOf, Report: inst.report,
+		Store: inst.store, Targets: pipeline.TargetsOf(inst.cfg), Report: inst.report,
 		Terms:        func(act escalation.Action) approval.Terms { return pipeline.TermsOf(inst.cfg, act) },
 		ClusterState: inst.pipeline.ClusterState,
 		Halted:       func() bool { halted, err := halt.On(inst.cfg.HaltFiles()...); return halted || err != nil },
 		Changed:      func() { inst.stepWritten(); inst.responder.Wake() },
 	})
+	inst.service = service.New(inst.serviceDeps())
 	return nil
 }
 

@@ -2,20 +2,15 @@ package daemon
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
-	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/platform/display"
-	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/store"
 )
 
@@ -63,54 +58,6 @@ func (inst *instance) route(ctx context.Context) {
 	case lost > 0:
 		inst.log.WithField("events", lost).Warn("notify: events waited for destinations that the configuration does not name any more; they are given up")
 	}
-}
-
-// Destinations implements api.Service.
-func (d *Daemon) Destinations(ctx context.Context) (api.Destinations, error) {
-	inst := d.monitor.current()
-	if inst == nil {
-		return nil, api.ErrStarting
-	}
-	backlog, err := inst.store.Backlog(ctx)
-	if err != nil {
-		return nil, err
-	}
-	all := api.Destinations{} // in JSON, too
-	for _, receiver := range inst.receivers {
-		state, events := receiver.State(), backlog.Events[event.Destination(receiver.Name())]
-		to := api.Destination{
-			Name: receiver.Name(), Kind: receiver.Kind(), Away: state.Failure != nil, Waiting: events.Pending + events.Sent, Oldest: events.OldestPending, GivenUp: events.Faults,
-			LastSuccess: state.LastSuccess, LastFailure: state.LastFailure,
-		}
-		if state.LastError != nil {
-			to.LastError = state.LastError.Error()
-		}
-		all = append(all, to)
-	}
-	return all, nil
-}
-
-// sampleTime is how long somebody who tries a destination waits for its answer. The command waits a little longer.
-const sampleTime = 8 * time.Second
-
-// SendSample implements api.Service.
-func (d *Daemon) SendSample(ctx context.Context, who unixhttp.Peer, name string) (api.Sample, error) {
-	inst := d.monitor.current()
-	if inst == nil {
-		return api.Sample{}, api.ErrStarting
-	}
-	i := slices.IndexFunc(inst.receivers, func(r *notify.Destination) bool { return r.Name() == name })
-	if i < 0 {
-		return api.Sample{}, fmt.Errorf("%w: the configuration has no destination %s in notify", api.ErrUnknown, display.Word(name, maxWhy))
-	}
-	ctx, cancel := context.WithTimeout(ctx, sampleTime)
-	defer cancel()
-	answer, err := inst.receivers[i].Try(ctx, event.Sample(access.PersonOf(who).Name(nameOf), time.Now()))
-	if err != nil {
-		return api.Sample{}, err
-	}
-	inst.wakePublishers()
-	return api.Sample{Name: name, Outcome: string(answer.Outcome), Taken: answer.Outcome == notify.Delivered, Answer: answer.Text, TookMS: answer.Took.Milliseconds()}, nil
 }
 
 func (inst *instance) receiverStandings() []health.Receiver {

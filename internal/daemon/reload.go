@@ -26,7 +26,7 @@ func (d *Daemon) tryReload(ctx context.Context, old *instance) (*instance, error
 		d.logNotify(d.options.Manager.Ready("the configuration was refused; the old one goes on"))
 		return nil, err
 	}
-	d.permissions.Store(&next.people)
+	d.auth.SetGrants(next.people)
 	d.reopenLog(next.cfg)
 	d.monitor.reloaded(nil)
 	return next, nil

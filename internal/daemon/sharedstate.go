@@ -11,7 +11,6 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
@@ -26,6 +25,7 @@ import (
 
 // sharedState is what one instance hands on to the next: a daemon that reads its configuration anew forgets nothing.
 type sharedState struct {
+	version          string // of the program
 	started          time.Time
 	store            *store.Store // nil in a dry run
 	screen           *screen.Screen
@@ -41,7 +41,6 @@ type sharedState struct {
 	revocations      revocations
 	hosts            hosts
 	rules            installedRules
-	permissions      atomic.Pointer[access.Table]
 
 	dir           string     // that of the store
 	journal       string     // the folder with the store mark

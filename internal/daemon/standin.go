@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/response"
@@ -19,7 +20,7 @@ const leaveFor = 3 * time.Second
 // StandIn does what people order while the daemon does not run, in the process of their command and in place of Run. It
 // has the daemon's configuration and store, but reads no alerts, decides nothing, and carries out nothing else that
 // waits. do asks it as it would ask the daemon, in the name of whoever has started the process.
-func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Finder) error) error {
+func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Client) error) error {
 	d, err := New(ctx, o)
 	if err != nil {
 		return err
@@ -27,19 +28,20 @@ func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Fin
 	return errors.Join(d.standIn(ctx, who, do), d.Close())
 }
 
-func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Finder) error) error {
+func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Client) error) error {
 	inst := d.first
 	if err := inst.seals.Load(ctx); err != nil {
 		return err
 	}
-	d.permissions.Store(&inst.people)
+	d.auth.SetGrants(inst.people)
 	d.monitor.setCurrent(inst)
 	var running sync.WaitGroup
 	working, stop := context.WithCancel(ctx)
 	defer running.Wait()
 	defer stop()
 	begun := false
-	err := do(api.Within(standIn{d, func(intent response.Intent) {
+	deps := inst.serviceDeps()
+	deps.Begin = func(intent response.Intent) {
 		if !begun {
 			begun = true
 			running.Go(func() { inst.seals.Run(working) })
@@ -48,28 +50,13 @@ func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Fi
 			}
 		}
 		running.Go(func() { inst.responder.CarryOut(working, intent) })
-	}}, who))
+	}
+	err := do(api.Within(service.New(deps), d.auth.Principal(who)))
 	if begun {
 		_ = inst.certify(ctx) // the next daemon tries again; the outcome of the seal matters more
 		inst.awaitSent(ctx)
 	}
 	return err
-}
-
-// standIn is the daemon's service, with another way to begin what people order.
-type standIn struct {
-	*Daemon
-	carryOut func(response.Intent)
-}
-
-// Order implements api.Service.
-func (s standIn) Order(ctx context.Context, who unixhttp.Peer, c response.Command) (response.Standing, error) {
-	intent, err := s.order(ctx, who, c)
-	if err != nil {
-		return response.Standing{}, err
-	}
-	s.carryOut(intent)
-	return response.StandingOfIntent(intent, false, ""), nil
 }
 
 // awaitSent waits a while until no event is left to send.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/process"
 	"custom-vault/test/vaultfake"
@@ -53,7 +54,7 @@ decide: {seal: armed, halt_file: %[1]s/halt}
 	refused := func(f health.Fault) bool { return f.Code == catalog.APILoginRefused }
 	m.serve(func(d *Daemon) {
 		for { // more than once only on a machine that takes seconds for the check
-			s, err := d.Status(t.Context())
+			s, err := d.service().Status(t.Context(), access.Principal{Admin: true})
 			must(t, err)
 			if slices.ContainsFunc(s.Faults, refused) {
 				return
@@ -85,7 +86,7 @@ func TestKeptFaultsEndOnAQuietSystem(t *testing.T) {
 			d.monitor.board.Restore([]health.Saved{{Fault: health.Fault{Code: code, Of: of}}})
 		}
 		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(checkingPoll) {
-			if s, err := d.Status(t.Context()); err == nil && s.Healthy {
+			if s, err := d.service().Status(t.Context(), access.Principal{Admin: true}); err == nil && s.Healthy {
 				return
 			}
 		}

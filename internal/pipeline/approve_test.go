@@ -10,9 +10,9 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/respond/approval"
 )
 
@@ -41,13 +41,13 @@ func (w *world) questions(t *testing.T) []approval.Approval {
 func (w *world) desk() *approval.Desk {
 	return approval.NewDesk(approval.Config{
 		Store: w.store, Targets: TargetsOf(w.cfg), Terms: func(a escalation.Action) approval.Terms { return TermsOf(w.cfg, a) },
-		NameOf: func(uint32) string { return "root" }, Now: w.clock.now, ClusterState: w.ClusterState,
+		Now: w.clock.now, ClusterState: w.ClusterState,
 	})
 }
 
 func (w *world) answer(t *testing.T, a approval.Approval, yes bool) error {
 	t.Helper()
-	_, err := w.desk().Answer(t.Context(), unixhttp.Peer{Login: unixhttp.NoLogin}, a.ID, yes, "")
+	_, err := w.desk().Answer(t.Context(), access.Principal{Name: "root", Admin: true}, a.ID, yes, "")
 	return err
 }
 
@@ -178,10 +178,9 @@ func TestPeopleAreWarnedOfUnreadAlerts(t *testing.T) {
 	}
 	for _, unread := range []bool{true, false} {
 		w.catchingUp.Store(unread)
-		var shown strings.Builder
 		asked, err := w.desk().Waiting(t.Context())
-		if err := errors.Join(err, approval.List(asked).Write(&shown, w.clock.now())); err != nil || strings.Contains(shown.String(), "caution") != unread {
-			t.Errorf("unread %t: %v\n%s", unread, err, &shown)
+		if err != nil || len(asked) == 0 || asked[0].Unread != unread {
+			t.Errorf("unread %t: %+v, %v", unread, asked, err)
 		}
 	}
 }

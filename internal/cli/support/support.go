@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"custom-vault/internal/cli/setup"
+	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/probe"
@@ -62,7 +63,7 @@ func Write(ctx context.Context, w io.Writer, configPath, version string) error {
 	r.section("machine", machine(i.Version))
 	found := i.Check(ctx, false)
 	r.cleanFaults(found.Faults)
-	r.section("faults", shown(found.Write))
+	r.section("faults", shown(view.Check(found).Write))
 	r.section("status", status(ctx, i.ConfigPath))
 	r.section("configuration "+i.ConfigPath, withoutComments(configuration))
 	r.section("files", files(i))
@@ -121,7 +122,7 @@ func status(ctx context.Context, config string) string {
 	for i := range now.Faults {
 		now.Faults[i].Text = strictyaml.WithoutExcerpts(now.Faults[i].Text)
 	}
-	return shown(func(w io.Writer) error { return now.Write(w, time.Now()) })
+	return shown(func(w io.Writer) error { return view.Status(now).Write(w, time.Now()) })
 }
 
 // files lists modes and owners, which are behind many faults. Of secrets it shows no more.

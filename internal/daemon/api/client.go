@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,89 +10,169 @@ import (
 	"io"
 	"io/fs"
 	"net/http"
+	"net/url"
 	"strings"
 	"syscall"
 	"time"
 
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/response"
 )
 
-// Errors that a client tells apart.
+// Errors that a caller tells apart, beside service.ErrUnknown and service.ErrHeld.
 var (
 	ErrNotListening = errors.New("nobody listens at")
 	ErrNotPermitted = errors.New("not permitted")
 	ErrStarting     = errors.New("the daemon is just starting")
+	ErrNotRunning   = errors.New("the daemon does not run")
+	ErrNoAnswer     = errors.New("the daemon does not answer") // it does not run, or does not answer as it should
+	ErrNoSocket     = errors.New("control.socket is empty in the configuration: the daemon cannot be asked")
 )
 
 const (
-	answerTime = 10 * time.Second // the daemon may have to wait for a disk
-	maxAnswer  = 64 << 20         // bytes: a checklist can have an item for each of 40,000 alerts
+	callTimeout = 10 * time.Second // the daemon may have to wait for a disk
+	maxResponse = 64 << 20         // bytes: a checklist can have an item for each of 40,000 alerts
+	maxRefusal  = 4 << 10          // bytes
+	maxWhy      = 2000             // bytes of a reason that are sent: more than is kept, and far less than maxBody
 )
 
-// Client asks the daemon that listens at a socket.
+// Client calls the daemon. It connects for each call.
 type Client struct {
-	socket string
-	http   *http.Client
+	cfg     config.Config
+	broken  error        // why the configuration is refused
+	sockets []string     // tried in this order
+	within  *http.Client // calls a service in this process; nil: the daemon is another process
 }
 
-// NewClient returns a client for the daemon at a socket. It connects at each question.
-func NewClient(socket string) *Client {
-	return &Client{socket: socket, http: unixhttp.Client(socket, answerTime)}
-}
-
-// Status asks the daemon how it stands.
-func (c *Client) Status(ctx context.Context) (status Status, err error) {
-	return status, c.ask(ctx, http.MethodGet, pathStatus, nil, &status)
-}
-
-// ask sends a request, with what it says unless that is nil, and reads the answer.
-func (c *Client) ask(ctx context.Context, method, path string, says, into any) error {
-	var body bytes.Buffer
-	if says != nil {
-		if err := json.NewEncoder(&body).Encode(says); err != nil {
-			return fmt.Errorf("ask the daemon: %w", err)
+// Call sends a request, and returns the daemon's response. An error that is no refusal by the daemon is ErrNoAnswer, too.
+func (r Route[Req, Resp]) Call(ctx context.Context, c *Client, req Req) (resp Resp, err error) {
+	path := r.path
+	if strings.Contains(path, "{id}") {
+		id := field(&req, "ID").String()
+		if id == "" {
+			return resp, fmt.Errorf("%w: the id is empty", service.ErrUnknown)
+		}
+		path = strings.Replace(path, "{id}", strings.ReplaceAll(url.PathEscape(id), ".", "%2E"), 1) // or ".." would leave the route
+	}
+	var body []byte
+	if hasBody(req) {
+		if why := field(&req, "Why"); why.IsValid() {
+			why.SetString(display.Clip(why.String(), maxWhy))
+		}
+		if body, err = json.Marshal(req); err != nil {
+			return resp, fmt.Errorf("ask the daemon: %w", err)
 		}
 	}
-	request, err := http.NewRequestWithContext(ctx, method, "http://daemon"+path, &body)
+	err = c.send(ctx, call{r.method, path, body, &resp})
+	for _, answered := range []error{nil, ErrNoSocket, ErrNotPermitted, service.ErrUnknown, service.ErrHeld} {
+		if errors.Is(err, answered) {
+			return resp, err
+		}
+	}
+	return resp, noAnswer{err}
+}
+
+// noAnswer makes an error match ErrNoAnswer, and keeps its text.
+type noAnswer struct{ error }
+
+func (noAnswer) Is(target error) bool { return target == ErrNoAnswer }
+
+func (n noAnswer) Unwrap() error { return n.error }
+
+// call is an encoded request, and where its response goes.
+type call struct {
+	method, path string
+	body         []byte
+	into         any
+}
+
+// send calls at the first socket where somebody listens.
+func (c *Client) send(ctx context.Context, request call) error {
+	if c.within != nil {
+		return request.do(ctx, c.within, "this process")
+	}
+	if len(c.sockets) == 0 {
+		return ErrNoSocket
+	}
+	var first error
+	for _, socket := range c.sockets {
+		err := request.do(ctx, unixhttp.Client(socket, callTimeout), socket)
+		if !errors.Is(err, ErrNotListening) {
+			return err
+		}
+		first = cmp.Or(first, err)
+	}
+	return c.whyNobodyListens(first)
+}
+
+func (c call) do(ctx context.Context, client *http.Client, socket string) error {
+	request, err := http.NewRequestWithContext(ctx, c.method, "http://daemon"+c.path, bytes.NewReader(c.body))
 	if err != nil {
 		return fmt.Errorf("ask the daemon: %w", err)
 	}
-	answer, err := c.http.Do(request)
+	answer, err := client.Do(request)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("%w to connect to %s", ErrNotPermitted, c.socket)
+		return fmt.Errorf("%w to connect to %s", ErrNotPermitted, socket)
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
-		return fmt.Errorf("%w %s", ErrNotListening, c.socket)
+		return fmt.Errorf("%w %s", ErrNotListening, socket)
 	case err != nil:
-		return fmt.Errorf("the daemon at %s does not answer: %w", c.socket, err)
+		return fmt.Errorf("the daemon at %s does not answer: %w", socket, err)
 	}
 	defer answer.Body.Close()
-	switch answer.StatusCode {
-	case http.StatusOK:
-	case http.StatusForbidden:
-		return fmt.Errorf("%w: %s", ErrNotPermitted, said(answer))
-	case http.StatusGone:
-		return fmt.Errorf("%w: %s", ErrUnknown, said(answer))
-	case http.StatusConflict:
-		return fmt.Errorf("%w: %s", ErrHeld, said(answer))
-	case http.StatusServiceUnavailable:
-		return fmt.Errorf("%w at %s: ask again in a moment", ErrStarting, c.socket)
-	case http.StatusNotFound:
-		return fmt.Errorf("the daemon at %s is of another release than this command: restart it", c.socket)
-	default:
-		return fmt.Errorf("the daemon at %s answers %s: %s", c.socket, answer.Status, said(answer))
+	if answer.StatusCode != http.StatusOK {
+		return refusal(answer, socket)
 	}
-	if err := json.NewDecoder(io.LimitReader(answer.Body, maxAnswer)).Decode(into); err != nil {
-		return fmt.Errorf("read the answer of the daemon at %s: %w", c.socket, err)
+	if err := json.NewDecoder(io.LimitReader(answer.Body, maxResponse)).Decode(c.into); err != nil {
+		return fmt.Errorf("read the answer of the daemon at %s: %w", socket, err)
 	}
 	return nil
 }
 
-// maxSaid bounds a reason, in bytes.
-const maxSaid = 4 << 10
+func refusal(answer *http.Response, socket string) error {
+	switch answer.StatusCode {
+	case http.StatusServiceUnavailable:
+		return fmt.Errorf("%w at %s: ask again in a moment", ErrStarting, socket)
+	case http.StatusNotFound:
+		return fmt.Errorf("the daemon at %s is of another release than this command: restart it", socket)
+	}
+	text, _ := io.ReadAll(io.LimitReader(answer.Body, maxRefusal)) // half a reason is better than none
+	text = bytes.TrimSpace(text)
+	for _, row := range statuses {
+		if row.code == answer.StatusCode {
+			return fmt.Errorf("%w: %s", row.errors[0], text)
+		}
+	}
+	return fmt.Errorf("the daemon at %s answers %s: %s", socket, answer.Status, text)
+}
 
-// said is the reason that an answer gives.
-func said(answer *http.Response) string {
-	text, _ := io.ReadAll(io.LimitReader(answer.Body, maxSaid)) // half a reason is better than none
-	return strings.TrimSpace(string(text))
+const (
+	pollEvery = 100 * time.Millisecond
+	// restartGrace is how long a daemon may not answer that carries out an order: after a restart it goes on.
+	restartGrace = 30 * time.Second
+)
+
+// Await polls a response that has begun until it has ended. It passes each state before the last to onProgress.
+func (c *Client) Await(ctx context.Context, s response.Standing, onProgress func(response.Standing)) (response.Standing, error) {
+	for heard := time.Now(); !s.Over(); {
+		onProgress(s)
+		if !wait.For(ctx, pollEvery) {
+			next := "the daemon goes on with it"
+			if c.within != nil {
+				next += " when it is started"
+			}
+			return s, fmt.Errorf("%s (plan %s): %w", next, s.Plan, ctx.Err())
+		}
+		switch next, err := Ordered.Call(ctx, c, s.Plan); {
+		case err == nil:
+			s, heard = next, time.Now()
+		case !errors.Is(err, ErrNoAnswer) || time.Since(heard) > restartGrace:
+			return s, fmt.Errorf("how plan %s ends is not known: %w", s.Plan, err)
+		}
+	}
+	return s, nil
 }

@@ -5,41 +5,40 @@ import (
 	"io"
 	"net/http"
 
-	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/access"
 )
 
-// Within returns a finder of a service in this process, which is asked in somebody's name.
-func Within(service Service, who unixhttp.Peer) *Finder {
-	return &Finder{within: &Client{socket: "this process", http: &http.Client{Timeout: answerTime, Transport: within{Handler(service), who}}}}
+// Within returns a client of a service in this process, which it calls as a principal.
+func Within(svc *service.Service, who access.Principal) *Client {
+	handler := Handler(func() *service.Service { return svc }, func(*http.Request) (access.Principal, bool) { return who, true })
+	return &Client{within: &http.Client{Timeout: callTimeout, Transport: within{handler}}}
 }
 
 // within hands requests to a handler, with no connection in between.
-type within struct {
-	handler http.Handler
-	who     unixhttp.Peer
-}
+type within struct{ handler http.Handler }
 
 // RoundTrip implements http.RoundTripper.
 func (w within) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Body == nil {
 		r.Body = http.NoBody // as a server does
 	}
-	answer := kept{header: make(http.Header), status: http.StatusOK}
-	w.handler.ServeHTTP(&answer, r.WithContext(unixhttp.WithCaller(r.Context(), w.who)))
+	answer := recorder{header: make(http.Header), status: http.StatusOK}
+	w.handler.ServeHTTP(&answer, r)
 	return &http.Response{
 		Status: http.StatusText(answer.status), StatusCode: answer.status, Header: answer.header, Body: io.NopCloser(&answer.Buffer), Request: r,
 	}, r.Context().Err()
 }
 
-// kept is an answer that nobody has read yet.
-type kept struct {
+// recorder buffers a response.
+type recorder struct {
 	bytes.Buffer
 	header http.Header
 	status int
 }
 
 // Header implements http.ResponseWriter.
-func (k *kept) Header() http.Header { return k.header }
+func (k *recorder) Header() http.Header { return k.header }
 
 // WriteHeader implements http.ResponseWriter.
-func (k *kept) WriteHeader(status int) { k.status = status }
+func (k *recorder) WriteHeader(status int) { k.status = status }

@@ -1,6 +1,7 @@
 // Package casefile puts together all that is kept of an incident, for a person or a program: who it was, what was done,
 // since when, from where, why it was decided so, what custom-vault did about it, and what is left to do. It also says
-// how long the incidents of a month took. It must never decide anything, or write into the store.
+// how long the incidents of a month took. It returns data, which cli/view prints, and must never decide anything
+// or write into the store.
 package casefile
 
 import (
@@ -36,13 +37,12 @@ type Incident struct {
 	Related  []Related `json:"related"`
 	Notes    []string  `json:"notes,omitempty"` // what is missing here, and why
 
-	deeds   []group // what happened, the worst first
-	others  int     // requests that are none of them
-	user    string  // who probably used the login
-	misused bool    // probably by somebody who should not
+	Deeds  []string `json:"-"` // what happened, the worst first
+	Others int      `json:"-"` // requests that are none of the deeds
+	UsedBy string   `json:"-"` // who probably used the login
 
-	all  bool   // nothing is left out for a person
-	file string // that the page is written to, in place of the text
+	deeds   []group
+	misused bool // the login was probably used by somebody who should not have it
 }
 
 // Actor is who it was.
@@ -101,9 +101,9 @@ type Why struct {
 	Held    []string          `json:"held,omitempty"`     // why not more
 	Silent  []string          `json:"silenced,omitempty"` // by whom, until when and why, for some of its alerts
 
-	at     []time.Time // of each sign
-	unsure bool        // the signs are not enough
-	undone bool        // a person has to do it
+	At     []time.Time `json:"-"` // of each sign
+	Unsure bool        `json:"-"` // the signs are not enough
+	Undone bool        `json:"-"` // a person has to do it
 }
 
 // Step is something that was done, or that is to be done.
@@ -138,7 +138,7 @@ type Token struct {
 	First    time.Time `json:"first,omitzero"` // request
 	Incident string    `json:"incident,omitempty"`
 
-	key string
+	Key string `json:"-"` // what Parent refers to; batch tokens have one, too
 }
 
 // Moment is something that happened: requests that are alike, a decision, or a step of a response.
@@ -164,5 +164,5 @@ type Related struct {
 	Begin time.Time         `json:"begin"`
 	How   string            `json:"how"`
 
-	subject string
+	Subject string `json:"-"`
 }

@@ -3,13 +3,10 @@ package casefile
 import (
 	"context"
 	"fmt"
-	"io"
 	"strings"
-	"time"
 
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/store"
 )
 
 // Certificate is the signed text that a cluster was closed.
@@ -18,7 +15,7 @@ type Certificate struct {
 }
 
 // ReadCertificate reads that of an incident's last seal, or that of a plan.
-func ReadCertificate(ctx context.Context, from *store.Reader, id string) (c Certificate, err error) {
+func ReadCertificate(ctx context.Context, from Store, id string) (c Certificate, err error) {
 	plans := []string{id}
 	if !strings.HasPrefix(id, "plan-") {
 		n, err := Find(ctx, from, id)
@@ -48,10 +45,4 @@ func closedBy(entries []ledger.Entry) (plans []string) {
 		}
 	}
 	return plans
-}
-
-// Write prints it as it was signed.
-func (c Certificate) Write(w io.Writer, _ time.Time) error {
-	_, err := io.WriteString(w, c.Text)
-	return err
 }

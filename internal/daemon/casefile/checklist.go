@@ -3,15 +3,12 @@ package casefile
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
 
 	"custom-vault/internal/platform/display"
-	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/store"
 )
 
 // Checklist is what people must revoke or replace after an incident. Its JSON form is a contract: fields are only ever
@@ -29,7 +26,7 @@ type Gone func(cluster string, item Item) (bool, error)
 
 // ReadChecklist lists what the actor of an incident has taken, from the hour before it began, and ticks off what is
 // done.
-func ReadChecklist(ctx context.Context, from *store.Reader, id string, gone Gone) (c Checklist, err error) {
+func ReadChecklist(ctx context.Context, from Store, id string, gone Gone) (c Checklist, err error) {
 	m, notes, err := read(ctx, from, id, maxAlerts)
 	if err != nil {
 		return c, err
@@ -60,7 +57,7 @@ func ReadChecklist(ctx context.Context, from *store.Reader, id string, gone Gone
 }
 
 // noteOthers names the incidents of tokens that were made here. A token without an entity is an actor of its own.
-func (c *Checklist) noteOthers(ctx context.Context, from *store.Reader, m material) error {
+func (c *Checklist) noteOthers(ctx context.Context, from Store, m material) error {
 	var subjects []string
 	for _, item := range c.Items {
 		if subject := "accessor:" + item.Name; item.Kind == ItemToken && subject != m.row.Subject {
@@ -121,50 +118,4 @@ func (c *Checklist) Tick(ids []string, by, why string, now time.Time) (ledger.En
 	}
 	e.Text = fmt.Sprintf("%s has ticked off %s (%s): %s", by, display.Count(len(e.Sums), "item"), why, strings.Join(done, "; "))
 	return e, nil
-}
-
-func (c Checklist) open() (n int) {
-	for _, item := range c.Items {
-		if !item.Done {
-			n++
-		}
-	}
-	return n
-}
-
-// ExitCode is Unproved while an item is open. A release succeeds all the same: a sealed Vault can replace nothing.
-func (c Checklist) ExitCode() int {
-	if c.Released == "" && c.open() > 0 {
-		return exit.Unproved
-	}
-	return exit.Done
-}
-
-// Write prints the list for a person.
-func (c Checklist) Write(w io.Writer, _ time.Time) error {
-	var s display.Sheet
-	if c.Released != "" {
-		s.Say("released", c.Released)
-	}
-	if c.Incident != "" {
-		s.Say("incident", fmt.Sprintf("%s at Vault cluster %s: %d of %s open", c.Incident, c.Cluster, c.open(), display.Count(len(c.Items), "item")))
-	}
-	for _, item := range c.Items {
-		line := "[ ] " + item.Do
-		if item.Done {
-			line = "[x] " + item.Do
-		}
-		if item.Proof != "" {
-			line += " (" + item.Proof + ")"
-		}
-		s.Say(item.ID, line)
-	}
-	for _, note := range c.Notes {
-		s.Say("note", note)
-	}
-	if c.open() > 0 {
-		s.Say("next", "work from the top, before anybody else can reach Vault. This shows what is left: enrich incident rotate "+c.Incident)
-		s.Say("", "tick off what custom-vault cannot see: enrich incident rotate "+c.Incident+" ITEM --why TEXT")
-	}
-	return s.Write(w)
 }

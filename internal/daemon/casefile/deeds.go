@@ -182,7 +182,7 @@ func (g *group) refused() string {
 func (g *group) listed() string {
 	text := g.text()
 	if d := deeds[g.deed]; d.thing != "" && !d.each && (len(g.things) > 1 || d.one != "") {
-		text += ": " + shortList(g.things, named)
+		text += ": " + ShortList(g.things, named)
 	}
 	if refused := g.refused(); refused != "" {
 		text += "; " + refused
@@ -243,4 +243,13 @@ func leftBy(groups []group) []Step {
 		}
 	}
 	return steps
+}
+
+// ShortList names the first of a list, and counts the others.
+func ShortList(list []string, most int) string {
+	text := display.Words(list[:min(len(list), most)], maxText)
+	if more := len(list) - most; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
 }

@@ -33,7 +33,10 @@ func gather(m material, now time.Time) *Incident {
 		Actor: Actor{Name: m.row.Name}, Places: placesOf(own), Tokens: familyOf(requests), Timeline: timelineOf(m.alerts, requests, m.entries),
 	}
 	n.Paths, n.Requests = pathsOf(own)
-	n.deeds, n.others = groupsOf(own)
+	n.deeds, n.Others = groupsOf(own)
+	for i := range n.deeds {
+		n.Deeds = append(n.Deeds, n.deeds[i].listed())
+	}
 	_, whole := pathsOf(requests)
 	n.Requests.Earlier = whole.Secrets - n.Requests.Secrets
 	gravest := gravestOf(m.alerts)
@@ -41,7 +44,7 @@ func gather(m material, now time.Time) *Incident {
 		n.Alert, n.Asked = gravest.AlertID, max(n.Asked, gravest.decision.Wanted)
 		n.Actor = actorOf(m.alerts, gravest)
 		n.Why = whyOf(m.alerts, gravest)
-		n.user, n.misused = userOf(m.alerts, n.Actor)
+		n.UsedBy, n.misused = userOf(m.alerts, n.Actor)
 	}
 	if len(own) > 0 { // by Vault's clock
 		n.Begin, n.End = own[0].at(), own[len(own)-1].at()
@@ -97,7 +100,7 @@ func whyOf(alerts []seen, gravest *seen) Why {
 			asked[by] = true
 			if text := s.because(); text != "" && !listed[meaning(text)] {
 				listed[meaning(text)] = true
-				why.Signs, why.at = append(why.Signs, text), append(why.at, s.at())
+				why.Signs, why.At = append(why.Signs, text), append(why.At, s.at())
 			}
 		}
 	}
@@ -108,9 +111,9 @@ func whyOf(alerts []seen, gravest *seen) Why {
 	}
 	for _, held := range d.Held {
 		why.Held = append(why.Held, held.Reason)
-		why.unsure = why.unsure || held.Guard == "corroboration"
+		why.Unsure = why.Unsure || held.Guard == "corroboration"
 	}
-	if why.undone = d.Undone != ""; why.undone {
+	if why.Undone = d.Undone != ""; why.Undone {
 		why.Held = append(why.Held, d.Undone)
 	}
 	return why
@@ -135,12 +138,12 @@ func (n *Incident) sentence(gravest *seen) string {
 			break
 		}
 	}
-	if span := spanText(n.End.Sub(n.Begin)); span != "" && n.Requests.All-n.others > 1 {
+	if span := SpanText(n.End.Sub(n.Begin)); span != "" && n.Requests.All-n.Others > 1 {
 		text += " within " + span
 	}
 	text += n.fromText()
 	if refused := worst.refused(); refused != "" {
-		text += ". " + sentence(refused)
+		text += ". " + Capitalized(refused)
 	}
 	return text
 }
@@ -166,17 +169,17 @@ func (a Actor) begins() string {
 	switch {
 	case a.Identity.Rung == identity.RungNobody:
 		return "Somebody without a valid token"
-	case a.nameless():
+	case a.Nameless():
 		return "A root token"
 	}
 	return display.Word(a.Name, maxText)
 }
 
-// nameless says whether it is a root token that belongs to nobody.
-func (a Actor) nameless() bool { return a.Kind == "root" && a.Identity.Entity == nil }
+// Nameless says whether it is a root token that belongs to nobody.
+func (a Actor) Nameless() bool { return a.Kind == "root" && a.Identity.Entity == nil }
 
-// spanText is how long something took; empty: no time at all.
-func spanText(span time.Duration) string {
+// SpanText is how long something took; empty: no time at all.
+func SpanText(span time.Duration) string {
 	switch {
 	case span < time.Second:
 		return ""
@@ -232,30 +235,13 @@ var ofRootToken = regexp.MustCompile(` of (?:token|root)([ ,;.]|$)`)
 func (s *seen) because() string {
 	why := event.Enriched(s.in, s.decision, "").Why
 	who := Actor{Kind: escalation.KindOf(s.in.Identity), Identity: s.in.Identity}
-	if name := who.Identity.Name(); who.nameless() && (name == "token" || name == "root") {
+	if name := who.Identity.Name(); who.Nameless() && (name == "token" || name == "root") {
 		why = ofRootToken.ReplaceAllString(why, " of this root token$1")
 		if rest, first := strings.CutPrefix(why, name+" "); first {
 			why = "this root token " + rest
 		}
 	}
 	return why
-}
-
-// sureText says how far the name of the actor can be relied on.
-func sureText(who identity.Identity) string {
-	switch {
-	case who.Rung == identity.RungNobody || who.Rung == identity.RungNone:
-		return "not known: " + string(who.Why)
-	case who.Confidence == identity.Confirmed && who.Token.State == identity.StateGone:
-		return "The login was real, and its token is gone"
-	case who.Confidence == identity.Confirmed && who.Entity == nil:
-		return "The token is real"
-	case who.Confidence == identity.Confirmed:
-		return "The login is real"
-	case who.Why != "":
-		return "not confirmed, only the audit log says so: " + string(who.Why)
-	}
-	return "not confirmed: only the audit log says so"
 }
 
 // Rules that tell who used a login: a person with a machine's, or somebody else than its owner.
@@ -283,25 +269,10 @@ func userOf(alerts []seen, who Actor) (text string, misused bool) {
 	return ". It is not known who used it", false
 }
 
-// called is what a person is told of a name that the store has. Nobody has none, but an address.
-func called(name, subject string) string {
+// Called is what a person is told of a name that the store has. Nobody has none, but an address.
+func Called(name, subject string) string {
 	if address, nobody := strings.CutPrefix(subject, "address:"); nobody {
 		return "somebody at " + display.Word(address, maxText)
 	}
 	return display.Word(name, maxText)
-}
-
-// kindText says what the actor is, and how it logs in.
-func (a Actor) kindText() string {
-	method := ""
-	if n := a.Identity.Entity; n != nil && len(n.Aliases) > 0 {
-		method = n.Aliases[0].MountType
-	} else if rest, ok := strings.CutPrefix(a.Identity.Token.Path, "auth/"); ok {
-		method, _, _ = strings.Cut(rest, "/")
-	}
-	text := map[string]string{"root": "a root token, which may do everything", "person": "a person", "machine": "a machine"}[a.Kind]
-	if method != "" && method != "token" {
-		text = strings.TrimPrefix(text+", logs in with "+display.Word(method, maxText), ", ")
-	}
-	return text
 }

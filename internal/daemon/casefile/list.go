@@ -2,8 +2,6 @@ package casefile
 
 import (
 	"context"
-	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -13,7 +11,6 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/terminal"
 	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/store"
 )
 
 // Wanted says which incidents are listed. The zero value lists all.
@@ -61,7 +58,7 @@ type Listed struct {
 }
 
 // List reads the incidents that are wanted.
-func List(ctx context.Context, from *store.Reader, wanted Wanted) (l Listing, err error) {
+func List(ctx context.Context, from Store, wanted Wanted) (l Listing, err error) {
 	l.Incidents = []Listed{}
 	rows, err := from.Incidents(ctx, wanted.Since)
 	if err != nil {
@@ -95,7 +92,7 @@ func List(ctx context.Context, from *store.Reader, wanted Wanted) (l Listing, er
 }
 
 // find looks for the words in the incident itself, and then in each of its alerts.
-func (w Wanted) find(ctx context.Context, from *store.Reader, n incident.Incident) (where string, has bool, err error) {
+func (w Wanted) find(ctx context.Context, from Store, n incident.Incident) (where string, has bool, err error) {
 	if len(w.Words) == 0 {
 		return "", true, nil
 	}
@@ -156,31 +153,4 @@ func hasWords(words, texts []string) (where string, all bool) {
 		found = append(found, at)
 	}
 	return display.Words(found, maxText), true
-}
-
-// Write lists incidents for a person.
-func (l Listing) Write(w io.Writer, _ time.Time) error {
-	var p page
-	if len(l.Incidents) > 0 {
-		fmt.Fprintf(&p, "%-17s%-18s%-8s%6s  %-9s%s\n", "last alert (UTC)", "incident", "asked", "alerts", "closed", "who")
-	}
-	for _, n := range l.Incidents {
-		name := display.Clip(strings.TrimPrefix(called(n.Name, n.Subject), "somebody at "), columns-60)
-		closed := n.Verdict
-		if closed == "" {
-			closed = "-"
-		}
-		fmt.Fprintf(&p, "%-17s%-18s%-8s%6d  %-9s%s\n", n.End.Format("2006-01-02 15:04"), display.Visible(n.ID), n.Asked, n.Alerts, closed, name)
-		if n.Found != "" {
-			p.list(17, "", n.Found)
-		}
-	}
-	switch {
-	case len(l.Incidents) == 0 && l.Lesser == 0:
-		fmt.Fprintln(&p, "no incident")
-	case l.Lesser > 0:
-		fmt.Fprintf(&p, "and %s about which no rule asked to tell people: --least watch\n", display.Count(l.Lesser, "incident"))
-	}
-	_, err := io.WriteString(w, p.String())
-	return err
 }

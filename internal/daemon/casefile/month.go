@@ -11,7 +11,6 @@ import (
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/store"
 )
 
 // Month is what became of the incidents that began in a month. Its JSON form is a contract: fields are only ever added.
@@ -24,8 +23,7 @@ type Month struct {
 	Lesser    int            `json:"lesser"`    // that are left out, since no rule asked to tell people
 	Notes     []string       `json:"notes,omitempty"`
 
-	begin time.Time
-	file  string // that the page is written to, in place of the text
+	Begin time.Time `json:"-"`
 }
 
 // Handled is an incident, and how long each step took.
@@ -40,7 +38,7 @@ type Handled struct {
 	// Times has each step that was taken, in seconds. It is nil where nobody knows how long that took.
 	Times map[string]*Span `json:"times_s"`
 
-	subject string
+	Subject string `json:"-"`
 }
 
 // Pace is how long a step took in a month.
@@ -63,32 +61,27 @@ func (s Span) MarshalJSON() ([]byte, error) {
 
 // The steps that take time.
 const (
-	toDetect = "detected"
-	toDecide = "decided"
-	toAnswer = "answered"
-	toSeal   = "sealed"
-	toClose  = "closed"
+	ToDetect = "detected"
+	ToDecide = "decided"
+	ToAnswer = "answered"
+	ToSeal   = "sealed"
+	ToClose  = "closed"
 )
 
-// steps has the steps in their order, and what their times mean.
-var steps = []struct{ name, meaning string }{
-	{toDetect, "from Vault's record of the request to the first alert in Wazuh"},
-	{toDecide, "from the request that led to it to the first decision that a response is needed; if no rule asked for one, to the decision about the first alert"},
-	{toAnswer, "from the question whether to respond to the answer of people, yes or no"},
-	{toSeal, "from the decision to seal to the proof that each node is sealed"},
-	{toClose, "from the first alert to the first verdict"},
-}
+// steps has the steps in their order.
+var steps = []string{ToDetect, ToDecide, ToAnswer, ToSeal, ToClose}
 
 // What became of responses to an incident, each word meaning more than the one before.
 const (
-	noResponse   = "none"   // no rule asked for one
-	leftToPeople = "told"   // it is one that custom-vault leaves to people
-	heldBack     = "held"   // a guard or a person held it back, or it waits
-	actTaken     = "taken"  // orders were sent
-	actProved    = "proved" // and had their effect
+	NoResponse   = "none"   // no rule asked for one
+	LeftToPeople = "told"   // it is one that custom-vault leaves to people
+	HeldBack     = "held"   // a guard or a person held it back, or it waits
+	ActTaken     = "taken"  // orders were sent
+	ActProved    = "proved" // and had their effect
 )
 
-const openVerdict = "open" // nobody has given one
+// OpenVerdict stands for the verdict that nobody has given.
+const OpenVerdict = "open"
 
 // past is what is kept of an incident.
 type past struct {
@@ -98,9 +91,8 @@ type past struct {
 	forgotten bool  // only the ledger knows of it
 }
 
-// ReadMonth reads the incidents that began in the month that begins then. With a file, they are written there as a
-// page.
-func ReadMonth(ctx context.Context, from *store.Reader, begin time.Time, file string) (*Month, error) {
+// ReadMonth reads the incidents that began in the month that begins then.
+func ReadMonth(ctx context.Context, from Store, begin time.Time) (*Month, error) {
 	rows, err := from.Incidents(ctx, time.Time{})
 	if err != nil {
 		return nil, err
@@ -141,7 +133,6 @@ func ReadMonth(ctx context.Context, from *store.Reader, begin time.Time, file st
 		}
 	}
 	m := monthOf(begin, all)
-	m.file = file
 	if len(rows) == 0 || begin.Before(rows[len(rows)-1].Last) {
 		m.note("Incidents may be missing. The store deletes them after store.keep, and then only those count that the ledger names")
 	}
@@ -160,7 +151,7 @@ func ReadMonth(ctx context.Context, from *store.Reader, begin time.Time, file st
 func (m *Month) note(text string) { m.Notes = append(m.Notes, text) }
 
 // firstOf finds the alert with which an incident began; nil: it is not kept, or not as it was.
-func firstOf(ctx context.Context, from *store.Reader, n incident.Incident) (*seen, error) {
+func firstOf(ctx context.Context, from Store, n incident.Incident) (*seen, error) {
 	rows, err := from.AlertsOf(ctx, n.ID, 1)
 	if err != nil || len(rows) == 0 || rows[0].At.After(n.Opened) {
 		return nil, err
@@ -175,9 +166,9 @@ func firstOf(ctx context.Context, from *store.Reader, n incident.Incident) (*see
 // monthOf puts a month together. It is pure.
 func monthOf(begin time.Time, all []past) *Month {
 	m := &Month{
-		Month: begin.Format("2006-01"), begin: begin, Incidents: []Handled{},
-		Verdicts:  map[string]int{string(incident.Attack): 0, string(incident.FalseAlarm): 0, string(incident.Benign): 0, openVerdict: 0},
-		Responses: map[string]int{noResponse: 0, leftToPeople: 0, heldBack: 0, actTaken: 0, actProved: 0},
+		Month: begin.Format("2006-01"), Begin: begin, Incidents: []Handled{},
+		Verdicts:  map[string]int{string(incident.Attack): 0, string(incident.FalseAlarm): 0, string(incident.Benign): 0, OpenVerdict: 0},
+		Responses: map[string]int{NoResponse: 0, LeftToPeople: 0, HeldBack: 0, ActTaken: 0, ActProved: 0},
 	}
 	slices.SortFunc(all, func(a, b past) int {
 		if order := a.Opened.Compare(b.Opened); order != 0 {
@@ -191,7 +182,7 @@ func monthOf(begin time.Time, all []past) *Month {
 			continue
 		}
 		n := Handled{
-			ID: p.ID, Cluster: p.Cluster, Name: p.Name, Asked: p.Highest, Begin: p.Opened.UTC(), Verdict: openVerdict, Response: responseTo(p.entries), Times: p.times(), subject: p.Subject,
+			ID: p.ID, Cluster: p.Cluster, Name: p.Name, Asked: p.Highest, Begin: p.Opened.UTC(), Verdict: OpenVerdict, Response: responseTo(p.entries), Times: p.times(), Subject: p.Subject,
 		}
 		for _, e := range p.entries {
 			if e.Kind == ledger.Closed {
@@ -203,20 +194,20 @@ func monthOf(begin time.Time, all []past) *Month {
 		m.Incidents = append(m.Incidents, n)
 	}
 	for _, step := range steps {
-		m.Steps = append(m.Steps, paceOf(step.name, m.Incidents))
+		m.Steps = append(m.Steps, paceOf(step, m.Incidents))
 	}
 	return m
 }
 
 // responseTo says how far responses to an incident have come.
 func responseTo(entries []ledger.Entry) string {
-	ranks := []string{noResponse, leftToPeople, heldBack, actTaken, actProved}
+	ranks := []string{NoResponse, LeftToPeople, HeldBack, ActTaken, ActProved}
 	far := 0
 	for _, e := range entries {
 		rank := 0
 		switch e.Kind {
 		case ledger.Decided, ledger.Asked, ledger.Dropped:
-			if rank = 2; e.Outcome == leftToPeople {
+			if rank = 2; e.Outcome == LeftToPeople {
 				rank = 1
 			}
 		case ledger.Planned, ledger.Sent, ledger.Unproved:
@@ -243,12 +234,12 @@ func between(since, until time.Time) *Span {
 
 // times says how long each step took. Of several of a kind the first one counts.
 func (p past) times() map[string]*Span {
-	took := map[string]*Span{toDetect: nil, toDecide: nil}
+	took := map[string]*Span{ToDetect: nil, ToDecide: nil}
 	if p.first != nil && p.first.in.Alert.Record != nil {
 		request := p.first.in.Alert.Record.Time
-		took[toDetect] = between(request, p.first.in.Alert.Timestamp)
+		took[ToDetect] = between(request, p.first.in.Alert.Timestamp)
 		if p.first.in.Again == nil { // else it is not kept when it was decided first
-			took[toDecide] = between(request, p.first.in.Now)
+			took[ToDecide] = between(request, p.first.in.Now)
 		}
 	}
 	begun := make(map[string]time.Time) // acts
@@ -262,31 +253,31 @@ func (p past) times() map[string]*Span {
 		switch e.Kind {
 		case ledger.Decided, ledger.Asked:
 			if !responds {
-				responds, took[toDecide] = true, between(e.Happened, e.At)
+				responds, took[ToDecide] = true, between(e.Happened, e.At)
 			}
 			if e.Act != "" {
 				begun[e.Act] = e.At
 			}
 		case ledger.Answered:
 			people := e.Outcome == event.ApprovalApproved || e.Outcome == event.ApprovalDenied
-			if _, known := took[toAnswer]; people && !known {
-				took[toAnswer] = between(begun[e.Act], e.At)
+			if _, known := took[ToAnswer]; people && !known {
+				took[ToAnswer] = between(begun[e.Act], e.At)
 			}
 		case ledger.Planned:
-			if _, known := took[toSeal]; !known {
-				took[toSeal] = nil // until it is proved
+			if _, known := took[ToSeal]; !known {
+				took[ToSeal] = nil // until it is proved
 			}
 		case ledger.Proved:
-			if took[toSeal] == nil {
-				took[toSeal] = between(begun[e.Act], e.At)
+			if took[ToSeal] == nil {
+				took[ToSeal] = between(begun[e.Act], e.At)
 			}
 		case ledger.Closed:
 			since := p.Opened
 			if p.forgotten {
 				since = e.Happened
 			}
-			if _, known := took[toClose]; !known {
-				took[toClose] = between(since, e.At)
+			if _, known := took[ToClose]; !known {
+				took[ToClose] = between(since, e.At)
 			}
 		default:
 		}

@@ -1,9 +1,7 @@
 package casefile
 
 import (
-	"bytes"
 	"encoding/json"
-	"html"
 	"strings"
 	"testing"
 	"time"
@@ -37,19 +35,19 @@ func TestHowLongEachStepTook(t *testing.T) {
 		name, want, response, verdict string
 		entries                       []ledger.Entry
 	}{
-		{"nothing is kept of its alerts", "unknown unknown - - -", noResponse, "open", nil},
-		{"people approve the seal", "unknown 5s 1m 10s -", actProved, "open", []ledger.Entry{asks, yes, decides, plans, seals}},
-		{"one of two people has answered", "unknown 5s - - -", heldBack, "open", []ledger.Entry{asks, {Kind: ledger.Answered, Act: "a", At: after(m), Outcome: "waiting"}}},
-		{"nobody answers in time", "unknown 5s - - -", heldBack, "open", []ledger.Entry{asks, {Kind: ledger.Answered, Act: "a", At: after(h), Outcome: "lapsed", Ends: true}}},
-		{"the seal is not proved", "unknown 1m - unknown -", actTaken, "open", []ledger.Entry{decides, plans, {Kind: ledger.Unproved, Act: "p", At: after(h), Ends: true}}},
-		{"a guard holds the seal back", "unknown 2s - - -", heldBack, "open", []ledger.Entry{{Kind: ledger.Decided, ID: "held 1", Outcome: "held", At: after(2 * s), Happened: request}}},
-		{"people are told to revoke", "unknown 2s - - -", leftToPeople, "open", []ledger.Entry{{Kind: ledger.Decided, ID: "held 1", Outcome: "told", At: after(2 * s), Happened: request}}},
-		{"Vault's clock is ahead", "unknown unknown - - -", heldBack, "open", []ledger.Entry{{Kind: ledger.Decided, At: after(0), Happened: after(s)}}},
-		{"somebody corrects the verdict", "unknown unknown - - 2h0m", noResponse, "benign", []ledger.Entry{closes(2*h, "false"), closes(3*h, "benign")}},
+		{"nothing is kept of its alerts", "unknown unknown - - -", NoResponse, "open", nil},
+		{"people approve the seal", "unknown 5s 1m 10s -", ActProved, "open", []ledger.Entry{asks, yes, decides, plans, seals}},
+		{"one of two people has answered", "unknown 5s - - -", HeldBack, "open", []ledger.Entry{asks, {Kind: ledger.Answered, Act: "a", At: after(m), Outcome: "waiting"}}},
+		{"nobody answers in time", "unknown 5s - - -", HeldBack, "open", []ledger.Entry{asks, {Kind: ledger.Answered, Act: "a", At: after(h), Outcome: "lapsed", Ends: true}}},
+		{"the seal is not proved", "unknown 1m - unknown -", ActTaken, "open", []ledger.Entry{decides, plans, {Kind: ledger.Unproved, Act: "p", At: after(h), Ends: true}}},
+		{"a guard holds the seal back", "unknown 2s - - -", HeldBack, "open", []ledger.Entry{{Kind: ledger.Decided, ID: "held 1", Outcome: "held", At: after(2 * s), Happened: request}}},
+		{"people are told to revoke", "unknown 2s - - -", LeftToPeople, "open", []ledger.Entry{{Kind: ledger.Decided, ID: "held 1", Outcome: "told", At: after(2 * s), Happened: request}}},
+		{"Vault's clock is ahead", "unknown unknown - - -", HeldBack, "open", []ledger.Entry{{Kind: ledger.Decided, At: after(0), Happened: after(s)}}},
+		{"somebody corrects the verdict", "unknown unknown - - 2h0m", NoResponse, "benign", []ledger.Entry{closes(2*h, "false"), closes(3*h, "benign")}},
 	} {
 		month := monthOf(november, []past{{Incident: incident.Incident{ID: "inc-1", Opened: request, Highest: escalation.Notify}, entries: c.entries}})
 		n := month.Incidents[0]
-		if got := strings.Join(n.Cells(), " "); got != c.want || n.Response != c.response || n.Verdict != c.verdict || month.Responses[c.response] != 1 || month.Verdicts[c.verdict] != 1 {
+		if got := timesOf(n); got != c.want || n.Response != c.response || n.Verdict != c.verdict || month.Responses[c.response] != 1 || month.Verdicts[c.verdict] != 1 {
 			t.Errorf("%s: %s, %s, %s; want %s, %s, %s", c.name, got, n.Response, n.Verdict, c.want, c.response, c.verdict)
 		}
 	}
@@ -58,19 +56,19 @@ func TestHowLongEachStepTook(t *testing.T) {
 // What is not known counts neither as fast nor as slow.
 func TestTheTimesOfAMonth(t *testing.T) {
 	t.Parallel()
-	all := []Handled{{Times: map[string]*Span{toClose: nil}}, {Times: map[string]*Span{}}}
-	if got := strings.Join(paceOf(toClose, all).Cells(), " "); got != "closed 0 of 1 unknown unknown unknown" {
+	all := []Handled{{Times: map[string]*Span{ToClose: nil}}, {Times: map[string]*Span{}}}
+	if got := paceOf(ToClose, all); got != (Pace{Step: ToClose, Taken: 1}) {
 		t.Error(got)
 	}
 	for i := range 40 {
 		span := Span(time.Duration(40-i) * time.Second)
-		all = append(all, Handled{Times: map[string]*Span{toClose: &span}})
+		all = append(all, Handled{Times: map[string]*Span{ToClose: &span}})
 	}
-	p := paceOf(toClose, all)
+	p := paceOf(ToClose, all)
 	if text, err := json.Marshal(p); err != nil || string(text) != `{"step":"closed","taken":41,"known":40,"median_s":20.5,"p95_s":38,"worst_s":40}` {
 		t.Errorf("%s, %v", text, err)
 	}
-	if text, err := json.Marshal(paceOf(toSeal, all)); err != nil || string(text) != `{"step":"sealed","taken":0,"known":0,"median_s":null,"p95_s":null,"worst_s":null}` {
+	if text, err := json.Marshal(paceOf(ToSeal, all)); err != nil || string(text) != `{"step":"sealed","taken":0,"known":0,"median_s":null,"p95_s":null,"worst_s":null}` {
 		t.Errorf("%s, %v", text, err)
 	}
 }
@@ -92,7 +90,7 @@ func TestWhichIncidentsBelongToAMonth(t *testing.T) {
 		{Kind: ledger.Closed, At: end.Add(time.Hour), Incident: "inc-forgotten", Outcome: "false", Happened: end.Add(-time.Hour)},
 	}}))
 	must(t, s.Close())
-	month, err := ReadMonth(t.Context(), look(t, dir), november, "")
+	month, err := ReadMonth(t.Context(), look(t, dir), november)
 	must(t, err)
 	var ids []string
 	for _, n := range month.Incidents {
@@ -101,8 +99,8 @@ func TestWhichIncidentsBelongToAMonth(t *testing.T) {
 	if got := strings.Join(ids, " "); got != "inc-first inc-forgotten inc-last" || month.Lesser != 1 || month.Verdicts["false"] != 1 || month.Verdicts["true"] != 0 {
 		t.Errorf("%s, %d left out, %v", got, month.Lesser, month.Verdicts)
 	}
-	if got := month.Incidents[1].Cells()[4]; got != "2h0m" {
-		t.Errorf("the forgotten one was closed after %s", got)
+	if got := month.Incidents[1].Times[ToClose]; got == nil || *got != Span(2*time.Hour) {
+		t.Errorf("the forgotten one was closed after %v", got)
 	}
 	if notes := strings.Join(month.Notes, " "); !strings.Contains(notes, "The store has deleted 1 incident of these") {
 		t.Errorf("it says %q", notes)
@@ -113,20 +111,18 @@ func TestWhichIncidentsBelongToAMonth(t *testing.T) {
 func TestTheFirstAlertOfAnIncident(t *testing.T) {
 	t.Parallel()
 	dir, from := kept(t, stolen(t))
+	fast := func(s *Span) bool { return s != nil && *s < Span(time.Second) }
 	october := november.AddDate(0, -1, 0)
-	month, err := ReadMonth(t.Context(), from, october, "")
+	month, err := ReadMonth(t.Context(), from, october)
 	must(t, err)
 	for _, n := range month.Incidents {
-		if got := strings.Join(n.Cells()[:2], " "); got != "<1s <1s" { // Wazuh's times have no microseconds, and Vault's do
-			t.Errorf("%s: %s", n.ID, got)
+		if !fast(n.Times[ToDetect]) || !fast(n.Times[ToDecide]) { // Wazuh's times have no microseconds, and Vault's do
+			t.Errorf("%s: %v", n.ID, n.Times)
 		}
 	}
 	if len(month.Incidents) == 0 {
 		t.Error("the story has no incident")
 	}
-	var out bytes.Buffer
-	must(t, month.Write(&out, now))
-	checkLines(t, out.String())
 	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	for rows := store.PruneRows; rows == store.PruneRows; {
@@ -134,26 +130,27 @@ func TestTheFirstAlertOfAnIncident(t *testing.T) {
 		must(t, err)
 	}
 	must(t, s.Close())
-	month, err = ReadMonth(t.Context(), look(t, dir), october, "")
+	month, err = ReadMonth(t.Context(), look(t, dir), october)
 	must(t, err)
 	for _, n := range month.Incidents {
-		if got := strings.Join(n.Cells()[:2], " "); got != "unknown <1s" { // the ledger has the decision
-			t.Errorf("%s without its alerts: %s", n.ID, got)
+		if n.Times[ToDetect] != nil || !fast(n.Times[ToDecide]) { // the ledger has the decision
+			t.Errorf("%s without its alerts: %v", n.ID, n.Times)
 		}
 	}
 }
 
-func TestTheMonthsPageShowsHostileNamesAsText(t *testing.T) {
-	t.Parallel()
-	for _, name := range hostileNames {
-		month := monthOf(november, []past{{Incident: incident.Incident{ID: name, Name: name, Opened: after(0), Highest: escalation.Notify}}})
-		page, err := month.Page(now)
-		must(t, err)
-		if found := loads.Find(bytes.ReplaceAll(page, []byte(style), nil)); found != nil {
-			t.Errorf("%q: the page has %q", name, found)
-		}
-		if shown := html.UnescapeString(string(page)); !strings.Contains(shown, display.Visible(name)) || strings.Contains(shown, "\u202e") || !strings.Contains(shown, "<h1>1 incident in November 2026</h1>") {
-			t.Errorf("%q is not shown as it is", name)
+// timesOf lists how long each step took; "-": it was not taken.
+func timesOf(n Handled) string {
+	var times []string
+	for _, step := range steps {
+		switch span, taken := n.Times[step]; {
+		case !taken:
+			times = append(times, "-")
+		case span == nil:
+			times = append(times, "unknown")
+		default:
+			times = append(times, display.Age(time.Duration(*span)))
 		}
 	}
+	return strings.Join(times, " ")
 }

@@ -54,12 +54,12 @@ func withCommand(steps []Step, before, command string) []Step {
 	if at := strings.LastIndex(before, ". "); at >= 0 && len(steps) > 0 { // a sentence about the last step
 		steps, before = withText(steps, before[:at+1]), before[at+2:]
 	}
-	return append(steps, Step{Text: sentence(strings.TrimRight(before, " :")), Commands: []string{command}})
+	return append(steps, Step{Text: Capitalized(strings.TrimRight(before, " :")), Commands: []string{command}})
 }
 
 // withText adds what is said without a command: to the step that it follows, or as a step of its own.
 func withText(steps []Step, text string) []Step {
-	text = sentence(text)
+	text = Capitalized(text)
 	switch {
 	case text == "":
 		return steps
@@ -70,7 +70,8 @@ func withText(steps []Step, text string) []Step {
 	return steps
 }
 
-func sentence(text string) string {
+// Capitalized makes a sentence of a clause, without the full stop.
+func Capitalized(text string) string {
 	text = strings.Trim(text, " ,;.")
 	if text == "" {
 		return ""
@@ -126,7 +127,7 @@ func (n *Incident) stop(steps []Step) []Step {
 		switch {
 		case n.Actor.Kind == "machine" && step.Note == "" && strings.HasPrefix(command, "vault token revoke"):
 			step.Note = "The real application must then log in again"
-		case n.Why.unsure && strings.HasPrefix(command, "vault operator seal"):
+		case n.Why.Unsure && strings.HasPrefix(command, "vault operator seal"):
 			step.Text = "Only if the attack goes on after all other steps here, seal Vault. This stops all applications, too"
 		}
 	}

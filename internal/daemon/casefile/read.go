@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
@@ -34,8 +35,27 @@ const (
 	newest = "last"
 )
 
-// Read reads an incident from the store, by its id, the beginning of it, or last. The daemon may run, or not.
-func Read(ctx context.Context, from *store.Reader, id string, now time.Time) (*Incident, error) {
+// Store is what casefile reads of a store. Lists of incidents have the newest first.
+type Store interface {
+	Incidents(ctx context.Context, since time.Time) ([]incident.Incident, error)
+	IncidentsLike(ctx context.Context, prefix string) ([]incident.Incident, error)
+	IncidentsOf(ctx context.Context, cluster string, subjects ...string) ([]incident.Incident, error)
+	Find(ctx context.Context, id string) (a store.Alert, found bool, err error)
+	AlertsOf(ctx context.Context, incident string, limit int) ([]store.Alert, error)
+	AlertsBefore(ctx context.Context, n incident.Incident, within time.Duration, limit int) ([]store.Alert, error)
+	Replaced(ctx context.Context, cluster, asset string) (subject string, at time.Time, err error)
+	Losses(ctx context.Context, since time.Time) ([]loss.Loss, error)
+	Ledger(ctx context.Context, from int64, yield func(ledger.Row) bool) error
+	LedgerOf(ctx context.Context, incident string) ([]ledger.Row, error)
+	Entries(ctx context.Context, kinds ...ledger.Kind) ([]ledger.Entry, error)
+	Certificate(ctx context.Context, plan string) (string, error)
+}
+
+// Read reads an incident by its id, the beginning of it, or last; or else by the id of one of its alerts.
+func Read(ctx context.Context, from Store, id string, now time.Time) (*Incident, error) {
+	if id != newest && !strings.HasPrefix(id, prefix) {
+		return readAlert(ctx, from, id, now)
+	}
 	m, notes, err := read(ctx, from, id, maxBefore)
 	if err != nil {
 		return nil, err
@@ -45,8 +65,8 @@ func Read(ctx context.Context, from *store.Reader, id string, now time.Time) (*I
 	return n, n.relate(ctx, from, m)
 }
 
-// ReadAlert reads the incident of an alert as that alert tells it, by its id or its key.
-func ReadAlert(ctx context.Context, from *store.Reader, id string, now time.Time) (*Incident, error) {
+// readAlert reads the incident of an alert as that alert tells it, by its id or its key.
+func readAlert(ctx context.Context, from Store, id string, now time.Time) (*Incident, error) {
 	row, ok, err := from.Find(ctx, id)
 	if err != nil {
 		return nil, err
@@ -71,7 +91,7 @@ func ReadAlert(ctx context.Context, from *store.Reader, id string, now time.Time
 	return gather(m, now), nil
 }
 
-func read(ctx context.Context, from *store.Reader, id string, mostBefore int) (m material, notes []string, err error) {
+func read(ctx context.Context, from Store, id string, mostBefore int) (m material, notes []string, err error) {
 	if m.row, err = Find(ctx, from, id); err != nil {
 		return m, nil, err
 	}
@@ -131,7 +151,7 @@ func read(ctx context.Context, from *store.Reader, id string, mostBefore int) (m
 
 // Find finds an incident by its id, the beginning of it, or last. One that the store has forgotten may still be in the
 // ledger.
-func Find(ctx context.Context, from *store.Reader, id string) (n incident.Incident, err error) {
+func Find(ctx context.Context, from Store, id string) (n incident.Incident, err error) {
 	var found []incident.Incident
 	if id == newest {
 		found, err = from.Incidents(ctx, time.Time{})
@@ -175,7 +195,7 @@ func fromLedger(id string, entries []ledger.Entry) incident.Incident {
 	return n
 }
 
-func entriesOf(ctx context.Context, from *store.Reader, id string) ([]ledger.Entry, error) {
+func entriesOf(ctx context.Context, from Store, id string) ([]ledger.Entry, error) {
 	rows, err := from.LedgerOf(ctx, id)
 	entries := make([]ledger.Entry, len(rows))
 	for i := range rows {
@@ -206,7 +226,7 @@ func decode(row store.Alert) (s seen, err error) {
 
 // relate finds the other incidents of the same actor, and those of tokens that were made here, or with which ours were
 // made.
-func (n *Incident) relate(ctx context.Context, from *store.Reader, m material) error {
+func (n *Incident) relate(ctx context.Context, from Store, m material) error {
 	subjects := []string{n.Subject}
 	for _, t := range n.Tokens {
 		if t.Accessor != "" {
@@ -234,7 +254,7 @@ func (n *Incident) link(other incident.Incident, how string) {
 	if slices.ContainsFunc(n.Related, func(r Related) bool { return r.ID == other.ID }) {
 		return
 	}
-	n.Related = append(n.Related, Related{ID: other.ID, Name: other.Name, Asked: other.Highest, Begin: other.Opened.UTC(), How: how, subject: other.Subject})
+	n.Related = append(n.Related, Related{ID: other.ID, Name: other.Name, Asked: other.Highest, Begin: other.Opened.UTC(), How: how, Subject: other.Subject})
 	for i := range n.Tokens {
 		if other.Subject == "accessor:"+n.Tokens[i].Accessor {
 			n.Tokens[i].Incident = other.ID
@@ -243,7 +263,7 @@ func (n *Incident) link(other incident.Incident, how string) {
 }
 
 // findMaker looks for the token with which the incident's own was made, among what went on at the same time.
-func (n *Incident) findMaker(ctx context.Context, from *store.Reader, m material) error {
+func (n *Incident) findMaker(ctx context.Context, from Store, m material) error {
 	accessor, byToken := strings.CutPrefix(n.Subject, "accessor:")
 	if !byToken {
 		return nil
@@ -284,7 +304,7 @@ func (n *Incident) adopt(accessor string, made *alert.Record, by seen) {
 		if t := &n.Tokens[i]; t.Accessor == accessor && t.Parent == "" {
 			t.Parent = maker
 			n.revokeFirst(maker, by.in.Identity)
-			n.Tokens = slices.Insert(n.Tokens, 0, Token{Accessor: maker, Name: by.in.Identity.Name(), Policies: by.in.Identity.Policies.All, Path: by.in.Identity.Token.Path, Incident: by.Incident, key: maker})
+			n.Tokens = slices.Insert(n.Tokens, 0, Token{Accessor: maker, Name: by.in.Identity.Name(), Policies: by.in.Identity.Policies.All, Path: by.in.Identity.Token.Path, Incident: by.Incident, Key: maker})
 			return
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,7 +18,6 @@ import (
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
-	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/recorded"
 )
 
@@ -44,7 +42,7 @@ const linesAtOnce = 1000
 
 // WriteTest writes a file of tests for enrich rules test, and the alerts beside it: what was no attack must lead to no
 // more than watch, and an attack to what rules asked for.
-func WriteTest(ctx context.Context, from *store.Reader, id string, t Test) (Shown, error) {
+func WriteTest(ctx context.Context, from Store, id string, t Test) (*WrittenTest, error) {
 	m, _, err := read(ctx, from, id, maxBefore)
 	if err != nil {
 		return nil, err
@@ -70,7 +68,7 @@ func WriteTest(ctx context.Context, from *store.Reader, id string, t Test) (Show
 	if err := errors.Join(create(alerts, lines), create(t.To, text)); err != nil {
 		return nil, err
 	}
-	return written{t.To, alerts, missing}, nil
+	return &WrittenTest{t.To, alerts, missing}, nil
 }
 
 // create makes a file, and never writes over one.
@@ -83,21 +81,11 @@ func create(path string, text []byte) error {
 	return errors.Join(err, file.Close())
 }
 
-// written is a test that was made.
-type written struct {
+// WrittenTest is a test that was made.
+type WrittenTest struct {
 	Test    string `json:"test"`
 	Alerts  string `json:"alerts"`
 	Missing int    `json:"missing"` // alerts that are in none of the files
-}
-
-// Write implements Shown.
-func (t written) Write(w io.Writer, _ time.Time) error {
-	text := fmt.Sprintf("%s is written. To run it: enrich rules test %[1]s\n", display.Visible(t.Test))
-	if t.Missing > 0 {
-		text += display.Count(t.Missing, "alert") + " of the incident stand in none of the files, so the test may be wrong\n"
-	}
-	_, err := io.WriteString(w, text)
-	return err
 }
 
 // dated are the files in which Wazuh keeps the alerts of some days.

@@ -12,16 +12,18 @@ import (
 
 // Kinds of moments.
 const (
-	kindRequest  = "request"
-	kindDecision = "decision"
-	kindResponse = "response"
-	kindPerson   = "person"
+	KindRequest  = "request"
+	KindDecision = "decision"
+	KindResponse = "response"
+	KindPerson   = "person"
 )
 
 const (
 	maxMoments = 2000
 	maxText    = 160 // bytes of a name or a path
-	named      = 3   // paths that are named where there are more
+	// FewMoments is how many moments a person reads without asking for all.
+	FewMoments = 40
+	named      = 3 // paths that are named where there are more
 )
 
 // timelineOf tells what happened, in order. Requests that follow each other and are alike are one moment.
@@ -32,9 +34,9 @@ func timelineOf(alerts []seen, requests []request, entries []ledger.Entry) []Mom
 		if e.Kind == ledger.Decided { // told by the alert
 			continue
 		}
-		kind := kindResponse
+		kind := KindResponse
 		if e.Kind == ledger.Closed || e.Kind == ledger.Silenced || e.Kind == ledger.Answered {
-			kind = kindPerson
+			kind = KindPerson
 		}
 		moments = append(moments, Moment{Kind: kind, Begin: e.At.UTC(), End: e.At.UTC(), Text: e.Text, Alert: e.AlertID})
 	}
@@ -53,14 +55,14 @@ func requestMoments(requests []request, decisions []Moment) []Moment {
 			groups = append(groups, []request{requests[i]})
 		}
 	}
-	if len(groups) > fewMoments {
+	if len(groups) > FewMoments {
 		groups = together(groups, decisions)
 	}
 	moments := make([]Moment, len(groups))
 	for i, group := range groups {
 		first, record := &group[0], group[0].in.Alert.Record
 		moments[i] = Moment{
-			Kind: kindRequest, Begin: first.at(), End: group[len(group)-1].at(), Outcome: first.outcome, Times: len(group), Address: record.From(),
+			Kind: KindRequest, Begin: first.at(), End: group[len(group)-1].at(), Outcome: first.outcome, Times: len(group), Address: record.From(),
 			Token: first.in.Identity.Accessor, Request: record.RequestID, Alert: first.AlertID, Before: first.before, Text: didText(group),
 		}
 	}
@@ -130,22 +132,22 @@ func decisionMoments(alerts []seen) []Moment {
 			continue
 		}
 		decided, wanted = max(decided, s.decision.Action), max(wanted, s.decision.Wanted)
-		moments = append(moments, Moment{Kind: kindDecision, Begin: s.at(), End: s.at(), Alert: s.AlertID, Text: decidedText(s.decision)})
+		moments = append(moments, Moment{Kind: KindDecision, Begin: s.at(), End: s.at(), Alert: s.AlertID, Text: decidedText(s.decision)})
 	}
 	return moments
 }
 
-// doing says what an action is, for people.
-var doing = map[escalation.Action]string{
+// Doing says what an action is, for people.
+var Doing = map[escalation.Action]string{
 	escalation.Record: "keep a record", escalation.Watch: "watch the actor", escalation.Notify: "raise alerts in Wazuh", escalation.Revoke: "revoke the token",
 	escalation.Disable: "disable the entity", escalation.Seal: "seal Vault",
 }
 
 func decidedText(d escalation.Decision) string {
 	if d.Wanted <= escalation.Notify {
-		return fmt.Sprintf("begins to %s (rule %s)", doing[d.Wanted], d.Rule)
+		return fmt.Sprintf("begins to %s (rule %s)", Doing[d.Wanted], d.Rule)
 	}
-	text := fmt.Sprintf("advises to %s (rule %s)", doing[d.Wanted], d.Rule)
+	text := fmt.Sprintf("advises to %s (rule %s)", Doing[d.Wanted], d.Rule)
 	if d.Action < d.Wanted {
 		text += "; not done (" + strings.Join(guardsOf(d), ", ") + ")"
 	}

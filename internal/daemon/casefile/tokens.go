@@ -41,13 +41,13 @@ func (f *family) known(accessor string) string { return cmp.Or(f.raw[accessor], 
 
 // at finds a token, or adds it; nil: there are too many.
 func (f *family) at(key string) *Token {
-	i := slices.IndexFunc(f.tokens, func(t Token) bool { return t.key == key })
+	i := slices.IndexFunc(f.tokens, func(t Token) bool { return t.Key == key })
 	if i < 0 {
 		if len(f.tokens) == maxTokens {
 			return nil
 		}
 		i = len(f.tokens)
-		f.tokens = append(f.tokens, Token{key: key})
+		f.tokens = append(f.tokens, Token{Key: key})
 		if !strings.HasPrefix(key, "batch:") {
 			f.tokens[i].Accessor = key
 		}

@@ -16,6 +16,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/smallfile"
@@ -37,7 +38,7 @@ type Installation struct {
 	manager    manager.Manager
 	managerErr error
 	rulesErr   error
-	status     api.Status // of the running daemon
+	status     service.Status // of the running daemon
 	statusErr  error
 	setup      SetupState
 	agentsSeen atomic.Bool // the Wazuh API has answered all questions

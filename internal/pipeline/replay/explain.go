@@ -3,8 +3,6 @@ package replay
 import (
 	"context"
 	"fmt"
-	"io"
-	"strings"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
@@ -81,109 +79,4 @@ func (t Trial) Explain(ctx context.Context, lines *recorded.Lines, id string) (*
 	}
 	err := next(last)
 	return why, err
-}
-
-// WriteRules tells a person which guards hold each act back, and how each rule has seen the alert, those that matched
-// first.
-func (e *Explanation) WriteRules(w io.Writer) error {
-	var p page
-	p.notes(e.Notes)
-	p.line("guards that hold a response back, or would if a rule asked for it:")
-	for action := escalation.Seal; action >= escalation.Revoke; action-- {
-		p.guards(action, e.Against[action])
-	}
-	for _, matched := range []bool{true, false} {
-		p.line("%s", map[bool]string{true: "rules that matched:", false: "rules that did not match:"}[matched])
-		for _, evaluation := range e.Rules {
-			if evaluation.Matched == matched {
-				p.rule(evaluation)
-			}
-		}
-	}
-	_, err := io.WriteString(w, p.String())
-	return err
-}
-
-func (p *page) notes(notes []string) {
-	for _, note := range notes {
-		p.line("note: %s", note)
-	}
-}
-
-func (p *page) guards(action escalation.Action, held []escalation.Held) {
-	if len(held) == 0 {
-		p.line("  %s: none", action)
-		return
-	}
-	p.line("  %s", action)
-	for _, h := range held {
-		p.line("      %s: %s", h.Guard, h.Reason)
-	}
-}
-
-func (p *page) rule(evaluation escalation.Evaluation) {
-	rested := ""
-	if evaluation.Rested {
-		rested = ", but its cooldown is not over, so it asks for nothing"
-	}
-	p.line("  %s (%s)%s", evaluation.Rule, evaluation.Action, rested)
-	if evaluation.Instead != "" {
-		p.line("      %s", evaluation.Instead)
-	}
-	if evaluation.Skipped {
-		p.line("      not checked: it needs a signal in this alert, and there is none")
-	}
-	if evaluation.Failed != "" {
-		p.line("      could not be evaluated: %s", evaluation.Failed)
-	}
-	for _, clause := range evaluation.Why {
-		values := make([]string, len(clause.Values))
-		for i, value := range clause.Values {
-			values[i] = value.Name + " is " + value.Value
-		}
-		seen := ""
-		if len(values) > 0 {
-			seen = " (" + strings.Join(values, ", ") + ")"
-		}
-		p.line("      %s: %t%s", clause.Text, clause.Holds, seen)
-	}
-}
-
-// WriteWhyNot tells a person what speaks against an action.
-func (e *Explanation) WriteWhyNot(w io.Writer, action escalation.Action) error {
-	var p page
-	var about []escalation.Evaluation
-	asks := false
-	for _, evaluation := range e.Rules {
-		if evaluation.Action == action || evaluation.Instead != "" && action == escalation.Revoke {
-			about = append(about, evaluation)
-		}
-		asks = asks || evaluation.Matched && evaluation.Action == action
-	}
-	switch decided := e.Decided.Decision.Action; {
-	case decided == action:
-		p.line("%s is what was decided", action)
-	case asks && decided > action:
-		p.line("a rule asks for %s, and a higher action was decided: %s", action, decided)
-	case asks:
-		p.line("a rule asks for %s", action)
-	case len(about) == 0:
-		p.line("no rule asks for %s, and none of the set can", action)
-	default:
-		p.line("no rule asks for %s. These rules could ask for it:", action)
-	}
-	for _, evaluation := range about {
-		p.rule(evaluation)
-	}
-	if held := e.Against[action]; len(held) > 0 {
-		p.line("%s", map[bool]string{true: "guards hold it back:", false: "guards would hold it back:"}[asks])
-		for _, h := range held {
-			p.line("  %s: %s", h.Guard, h.Reason)
-		}
-	} else {
-		p.line("no guard holds it back")
-	}
-	p.notes(e.Notes)
-	_, err := fmt.Fprint(w, p.String())
-	return err
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -13,10 +12,8 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/rules"
-	"custom-vault/internal/platform/display"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/grounds"
-	"custom-vault/internal/store/sqlite"
 )
 
 // ErrNoAlert says that there is no alert of that name.
@@ -27,21 +24,22 @@ func IsAlertID(text string) bool {
 	return strings.Trim(text, "0123456789.") == "" || len(text) == 2*len(alert.Key{}) && strings.Trim(text, "0123456789abcdef") == ""
 }
 
+// Decisions is what ExplainStored reads of a store.
+type Decisions interface {
+	Find(ctx context.Context, id string) (a store.Alert, found bool, err error)
+	RuleSet(ctx context.Context, hash string) (text string, found bool, err error)
+}
+
 // StoredAlert is what the daemon's store has kept of an alert.
 type StoredAlert struct {
 	ExplainedAlert
-	row store.Alert
-	why *Explanation // nil: the decision is of an earlier release, which did not keep what it went by
+	Row store.Alert  `json:"-"`
+	Why *Explanation `json:"-"` // nil: the decision is of an earlier release, which did not keep what it went by
 }
 
 // ExplainStored reads what the store has kept of an alert, by its id or its key: who acted, what was counted, and the rules
 // and the configuration of then. The daemon may run.
-func ExplainStored(ctx context.Context, cfg config.Config, id string) (kept StoredAlert, err error) {
-	reader, err := sqlite.OpenReader(cfg.Store.Dir)
-	if err != nil {
-		return kept, err
-	}
-	defer func() { _ = reader.Close() }() // it was only read
+func ExplainStored(ctx context.Context, reader Decisions, cfg config.Config, id string) (kept StoredAlert, err error) {
 	row, ok, err := reader.Find(ctx, id)
 	if err != nil {
 		return kept, err
@@ -49,7 +47,7 @@ func ExplainStored(ctx context.Context, cfg config.Config, id string) (kept Stor
 	if !ok {
 		return kept, fmt.Errorf("%s: %w in the store", id, ErrNoAlert)
 	}
-	kept = StoredAlert{ExplainedAlert: ExplainedAlert{AlertID: row.AlertID, Key: row.Key.String(), Cluster: row.Cluster}, row: row}
+	kept = StoredAlert{ExplainedAlert: ExplainedAlert{AlertID: row.AlertID, Key: row.Key.String(), Cluster: row.Cluster}, Row: row}
 	if row.Decision != "" {
 		err = errors.Join(json.Unmarshal([]byte(row.Decision), &kept.Decision), json.Unmarshal([]byte(row.Identity), &kept.Identity))
 	}
@@ -63,8 +61,8 @@ func ExplainStored(ctx context.Context, cfg config.Config, id string) (kept Stor
 }
 
 // explain lets the rules of then look once more at what they saw.
-func (k *StoredAlert) explain(ctx context.Context, reader *store.Reader, cfg config.Config) error {
-	went, err := grounds.Read(k.row.Grounds, k.row.Key, k.Identity)
+func (k *StoredAlert) explain(ctx context.Context, reader Decisions, cfg config.Config) error {
+	went, err := grounds.Read(k.Row.Grounds, k.Row.Key, k.Identity)
 	if err != nil {
 		return err
 	}
@@ -86,69 +84,15 @@ func (k *StoredAlert) explain(ctx context.Context, reader *store.Reader, cfg con
 	if cfg.Changed.After(went.Now) {
 		k.Notes = append(k.Notes, "the configuration has changed since then, at "+cfg.Changed.Format(time.RFC3339)+": this shows the configuration of that time")
 	}
-	k.why = Why(then, went.Input)
-	d := &k.why.Decided
+	k.Why = Why(then, went.Input)
+	d := &k.Why.Decided
 	d.Alert, d.Identity, d.Seen, d.Input, d.Decision = went.Alert, k.Identity, went.Seen, went.Input, k.Decision
 	d.Cluster, d.Trust = k.Cluster, config.Declared
 	if went.State.ForeignSource {
 		d.Trust = config.Elsewhere
 	}
 	notes := k.Notes
-	k.ExplainedAlert = ExplainReplayed(k.why)
+	k.ExplainedAlert = ExplainReplayed(k.Why)
 	k.Notes = notes
 	return nil
-}
-
-// Write tells a person what became of the alert.
-func (k StoredAlert) Write(w io.Writer) error {
-	out, row := display.Sheet{}, k.row
-	switch {
-	case k.why != nil:
-		out = steps(k.why.Decided)
-	case row.Decision == "":
-		out.Say("alert", fmt.Sprintf("%s of %s, rule %s, level %d", row.AlertID, row.At.Format(time.RFC3339), row.RuleID, row.Level))
-		out.Say("decision", "none: it is about custom-vault itself")
-	default:
-		out.Say("alert", fmt.Sprintf("%s of %s, rule %s, level %d", row.AlertID, row.At.Format(time.RFC3339), row.RuleID, row.Level))
-		out.Say("agent", row.Agent+", cluster "+row.Cluster)
-		out = append(out, k.Identity.Describe()...)
-		out.Say("rules", "matched: "+strings.Join(k.Decision.Matched, ", "))
-		sayDecision(out.Say, k.Decision)
-	}
-	for _, note := range k.Notes {
-		out.Say("note", note)
-	}
-	if err := out.Write(w); err != nil || k.why == nil {
-		return err
-	}
-	return k.why.WriteRules(w)
-}
-
-// WriteWhyNot tells a person what the decision says of an action that was not taken.
-func (k StoredAlert) WriteWhyNot(w io.Writer, action escalation.Action) error {
-	var out display.Sheet
-	if k.why != nil {
-		for _, note := range k.Notes {
-			out.Say("note", note)
-		}
-		return errors.Join(k.why.WriteWhyNot(w, action), out.Write(w))
-	}
-	say, d := out.Say, k.Decision
-	held := d.Held
-	for _, rung := range d.Between {
-		if rung.Action == action {
-			held = rung.Held
-		}
-	}
-	switch {
-	case d.Action == action:
-		say(action.String(), "is what was decided")
-	case d.Wanted < action || d.Wanted > action && len(held) == len(d.Held):
-		say(action.String(), "no rule asked for it; these matched: "+strings.Join(d.Matched, ", "))
-	default:
-		for _, h := range held {
-			say("held by", h.Guard+": "+h.Reason)
-		}
-	}
-	return out.Write(w)
 }

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
@@ -75,9 +74,7 @@ func textOf(t *testing.T, report Report) string {
 	t.Helper()
 	text, err := json.MarshalIndent(report, "", " ")
 	must(t, err)
-	var page bytes.Buffer
-	must(t, report.WriteText(&page))
-	return page.String() + string(text)
+	return string(text)
 }
 
 func TestTheReportTellsWhoWouldHaveBeenRevokedAndWhen(t *testing.T) {
@@ -126,7 +123,7 @@ func shuffled(t *testing.T, lines []string, lateness time.Duration, seed uint64)
 	return mixed
 }
 
-func TestForeignPlacesAreBoundedAndEscaped(t *testing.T) {
+func TestForeignPlacesAreBounded(t *testing.T) {
 	t.Parallel()
 	const source = "/var/log/vault/audit.log"
 	cfg := config.Default()
@@ -138,10 +135,5 @@ func TestForeignPlacesAreBoundedAndEscaped(t *testing.T) {
 	report := try(t, Trial{Config: cfg, Rules: []*escalation.RuleSet{defaultRules(t), articleRules(t)}}, lines)
 	if report.Foreign != 150 || report.Decided != 10 || len(report.Places) != maxOrigins {
 		t.Errorf("foreign: %d, decided: %d, places: %d", report.Foreign, report.Decided, len(report.Places))
-	}
-	var page strings.Builder
-	must(t, report.WriteText(&page))
-	if text := page.String(); !strings.Contains(text, "other places: 140 alerts") || strings.Contains(text, "\x1b") || strings.Contains(text, strings.Repeat("x", maxLocation)) {
-		t.Errorf("%q", text)
 	}
 }

@@ -160,6 +160,9 @@ func (a Approval) answer(said Answer) (Approval, error) {
 	if slices.ContainsFunc(a.Answers, func(before Answer) bool { return before.By.Is(said.By.Person) }) {
 		return a, ErrAnswered
 	}
+	if said.Yes && slices.ContainsFunc(a.Answers, func(before Answer) bool { return !before.By.Differs(said.By.Person) }) {
+		return a, ErrNameless // an account and a Unix user, which may be one person
+	}
 	if said.Yes && a.AskedBy != nil && !said.By.Differs(a.AskedBy.Person) {
 		return a, ErrOwn
 	}
@@ -223,7 +226,7 @@ func (a Approval) Event(instead string) (event.Message, error) {
 		Deed: p.Deed, Rule: p.Rule, Instead: instead, Unread: a.Unread,
 	}
 	for _, node := range p.Nodes {
-		q.Nodes = append(q.Nodes, nodeText(node))
+		q.Nodes = append(q.Nodes, NodeText(node))
 	}
 	for _, answer := range a.Answers {
 		said := ": no"
@@ -236,7 +239,8 @@ func (a Approval) Event(instead string) (event.Message, error) {
 	return event.MessageFor(event.Analysisd, event.Asked(q))
 }
 
-func nodeText(node response.ProposedNode) string {
+// NodeText names a node and the agent that would be told.
+func NodeText(node response.ProposedNode) string {
 	if node.Agent == "" {
 		return node.Name + ": has no agent"
 	}

@@ -17,7 +17,6 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/platform/unixhttp"
 	. "custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -27,8 +26,16 @@ import (
 
 const aliceID, bobID, carolID, oncall = 1001, 1002, 1003, 500
 
-func logged(uid uint32, groups ...uint32) unixhttp.Peer {
-	return unixhttp.Peer{UID: uid, Login: uid, Groups: groups}
+func principal(user access.UnixUser) access.Principal {
+	grants := access.Table{
+		{ID: aliceID, Approve: escalation.Seal}, {ID: oncall, Group: true, Approve: escalation.Seal},
+		{ID: carolID, Approve: escalation.Revoke, May: access.Rights()},
+	}
+	return grants.Principal(user, func(uid uint32) string { return map[uint32]string{aliceID: "alice", bobID: "bob"}[uid] })
+}
+
+func logged(uid uint32, groups ...uint32) access.Principal {
+	return principal(access.UnixUser{UID: uid, Login: uid, Groups: groups})
 }
 
 // Those who answer: alice and bob may approve a seal, carol only that a token is revoked.
@@ -36,8 +43,8 @@ var (
 	alice   = logged(aliceID)
 	bob     = logged(bobID, oncall)
 	carol   = logged(carolID)
-	sudo    = unixhttp.Peer{UID: 0, Login: aliceID} // alice as root
-	root    = unixhttp.Peer{UID: 0, Login: unixhttp.NoLogin}
+	sudo    = principal(access.UnixUser{UID: 0, Login: aliceID}) // alice as root
+	root    = principal(access.UnixUser{UID: 0, Login: 0})
 	mallory = logged(4711)
 )
 
@@ -59,12 +66,8 @@ func newWorld(t *testing.T) *world {
 		t.Fatal(err)
 	}
 	w.config = Config{
-		Targets: []response.Target{{Name: "prod", Nodes: []response.TargetNode{{Name: "vault-1", Agent: "001"}, {Name: "vault-2", Agent: "002"}}}},
-		People: access.Table{
-			{ID: aliceID, Approve: escalation.Seal}, {ID: oncall, Group: true, Approve: escalation.Seal}, {ID: carolID, Approve: escalation.Revoke, May: access.Rights()},
-		},
+		Targets:      []response.Target{{Name: "prod", Nodes: []response.TargetNode{{Name: "vault-1", Agent: "001"}, {Name: "vault-2", Agent: "002"}}}},
 		Terms:        func(escalation.Action) Terms { return w.terms },
-		NameOf:       func(uid uint32) string { return map[uint32]string{aliceID: "alice", bobID: "bob"}[uid] },
 		Now:          func() time.Time { return w.now },
 		ClusterState: func(context.Context, string) (escalation.State, error) { return w.state, nil },
 	}
@@ -182,14 +185,14 @@ func TestAnApprovedResponseIsCarriedOutExactlyAsItWasShown(t *testing.T) {
 // Each of these answers is refused, and nothing follows from it.
 func TestWhoseAnswerIsRefused(t *testing.T) {
 	t.Parallel()
-	askedBy := func(who unixhttp.Peer) *Person { return &Person{Person: access.PersonOf(who), Name: "x"} }
-	yes := func(who ...unixhttp.Peer) []unixhttp.Peer { return who }
+	askedBy := func(who access.Principal) *Person { return &Person{Person: who.Person, Name: "x"} }
+	yes := func(who ...access.Principal) []access.Principal { return who }
 	for name, c := range map[string]struct {
 		needed  int
 		askedBy *Person
-		before  []unixhttp.Peer
-		who     unixhttp.Peer
-		want    error // nil: a access.Refused
+		before  []access.Principal
+		who     access.Principal
+		want    error // nil: an access.Refused
 		later   time.Duration
 	}{
 		"a stranger":                        {who: mallory},
@@ -197,9 +200,9 @@ func TestWhoseAnswerIsRefused(t *testing.T) {
 		"too late":                          {who: alice, later: 15 * time.Minute, want: ErrOver},
 		"a second time":                     {needed: 2, before: yes(alice), who: alice, want: ErrAnswered},
 		"a second time, as root":            {needed: 2, before: yes(alice), who: sudo, want: ErrAnswered},
-		"a second time, as bob":             {needed: 2, before: yes(alice), who: unixhttp.Peer{UID: bobID, Groups: []uint32{oncall}, Login: aliceID}, want: ErrAnswered},
-		"a second time, by a forged login":  {needed: 2, before: yes(alice), who: unixhttp.Peer{UID: aliceID, Login: 4242}, want: ErrAnswered},
-		"who ended before he was seen":      {needed: 2, who: unixhttp.Peer{UID: aliceID, Login: unixhttp.NoLogin, Hidden: true}, want: ErrNameless},
+		"a second time, as bob":             {needed: 2, before: yes(alice), who: principal(access.UnixUser{UID: bobID, Groups: []uint32{oncall}, Login: aliceID}), want: ErrAnswered},
+		"a second time, by a forged login":  {needed: 2, before: yes(alice), who: principal(access.UnixUser{UID: aliceID, Login: 4242}), want: ErrAnswered},
+		"who ended before he was seen":      {needed: 2, who: principal(access.UnixUser{UID: aliceID, Login: aliceID, Hidden: true}), want: ErrNameless},
 		"after it was approved":             {before: yes(bob), who: alice, want: ErrOver},
 		"who has asked himself":             {askedBy: askedBy(alice), who: alice, want: ErrOwn},
 		"who has asked as root":             {askedBy: askedBy(sudo), who: alice, want: ErrOwn},
@@ -261,7 +264,7 @@ func TestOneNoIsEnough(t *testing.T) {
 	w.terms.Needed = 2
 	id := w.asks(t, "eve", nil)
 	for _, c := range []struct {
-		who  unixhttp.Peer
+		who  access.Principal
 		yes  bool
 		want error
 	}{{alice, true, nil}, {bob, false, nil}, {root, true, ErrNameless}, {bob, true, ErrOver}} {
@@ -484,7 +487,6 @@ func TestNobodyAnswersWhatIsNotThere(t *testing.T) {
 func TestOneOutcomeHoweverManyAnswer(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.config.People = nil // root alone, who is many people by their logins
 	w.open(t)
 	var all sync.WaitGroup
 	for round := range 5 {
@@ -493,7 +495,7 @@ func TestOneOutcomeHoweverManyAnswer(t *testing.T) {
 		outcomes := make(chan State, 20)
 		for i := range cap(outcomes) {
 			all.Go(func() {
-				a, err := w.Answer(context.WithoutCancel(t.Context()), unixhttp.Peer{UID: 0, Login: uint32(2000 + i)}, id, i%2 == 0, "")
+				a, err := w.Answer(context.WithoutCancel(t.Context()), principal(access.UnixUser{UID: 0, Login: uint32(2000 + i)}), id, i%2 == 0, "")
 				if err == nil {
 					outcomes <- a.State
 				} else if !errors.Is(err, ErrOver) {
@@ -516,5 +518,29 @@ func TestOneOutcomeHoweverManyAnswer(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+	}
+}
+
+// Release 0.1.0 stored a person as Unix users only. Such a yes still counts once.
+func TestAStoredAnswerStillNamesItsPerson(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.terms.Needed = 2
+	id := w.asks(t, "mallory", nil)
+	old, err := Parse(`{"answers":[{"by":{"uid":1001,"known":true,"name":"alice"},"yes":true}]}`)
+	if err == nil {
+		err = w.store.ChangeApproval(t.Context(), id, func(a Approval) (Change, error) {
+			a.Answers = old.Answers
+			return Change{At: w.now, Approval: &a}, nil
+		})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := w.Answer(t.Context(), sudo, id, true, ""); !errors.Is(err, ErrAnswered) {
+		t.Errorf("alice through sudo: %v", err)
+	}
+	if a, err := w.Answer(t.Context(), bob, id, true, ""); err != nil || a.State != Approved {
+		t.Errorf("bob: %s, %v", a.State, err)
 	}
 }

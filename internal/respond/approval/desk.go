@@ -12,7 +12,6 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/report"
-	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/response"
 )
@@ -40,9 +39,7 @@ type Change struct {
 type Config struct {
 	Store   Store
 	Targets []response.Target
-	People  access.Table
 	Terms   func(escalation.Action) Terms
-	NameOf  func(uid uint32) string
 	// ClusterState says when a cluster was last sealed, and whether alerts are unread.
 	ClusterState func(ctx context.Context, cluster string) (escalation.State, error)
 	Halted       func() bool // nothing is carried out now; nil: never
@@ -78,8 +75,8 @@ const maxWhy = 500
 
 // Answer takes somebody's answer, and returns the approval as it is then. Where the plan has changed, that is the one
 // that asks about the new plan, and the error is ErrReplaced.
-func (d *Desk) Answer(ctx context.Context, who unixhttp.Peer, id string, yes bool, why string) (now Approval, err error) {
-	said := Answer{By: d.person(who), Yes: yes, Why: display.Visible(display.Clip(why, maxWhy)), At: d.Now()}
+func (d *Desk) Answer(ctx context.Context, who access.Principal, id string, yes bool, why string) (now Approval, err error) {
+	said := Answer{By: Person{who.Person, who.Name}, Yes: yes, Why: display.Visible(display.Clip(why, maxWhy)), At: d.Now()}
 	states, err := d.states(ctx)
 	if err != nil {
 		return Approval{}, err
@@ -88,7 +85,7 @@ func (d *Desk) Answer(ctx context.Context, who unixhttp.Peer, id string, yes boo
 	err = d.Store.ChangeApproval(ctx, id, func(a Approval) (Change, error) {
 		a = a.Under(states[a.Proposal.Cluster])
 		now, refused = a, nil
-		if err := d.People.Check(who, access.Approving(a.Proposal.Action)); err != nil {
+		if err := who.Check(access.Approving(a.Proposal.Action)); err != nil {
 			return Change{}, err
 		}
 		change, err := d.overtaken(a, states[a.Proposal.Cluster], said.At)
@@ -136,12 +133,6 @@ func (d *Desk) states(ctx context.Context) (map[string]escalation.State, error) 
 		states[target.Name] = state
 	}
 	return states, nil
-}
-
-// person names who is at the other end.
-func (d *Desk) person(who unixhttp.Peer) Person {
-	p := access.PersonOf(who)
-	return Person{p, p.Name(d.NameOf)}
 }
 
 // changeOf is the change to an approval that has got an answer, with its event, and the response if it is approved.

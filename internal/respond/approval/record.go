@@ -47,6 +47,9 @@ func (p Person) text() string {
 	if !p.Known {
 		return p.Name + ", person unknown"
 	}
+	if p.Account != "" {
+		return p.Name + " (account " + p.Account + ")"
+	}
 	if number := fmt.Sprint(p.UID); !strings.Contains(p.Name, number) { // or he is in no /etc/passwd, and called after it
 		return p.Name + " (uid " + number + ")"
 	}

@@ -1,0 +1,101 @@
+package view
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/terminal"
+)
+
+// Status is how the running daemon stands.
+type Status service.Status
+
+// ExitCode is Failed where something is wrong.
+func (s Status) ExitCode() int {
+	if s.Healthy {
+		return exit.Done
+	}
+	return exit.Failed
+}
+
+// Write tells a person how the daemon is, what is wrong first.
+func (s Status) Write(w io.Writer, now time.Time) error {
+	var out strings.Builder
+	colour := map[string]string{"healthy": terminal.Green, string(catalog.Error): terminal.Red, string(catalog.Warning): terminal.Yellow}
+	say := func(name, format string, args ...any) {
+		label := fmt.Sprintf("%-10s", name)
+		if colour[name] != "" {
+			label = terminal.ColoursOf(w).Paint(colour[name], label)
+		}
+		fmt.Fprintf(&out, "%s %s\n", label, display.Visible(fmt.Sprintf(format, args...)))
+	}
+	if s.Healthy {
+		say("healthy", "nothing is wrong")
+	}
+	for _, f := range s.Faults {
+		say(string(f.Severity), "%s (%s, for %s)", f.Text, f.Code, now.Sub(f.Since).Round(time.Second))
+		say("", "→ %s", f.Do)
+		if f.Run != "" {
+			say("", "$ %s", f.Run)
+		}
+	}
+	say("daemon", "%s, process %d, up %s, configuration %s", s.Version, s.PID, now.Sub(s.Started).Round(time.Second), s.Config)
+	halted := ""
+	if s.Halted {
+		halted = ", halted"
+	}
+	say("sealing", "%s%s; responses: %d waiting, %d running", s.Seal, halted, s.Responses.Waiting, s.Responses.Running)
+	for _, source := range s.Sources {
+		say(source.Name, "%s to read", display.Count(source.Unread, "byte"))
+	}
+	say("events", "publishing %s; %d to send, %d sent and not yet in alerts.json", s.Publish, s.Outbox.Pending, s.Outbox.Sent)
+	for _, c := range s.Clusters {
+		if c.Sealed {
+			say("vault", "cluster %s: it is sealed", c.Name)
+			continue
+		}
+		say("vault", "cluster %s: %s; %s", c.Name, nodesText(c), tokenText(c, now))
+	}
+	say("store", "%.1f of %d MiB", float64(s.StoreBytes)/(1<<20), s.StoreMost>>20)
+	_, err := io.WriteString(w, out.String())
+	return err
+}
+
+// nodesText says what came of the last call to each node.
+func nodesText(c service.Cluster) string {
+	because := strings.Join(c.Silent, ", ")
+	switch {
+	case !c.Asked:
+		return fmt.Sprintf("the daemon has not asked it yet (%s)", display.Count(c.Nodes, "node"))
+	case c.NodesSilent == 0:
+		return fmt.Sprintf("it answers (%s)", display.Count(c.Nodes, "node"))
+	case c.NodesSilent >= c.Nodes:
+		return fmt.Sprintf("it does not answer (%s)", because)
+	}
+	return fmt.Sprintf("%d of %s do not answer (%s)", c.NodesSilent, display.Count(c.Nodes, "node"), because)
+}
+
+func tokenText(c service.Cluster, now time.Time) string {
+	left := c.TokenExpires.Sub(now).Round(time.Second)
+	switch {
+	case !c.TokenTried:
+		return "it has not said yet whether it accepts the daemon's token"
+	case !c.TokenValid:
+		return "it does not accept the daemon's token"
+	case c.TokenExpires.IsZero():
+		return "the daemon's token is valid, and has no known end"
+	case left <= 0:
+		return "the daemon's token has ended"
+	case c.NodesSilent >= c.Nodes:
+		return fmt.Sprintf("the daemon's token was valid at its last answer, and ends in %s", left)
+	case c.Renewable:
+		return fmt.Sprintf("the daemon's token is valid for %s, and the daemon renews it before that", left)
+	}
+	return fmt.Sprintf("the daemon's token is valid for %s, and cannot be renewed", left)
+}

@@ -1,0 +1,65 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/vault/vaultcluster"
+)
+
+// serviceDeps are the parts of an instance that operator actions work with.
+func (inst *instance) serviceDeps() service.Deps {
+	return service.Deps{
+		Config: inst.cfg, Rules: inst.ruleList, Store: inst.store, Silences: inst.store, Records: inst.store.Reader(),
+		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst, Revoker: inst.lockouts, Vault: operatorVault{inst},
+		Receivers: inst.receivers, Status: inst.status, Begin: func(response.Intent) { inst.responder.Wake() },
+		Committed: inst.stepWritten, HaltLock: &inst.halting, Report: inst.report,
+	}
+}
+
+// service is that of the instance that runs; nil until one does.
+func (d *Daemon) service() *service.Service {
+	if inst := d.monitor.current(); inst != nil {
+		return inst.service
+	}
+	return nil
+}
+
+// operatorVault implements service.Vault.
+type operatorVault struct{ inst *instance }
+
+func (o operatorVault) Resolve(ctx context.Context, cluster, typed string) (string, error) {
+	if v, ok := o.inst.resolvers.clusters[cluster]; ok {
+		return v.keyOf(ctx, o.inst.cfg, cluster, typed)
+	}
+	return typed, nil
+}
+
+func (o operatorVault) SilenceSubject(ctx context.Context, cluster, typed string) (string, error) {
+	return o.inst.silenceSubject(ctx, cluster, typed)
+}
+
+func (o operatorVault) Gone(ctx context.Context, cluster, id string, lease bool) (bool, error) {
+	v := o.inst.resolvers.clusters[cluster]
+	switch {
+	case v == nil:
+		return false, errors.New("custom-vault has no token for this cluster")
+	case o.inst.seals.Status(cluster).Sealed:
+		return false, errors.New("the cluster is sealed")
+	case lease:
+		return o.inst.lockouts.LeaseGone(ctx, cluster, id)
+	}
+	_, err := v.Lookup(ctx, id)
+	if errors.Is(err, vaultcluster.ErrGone) {
+		return true, nil
+	}
+	return false, err
+}
+
+const (
+	maxWhy      = 500             // bytes of what a person has typed, in an error
+	readyWithin = 8 * time.Second // how long a person waits for Vault's answer about a name
+)

@@ -1,0 +1,72 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/ledger"
+)
+
+// Reason is why somebody halts or resumes.
+type Reason struct {
+	Why string `json:"why,omitempty"`
+}
+
+// Halting is what came of a halt or a resume.
+type Halting struct {
+	Changed bool   `json:"changed"`        // it was not so before
+	Left    string `json:"left,omitempty"` // why responses are still stopped: a file that the daemon may not remove
+}
+
+// Halt stops all responses. The daemon may not write where people make their halt file, and has one of its own.
+func (s *Service) Halt(ctx context.Context, who access.Principal, r Reason) (h Halting, err error) {
+	if err := who.Check(access.Halt); err != nil {
+		return h, err
+	}
+	s.deps.HaltLock.Lock()
+	defer s.deps.HaltLock.Unlock()
+	files, now := s.deps.Config.HaltFiles(), time.Now()
+	if before, _ := halt.On(files...); before { // where it is not known, one more file does no harm
+		return h, nil
+	}
+	h.Changed, err = halt.Begin(files[len(files)-1], who.Name+": "+r.Why, now)
+	switch {
+	case h.Changed:
+		s.announceHalt(ctx, ledger.Entry{Kind: ledger.Halted, At: now, By: who.Name}, r.Why, err)
+	case err != nil:
+		return h, fmt.Errorf("stop all responses: %w", err)
+	}
+	return h, nil
+}
+
+// Resume lets responses go out again.
+func (s *Service) Resume(ctx context.Context, who access.Principal, r Reason) (h Halting, err error) {
+	if err := who.Check(access.Resume); err != nil {
+		return h, err
+	}
+	s.deps.HaltLock.Lock()
+	defer s.deps.HaltLock.Unlock()
+	if h.Changed, err = halt.End(s.deps.Config.HaltFiles()...); err != nil {
+		h.Left = s.deps.Config.Decide.HaltFile
+	}
+	if h.Changed {
+		s.announceHalt(ctx, ledger.Entry{Kind: ledger.Resumed, At: time.Now(), By: who.Name}, r.Why, nil)
+	}
+	return h, nil
+}
+
+// announceHalt records a halt or a resume. That has taken effect already, so failures are only logged.
+func (s *Service) announceHalt(ctx context.Context, entry ledger.Entry, why string, fileErr error) {
+	e := event.Halted(entry.Kind == ledger.Halted, entry.By, why, entry.At)
+	entry.Text = e.Sentence
+	if err := errors.Join(fileErr, s.announce(ctx, entry, e)); err != nil {
+		const text = "response: responses were stopped or allowed again, but the event or the entry in the ledger about it is missing"
+		s.deps.Report(report.Failure(text, err, nil))
+	}
+}

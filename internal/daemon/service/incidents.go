@@ -1,0 +1,115 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/store"
+)
+
+// Closing is what somebody has found an incident to be.
+type Closing struct {
+	ID      string           `json:"-"` // of the incident
+	Verdict incident.Verdict `json:"verdict"`
+	Why     string           `json:"why"`
+}
+
+// Ticks are the items of a checklist that a person has done.
+type Ticks struct {
+	ID    string   `json:"-"`               // of the incident
+	Items []string `json:"items,omitempty"` // their ids
+	Why   string   `json:"why,omitempty"`
+}
+
+// CloseIncident records a verdict. A later one corrects it.
+func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Closing) (Said, error) {
+	if err := who.Check(access.Close); err != nil {
+		return Said{}, err
+	}
+	why, ok := reason(c.Why)
+	if !ok || c.Verdict.Means() == "" {
+		return Said{}, held(errors.New("say what the incident was, and why"))
+	}
+	n, err := casefile.Find(ctx, s.records, c.ID)
+	if err != nil {
+		return Said{}, err
+	}
+	entry := ledger.Entry{
+		Kind: ledger.Closed, At: time.Now(), By: who.Name, Outcome: string(c.Verdict), Cluster: n.Cluster, Incident: n.ID, Subject: n.Subject,
+		Text: fmt.Sprintf("%s has closed the incident as %s: %s", who.Name, c.Verdict.Means(), why),
+	}
+	if n.Alerts > 0 { // else the store has forgotten when it began
+		entry.Happened = n.Opened
+	}
+	if err := s.announce(ctx, entry, event.Closed(n, c.Verdict, who.Name, why, entry.At)); err != nil {
+		return Said{}, err
+	}
+	return Said{fmt.Sprintf("incident %s is closed as %s", n.ID, c.Verdict.Means())}, nil
+}
+
+// Release ends the watch over the seal of an incident or a plan, and returns the incident's checklist.
+func (s *Service) Release(ctx context.Context, who access.Principal, id string) (list casefile.Checklist, err error) {
+	if err := who.Check(access.Seal); err != nil {
+		return list, err
+	}
+	plan, isPlan, err := s.deps.Store.Ordered(ctx, id)
+	if isPlan {
+		const hint = "this lists what an incident leaves to replace: enrich incident rotate ID"
+		list = casefile.Checklist{Cluster: plan.Cluster, Items: []casefile.Item{}, Notes: []string{hint}}
+	} else if err == nil {
+		list, err = s.checklist(ctx, id)
+		id = list.Incident
+	}
+	if err != nil {
+		return list, err
+	}
+	release, err := s.deps.Responder.Release(ctx, list.Cluster, id, who.Name)
+	switch {
+	case err != nil:
+		return list, err
+	case release.Refused:
+		return list, held(errors.New(release.Text))
+	}
+	list.Released = release.Text
+	return list, s.commit(ctx, store.Commit{At: time.Now(), Entries: release.Entries, Events: release.Events})
+}
+
+// Rotate ticks items off, if any are named, and returns the incident's checklist.
+func (s *Service) Rotate(ctx context.Context, who access.Principal, ticks Ticks) (list casefile.Checklist, err error) {
+	if err := who.Check(access.Close); err != nil {
+		return list, err
+	}
+	if list, err = s.checklist(ctx, ticks.ID); err != nil || len(ticks.Items) == 0 {
+		return list, err
+	}
+	why, ok := reason(ticks.Why)
+	if !ok {
+		return list, held(errors.New("say what you have done, with --why"))
+	}
+	entry, err := list.Tick(ticks.Items, who.Name, why, time.Now())
+	if err != nil {
+		return list, held(err)
+	}
+	return list, s.commit(ctx, store.Commit{At: entry.At, Entries: []ledger.Entry{entry}})
+}
+
+// checklistTimeout bounds all questions to Vault about one checklist: the command waits 10 seconds for its answer.
+const checklistTimeout = 7 * time.Second
+
+func (s *Service) checklist(ctx context.Context, id string) (casefile.Checklist, error) {
+	asking, cancel := context.WithTimeout(ctx, checklistTimeout)
+	defer cancel()
+	return casefile.ReadChecklist(ctx, s.records, id, func(cluster string, item casefile.Item) (bool, error) {
+		if asking.Err() != nil {
+			return false, errors.New("no time was left to ask Vault")
+		}
+		return s.deps.Vault.Gone(asking, cluster, item.Name, item.Kind == casefile.ItemLease)
+	})
+}

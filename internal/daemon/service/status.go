@@ -1,0 +1,74 @@
+package service
+
+import (
+	"context"
+	"time"
+
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/access"
+)
+
+// Status looks at the daemon now.
+func (s *Service) Status(ctx context.Context, who access.Principal) (Status, error) {
+	if err := who.Check(access.Look); err != nil {
+		return Status{}, err
+	}
+	return s.deps.Status(ctx), nil
+}
+
+// Status is how the running daemon stands. Its JSON form is a contract: fields are only ever added.
+type Status struct {
+	Healthy    bool             `json:"healthy"`
+	Faults     []health.Fault   `json:"faults"`
+	Version    string           `json:"version"`
+	PID        int              `json:"pid"`
+	Started    time.Time        `json:"started"`
+	Config     string           `json:"config"`
+	ConfigSum  string           `json:"config_sha256"` // of the file, when the daemon read it
+	Seal       string           `json:"seal"`          // armed, observe, off
+	Halted     bool             `json:"halted"`
+	Publish    string           `json:"publish"`
+	Sources    []Source         `json:"sources"`
+	Suspects   int              `json:"suspects_waiting"`
+	Outbox     Outbox           `json:"outbox"`
+	Responses  Responses        `json:"responses"`
+	Clusters   []Cluster        `json:"clusters"`
+	StoreBytes int64            `json:"store_bytes"`
+	StoreMost  int64            `json:"store_max_bytes"`
+	Workers    map[string]int64 `json:"workers_ms"` // since each last showed that it goes on
+}
+
+// Source is a file of alerts, and how much of it was not read yet.
+type Source struct {
+	Name   string `json:"name"`
+	Unread int64  `json:"unread_bytes"`
+}
+
+// Outbox is how many events have to leave.
+type Outbox struct {
+	Pending       int       `json:"pending"`
+	OldestPending time.Time `json:"oldest_pending,omitzero"`
+	Sent          int       `json:"sent"` // and not seen yet
+	Faults        int       `json:"faults"`
+}
+
+// Responses is how many responses wait, and how many plans run.
+type Responses struct {
+	Waiting int `json:"waiting"`
+	Running int `json:"running"`
+}
+
+// Cluster is how a Vault cluster answers the daemon, and what it thinks of the daemon's token.
+type Cluster struct {
+	Name         string    `json:"name"`
+	Nodes        int       `json:"nodes"`
+	NodesAway    int       `json:"nodes_away"`               // left alone, since several calls in a row told nothing
+	NodesSilent  int       `json:"nodes_silent"`             // the last call told nothing
+	Silent       []string  `json:"silent_because,omitempty"` // sealed, timeout, tls …
+	Sealed       bool      `json:"sealed"`                   // its nodes say so
+	Asked        bool      `json:"asked"`                    // since the start; what is said of the nodes is of then
+	TokenTried   bool      `json:"token_tried"`              // false: Vault has not said yet whether it takes our token
+	TokenValid   bool      `json:"token_valid"`
+	TokenExpires time.Time `json:"token_expires,omitzero"` // zero: never, or not known
+	Renewable    bool      `json:"token_renewable"`
+}

@@ -1,0 +1,77 @@
+package access
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Method is how a principal was authenticated.
+type Method string
+
+// The methods of this release.
+const (
+	ByUnixPeer   Method = "unix-peer"   // the kernel named the process at the control socket
+	ByFileAccess Method = "file-access" // the process could open the store's files
+)
+
+// Principal is an authenticated caller. The zero value has no right.
+type Principal struct {
+	Name   string // for events and the ledger
+	Method Method
+	ID     string // the credential that the rights go by, for refusals: "user id 1000"
+	Person Person // for the two-person rule
+	Rights []Right
+	Admin  bool // has every right
+}
+
+// StoreReader is whoever has opened the store's files.
+func StoreReader() Principal { return Principal{Method: ByFileAccess, Rights: []Right{Read}} }
+
+// Check returns a *Refused unless the principal has the right. Any right implies Look.
+func (p Principal) Check(right Right) error {
+	if p.Admin || slices.Contains(p.Rights, right) || right == Look && len(p.Rights) > 0 {
+		return nil
+	}
+	return &Refused{ID: p.ID, Method: p.Method, Right: right}
+}
+
+// Refused says that a principal lacks a right.
+type Refused struct {
+	ID     string
+	Method Method
+	Right  Right
+}
+
+func (r *Refused) Error() string {
+	if r.Right == Look && r.Method == ByUnixPeer {
+		return fmt.Sprintf("the daemon answers only root, and those whom access.people in its configuration names: use sudo (you are %s)", r.ID)
+	}
+	return fmt.Sprintf("you (%s) may not %s: access.people in the daemon's configuration says who may", r.ID, r.Right)
+}
+
+// Person is the human behind a principal, as far as that is known. Approvals store it.
+type Person struct {
+	UID uint32 `json:"uid"` // of the process; for root, who has logged in; 0: no Unix user
+	// Login is who has logged in, where that is another user; 0: nobody else. It proves nothing by itself: a process
+	// without a login can write any into its own (kernel/audit.c).
+	Login   uint32 `json:"login,omitempty"`
+	Account string `json:"account,omitempty"` // stable id at another authenticator than the kernel
+	Known   bool   `json:"known"`             // false: it can be several people
+}
+
+// Is reports whether two have a Unix user or an account in common. Root is not counted.
+func (p Person) Is(other Person) bool {
+	for _, uid := range []uint32{p.UID, p.Login} {
+		if uid != 0 && (uid == other.UID || uid == other.Login) {
+			return true
+		}
+	}
+	return p.Account != "" && p.Account == other.Account
+}
+
+// Differs reports whether two are surely not the same person. A Unix user and an account can belong to one person, so
+// an authenticator has to give an account its UID before the two count as different.
+func (p Person) Differs(other Person) bool {
+	sameRealm := p.UID != 0 && other.UID != 0 || p.Account != "" && other.Account != ""
+	return p.Known && other.Known && sameRealm && !p.Is(other)
+}

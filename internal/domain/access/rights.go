@@ -1,0 +1,43 @@
+// Package access says who may do what, and who counts as one and the same person. It authenticates nobody and looks
+// nobody up: a listener does that, and hands on a Principal.
+package access
+
+import (
+	"custom-vault/internal/domain/escalation"
+)
+
+// Right is something that a person may do.
+type Right string
+
+// The rights that are granted by name. Approving, Look and Read are the other ones.
+const (
+	Halt    Right = "halt"
+	Resume  Right = "resume"
+	Silence Right = "silence"
+	Close   Right = "close"
+	Seal    Right = "seal"
+	Revoke  Right = "revoke"
+	Drill   Right = "drill"
+)
+
+// Look is the right to see how the daemon stands and what waits for an answer. Whoever has any right has this one.
+const Look Right = "look"
+
+// Read is the right to read incidents, the ledger and explanations. access.people cannot grant it: it goes with read
+// access to the store.
+const Read Right = "read"
+
+// Rights are those that are granted by name.
+func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill} }
+
+// Approving is the right to say yes or no to an act.
+func Approving(act escalation.Action) Right { return Right("approve " + act.String()) }
+
+// Ordering is the right to order an act, without any rule that asks for it. Whoever may revoke tokens may disable
+// entities.
+func Ordering(act escalation.Action) Right {
+	if act == escalation.Disable {
+		return Revoke
+	}
+	return Right(act.String())
+}
