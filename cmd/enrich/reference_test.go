@@ -3,13 +3,11 @@ package main
 import (
 	"flag"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
+	"maps"
 	"os"
-	"path/filepath"
 	"reflect"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,6 +15,7 @@ import (
 
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/sealer"
 )
 
@@ -35,27 +34,6 @@ The help of a command says which of them it uses.
 |---|---|
 `
 
-// declared are the declarations of one kind in a package, with their comments.
-func declared[T ast.Node](t *testing.T, dir string) (found []T) {
-	t.Helper()
-	files, err := filepath.Glob(dir + "/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range files {
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for node := range ast.Preorder(file) {
-			if wanted, is := node.(T); is && !strings.HasSuffix(name, "_test.go") {
-				found = append(found, wanted)
-			}
-		}
-	}
-	return found
-}
-
 func tableRow(cells ...string) string {
 	for i, cell := range cells {
 		cells[i] = strings.ReplaceAll(strings.Join(strings.Fields(cell), " "), "|", `\|`)
@@ -64,7 +42,7 @@ func tableRow(cells ...string) string {
 }
 
 // fieldRows has a row for each field of a part of an event.
-func fieldRows(part reflect.Type, prefix string, comments map[string]string) string {
+func fieldRows(part reflect.Type, prefix string) string {
 	var rows strings.Builder
 	for field := range part.Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
@@ -79,16 +57,15 @@ func fieldRows(part reflect.Type, prefix string, comments map[string]string) str
 		if !known {
 			kind = "number"
 		}
-		rows.WriteString(tableRow("`"+prefix+name+"`", kind, comments[part.Name()+"."+field.Name]))
+		rows.WriteString(tableRow("`"+prefix+name+"`", kind, field.Tag.Get("doc")))
 		if of.Kind() == reflect.Struct {
-			rows.WriteString(fieldRows(of, prefix+name+".", comments))
+			rows.WriteString(fieldRows(of, prefix+name+"."))
 		}
 	}
 	return rows.String()
 }
 
-func eventReference(t *testing.T) string {
-	t.Helper()
+func eventReference() string {
 	var page strings.Builder
 	page.WriteString("\n## Events\n\nThe first word is the value of `custom_vault.event`. A second one is that of `custom_vault.response.state`.\n\n| event | what happened | why it matters | what to do |\n|---|---|---|---|\n")
 	for _, text := range catalog.All() {
@@ -96,18 +73,8 @@ func eventReference(t *testing.T) string {
 			page.WriteString(tableRow("`"+text.Code+"`", text.What, text.Why, text.Do))
 		}
 	}
-	comments := make(map[string]string)
-	for _, spec := range declared[*ast.TypeSpec](t, "../../internal/domain/event") {
-		if fields, is := spec.Type.(*ast.StructType); is {
-			for _, field := range fields.Fields.List {
-				for _, name := range field.Names {
-					comments[spec.Name.Name+"."+name.Name] = field.Comment.Text()
-				}
-			}
-		}
-	}
 	page.WriteString("\n## Fields of events\n\nIn an alert they are below `data.custom_vault`, and Wazuh turns numbers and booleans into text. An event leaves out what does not apply.\n\n| field | type | note |\n|---|---|---|\n")
-	return page.String() + fieldRows(reflect.TypeFor[event.Event](), "", comments)
+	return page.String() + fieldRows(reflect.TypeFor[event.Event](), "")
 }
 
 func TestTheReferenceIsThatOfTheCode(t *testing.T) {
@@ -115,21 +82,14 @@ func TestTheReferenceIsThatOfTheCode(t *testing.T) {
 	const path, command = "../../docs/reference.md", "\n### %s\n\n```text\n%s\n```\n"
 	var page strings.Builder
 	page.WriteString(referenceHead)
-	for _, code := range declared[*ast.ValueSpec](t, "../../internal/platform/exit") {
-		if len(code.Values) == 1 {
-			page.WriteString(tableRow(types.ExprString(code.Values[0]), code.Comment.Text()))
-		}
+	for _, code := range slices.Sorted(maps.Keys(exit.Meanings)) {
+		page.WriteString(tableRow(strconv.Itoa(code), exit.Meanings[code]))
 	}
-	page.WriteString(eventReference(t) + "\n## Commands\n")
+	page.WriteString(eventReference() + "\n## Commands\n")
 	for _, help := range helpOf(newRoot()) {
 		fmt.Fprintf(&page, command, help.Title, strings.TrimSpace(help.Text))
 	}
-	for _, text := range declared[*ast.ValueSpec](t, "../vault-seal") {
-		if text.Names[0].Name == "usage" {
-			usage := strings.ReplaceAll(types.ExprString(text.Values[0]), "` + sealing.DefaultConfigFile + `", sealer.DefaultConfigFile)
-			fmt.Fprintf(&page, command, "vault-seal", strings.Trim(usage, "`\n"))
-		}
-	}
+	fmt.Fprintf(&page, command, "vault-seal", strings.TrimSpace(sealer.Usage))
 	if *update {
 		if err := os.WriteFile(path, []byte(page.String()), 0o644); err != nil {
 			t.Fatal(err)

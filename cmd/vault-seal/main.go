@@ -29,26 +29,6 @@ import (
 // version is set by the Makefile from git.
 var version = "unknown"
 
-const usage = `vault-seal seals the Vault nodes of this host. Wazuh's execd starts it as an active response:
-it reads one line from stdin, and reports in the agent's logs/active-responses.log.
-
-usage: vault-seal [-config FILE] < LINE
-       vault-seal drill [-config FILE] < LINE   takes any order for a drill; vault-seal-drill runs this
-       vault-seal check [-config FILE]   would it work? It seals nothing. Run it as root
-       vault-seal renew [-config FILE]   makes its token last longer. Run it by a timer, once a day, as root
-       vault-seal version | -version
-       vault-seal manual                 prints its manual page
-
-  -config FILE   instead of ` + sealer.DefaultConfigFile + `
-
-EXIT STATUS
-  0 every node is sealed, or there was nothing to do; 1 failed; 2 usage, configuration or token file;
-  7 the order was refused; 8 some nodes only
-  renew: 0 the token lasts; 1 it ends soon, or was not renewed; 2 usage or configuration; 3 it is dead;
-  5 no node answers, and it lasts for some days yet
-  check: 0 every node would be sealed; 1 none would; 2 usage or configuration; 8 some nodes only
-`
-
 func main() {
 	version = versions.OfProgram(version)
 	signal.Ignore(syscall.SIGPIPE) // whoever does not read stderr to its end must not keep Vault open
@@ -74,14 +54,14 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 	}
 	switch {
 	case errors.Is(err, flag.ErrHelp):
-		fmt.Fprint(stdout, usage)
+		fmt.Fprint(stdout, sealer.Usage)
 		return exit.Done
 	case err != nil:
 	case command == "" && *printVersion, command == "version":
 		fmt.Fprintln(stdout, "vault-seal", version)
 		return exit.Done
 	case command == "manual":
-		fmt.Fprint(stdout, terminal.ManPage("vault-seal", version, "seals the Vault nodes of this host", []terminal.ManSection{{Title: "DESCRIPTION", Text: usage}}))
+		fmt.Fprint(stdout, terminal.ManPage("vault-seal", version, "seals the Vault nodes of this host", []terminal.ManSection{{Title: "DESCRIPTION", Text: sealer.Usage}}))
 		return exit.Done
 	case (command == "" || command == "drill") && isTerminal(stdin):
 		err = errors.New("an order is read from stdin, where wazuh-execd writes it: did you mean vault-seal check?")
@@ -103,7 +83,7 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 	default:
 		err = fmt.Errorf("unknown command %q", command)
 	}
-	fmt.Fprintf(stderr, "vault-seal: %v\n\n%s", err, usage)
+	fmt.Fprintf(stderr, "vault-seal: %v\n\n%s", err, sealer.Usage)
 	return exit.Usage
 }
 

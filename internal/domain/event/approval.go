@@ -13,12 +13,12 @@ import (
 type Approval struct {
 	ID      string   `json:"id"`
 	Action  string   `json:"action"`
-	State   string   `json:"state"` // waiting, approved, denied, lapsed
+	State   string   `json:"state" doc:"waiting, approved, denied, lapsed"`
 	Until   string   `json:"until"`
-	Needed  int      `json:"needed"`            // people who have to say yes
-	Answers []string `json:"answers,omitempty"` // "alice: yes"
-	Nodes   []string `json:"nodes,omitempty"`   // that would be sealed, each with its agent
-	Plan    string   `json:"plan"`              // hash of all that was shown
+	Needed  int      `json:"needed" doc:"people who have to say yes"`
+	Answers []string `json:"answers,omitempty" doc:"\"alice: yes\""`
+	Nodes   []string `json:"nodes,omitempty" doc:"that would be sealed, each with its agent"`
+	Plan    string   `json:"plan" doc:"hash of all that was shown"`
 }
 
 // The states of an approval.

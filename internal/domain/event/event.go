@@ -66,19 +66,19 @@ type Event struct {
 	Cluster   string         `json:"cluster,omitempty"`
 	Manager   string         `json:"manager,omitempty"`
 	Sentence  string         `json:"sentence"`
-	Level     int            `json:"level,omitempty"` // that Wazuh gives the event; 0: its kind says so
-	Why       string         `json:"why,omitempty"`   // it matters
-	Do        string         `json:"do,omitempty"`    // what a person should do next, with the command
-	MITRE     []string       `json:"mitre,omitempty"` // ATT&CK techniques
+	Level     int            `json:"level,omitempty" doc:"that Wazuh gives the event; 0: its kind says so"`
+	Why       string         `json:"why,omitempty" doc:"it matters"`
+	Do        string         `json:"do,omitempty" doc:"what a person should do next, with the command"`
+	MITRE     []string       `json:"mitre,omitempty" doc:"ATT&CK techniques"`
 	Rule      *Rule          `json:"rule,omitempty"`
 	Actor     *Actor         `json:"actor,omitempty"`
 	Request   *Request       `json:"request,omitempty"`
 	Seen      *Seen          `json:"seen,omitempty"`
 	Claim     *Claim         `json:"claim,omitempty"`
 	Decision  *Decision      `json:"decision,omitempty"`
-	Silence   *Silence       `json:"silence,omitempty"` // it gives the event its low level
+	Silence   *Silence       `json:"silence,omitempty" doc:"it gives the event its low level"`
 	Incident  string         `json:"incident,omitempty"`
-	Late      bool           `json:"late,omitempty"` // decided again, because more is known than at first
+	Late      bool           `json:"late,omitempty" doc:"decided again, because more is known than at first"`
 	Response  *Response      `json:"response,omitempty"`
 	Approval  *Approval      `json:"approval,omitempty"`
 	Gap       *Gap           `json:"gap,omitempty"`
@@ -90,13 +90,13 @@ type Event struct {
 	Undelivered *Undelivered `json:"undelivered,omitempty"`
 	Fault       *Fault       `json:"fault,omitempty"`
 
-	Shortened []string `json:"shortened,omitempty"` // fields that were left out because the event was too long
+	Shortened []string `json:"shortened,omitempty" doc:"fields that were left out because the event was too long"`
 }
 
 // Undelivered is a destination besides Wazuh that does not get its events.
 type Undelivered struct {
 	To    string `json:"to"`
-	State string `json:"state"` // waiting, lost
+	State string `json:"state" doc:"waiting, lost"`
 }
 
 // NewcomerCount is actors that are told of together.
@@ -138,7 +138,7 @@ type Actor struct {
 type JWT struct {
 	Issuer      string `json:"issuer,omitempty"`
 	ID          string `json:"id,omitempty"`
-	Agent       string `json:"agent,omitempty"` // who acts for the entity
+	Agent       string `json:"agent,omitempty" doc:"who acts for the entity"`
 	AgentEntity string `json:"agent_entity,omitempty"`
 }
 
@@ -153,14 +153,14 @@ type Token struct {
 	Expires     string   `json:"expires,omitempty"`
 	TTLSeconds  int64    `json:"ttl_s,omitempty"`
 	Orphan      bool     `json:"orphan"`
-	Metadata    []string `json:"metadata,omitempty"` // "key=value": keys are chosen by whoever made the token
+	Metadata    []string `json:"metadata,omitempty" doc:"\"key=value\": keys are chosen by whoever made the token"`
 }
 
 // Entity is the person or machine behind the token.
 type Entity struct {
 	ID       string   `json:"id"`
 	Name     string   `json:"name,omitempty"`
-	Aliases  []string `json:"aliases,omitempty"` // "bob (userpass)"
+	Aliases  []string `json:"aliases,omitempty" doc:"\"bob (userpass)\""`
 	Groups   []string `json:"groups,omitempty"`
 	Metadata []string `json:"metadata,omitempty"`
 	Disabled bool     `json:"disabled"`
@@ -178,16 +178,16 @@ type Request struct {
 	ID            string `json:"id,omitempty"`
 	Time          string `json:"time,omitempty"`
 	Operation     string `json:"operation,omitempty"`
-	Path          string `json:"path,omitempty"`         // that Vault has used
-	PathChecked   string `json:"path_checked,omitempty"` // that it has checked its policies for, if that was another one
+	Path          string `json:"path,omitempty" doc:"that Vault has used"`
+	PathChecked   string `json:"path_checked,omitempty" doc:"that it has checked its policies for, if that was another one"`
 	Outcome       string `json:"outcome,omitempty"`
 	Namespace     string `json:"namespace,omitempty"`
-	RemoteAddress string `json:"remote_address,omitempty"` // as Vault saw it: that of a load balancer, if there is one
-	ClientAddress string `json:"client_address,omitempty"` // where the request came from, as far as that can be believed
-	ForwardedFor  string `json:"forwarded_for,omitempty"`  // whom X-Forwarded-For names without a declared load balancer: not to be believed
-	Network       string `json:"network,omitempty"`        // the declared one of the client
+	RemoteAddress string `json:"remote_address,omitempty" doc:"as Vault saw it: that of a load balancer, if there is one"`
+	ClientAddress string `json:"client_address,omitempty" doc:"where the request came from, as far as that can be believed"`
+	ForwardedFor  string `json:"forwarded_for,omitempty" doc:"whom X-Forwarded-For names without a declared load balancer: not to be believed"`
+	Network       string `json:"network,omitempty" doc:"the declared one of the client"`
 	UserAgent     string `json:"user_agent,omitempty"`
-	Cut           bool   `json:"cut,omitempty"` // a part of the record is missing, so what is empty may not have been
+	Cut           bool   `json:"cut,omitempty" doc:"a part of the record is missing, so what is empty may not have been"`
 }
 
 // Seen is what the actor did within the last minute.
@@ -201,7 +201,7 @@ type Seen struct {
 	AtLeast    bool `json:"at_least"`
 
 	Logins      int      `json:"logins"`
-	LatestPaths []string `json:"latest_paths,omitempty"` // up to five that were not refused
+	LatestPaths []string `json:"latest_paths,omitempty" doc:"up to five that were not refused"`
 }
 
 // Claim is how often something happened: by the frequency rule, which counts what arrives, and by the daemon, which
@@ -209,9 +209,9 @@ type Seen struct {
 type Claim struct {
 	Claimed int    `json:"claimed"`
 	Counted int    `json:"counted"`
-	Missing int    `json:"missing"` // records that the rule has counted and the daemon does not know
+	Missing int    `json:"missing" doc:"records that the rule has counted and the daemon does not know"`
 	WithinS int64  `json:"within_s"`
-	Verdict string `json:"verdict"` // proved, refuted, incomplete
+	Verdict string `json:"verdict" doc:"proved, refuted, incomplete"`
 }
 
 // Decision is what follows, and why not more.
@@ -222,12 +222,12 @@ type Decision struct {
 	Severity int      `json:"severity"`
 	Alone    bool     `json:"alone"`
 	Reasons  []string `json:"reasons,omitempty"`
-	Held     []string `json:"held,omitempty"`      // "guard: reason"
-	By       string   `json:"by,omitempty"`        // the rule that asked for action, where that is an act below wanted
-	ForS     int64    `json:"for_s,omitempty"`     // how long an entity is disabled
-	Evidence []string `json:"evidence,omitempty"`  // what a person should look at
-	Next     string   `json:"next,omitempty"`      // the rung above action
-	NextHeld []string `json:"next_held,omitempty"` // and what held it back
+	Held     []string `json:"held,omitempty" doc:"\"guard: reason\""`
+	By       string   `json:"by,omitempty" doc:"the rule that asked for action, where that is an act below wanted"`
+	ForS     int64    `json:"for_s,omitempty" doc:"how long an entity is disabled"`
+	Evidence []string `json:"evidence,omitempty" doc:"what a person should look at"`
+	Next     string   `json:"next,omitempty" doc:"the rung above action"`
+	NextHeld []string `json:"next_held,omitempty" doc:"and what held it back"`
 }
 
 // Silence is what somebody did not want to be called for.
@@ -242,7 +242,7 @@ type Silence struct {
 type Response struct {
 	Plan    string   `json:"plan"`
 	Action  string   `json:"action"`
-	State   string   `json:"state"` // dispatched, stuck, sealed, failed, partly, cancelled, held, reopened, released; proved; drilled, unready
+	State   string   `json:"state" doc:"dispatched, stuck, sealed, failed, partly, cancelled, held, reopened, released; proved; drilled, unready"`
 	Nodes   []string `json:"nodes,omitempty"`
 	Detail  string   `json:"detail,omitempty"`
 	TookMS  int64    `json:"took_ms,omitempty"`
@@ -268,7 +268,7 @@ type Ledger struct {
 // Source is a place that lines came from which look like Vault's.
 type Source struct {
 	Location string `json:"location"`
-	Kind     string `json:"kind"` // of alert: audit, operational, report, other
+	Kind     string `json:"kind" doc:"of alert: audit, operational, report, other"`
 	Lines    int    `json:"lines"`
 	Since    string `json:"since,omitempty"`
 }

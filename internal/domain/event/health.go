@@ -8,7 +8,7 @@ import (
 type Fault struct {
 	Code string `json:"code"`
 	Of   string `json:"of,omitempty"`
-	Run  string `json:"run,omitempty"` // the command that mends it
+	Run  string `json:"run,omitempty" doc:"the command that mends it"`
 }
 
 // Unhealthy makes the event about a fault, with the words of the table of faults. Its id stays the same while the fault

@@ -29,7 +29,7 @@ func Credentials() []Credential { return []Credential{DaemonsToken, SamePolicyTo
 type Intruder struct {
 	Token    Credential `json:"token"`
 	Requests int        `json:"requests"`
-	Since    string     `json:"since,omitempty"` // when the first alert about it was raised
+	Since    string     `json:"since,omitempty" doc:"when the first alert about it was raised"`
 }
 
 // misuses say which token it was, why that matters, and what to do before and after it is revoked.

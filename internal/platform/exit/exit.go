@@ -2,21 +2,37 @@
 // process itself.
 package exit
 
-import "fmt"
-
-// The codes.
-const (
-	Done         = 0   // done, or nothing to do
-	Failed       = 1   // failed, or a fault was found
-	Usage        = 2   // the command line or the configuration is wrong
-	Dead         = 3   // the token is revoked or expired
-	Unknown      = 4   // nobody is known by that name
-	Unreachable  = 5   // Vault or the Wazuh API cannot be reached
-	NotPermitted = 6   // our own token or user may not
-	Held         = 7   // held by a guard, refused, or overtaken
-	Unproved     = 8   // nothing is known to be wrong, and not all of it is done or proved
-	Interrupted  = 130 // interrupted, such as by Ctrl-C
+import (
+	"fmt"
 )
+
+// The codes. Meanings explains them.
+const (
+	Done         = 0
+	Failed       = 1
+	Usage        = 2
+	Dead         = 3
+	Unknown      = 4
+	Unreachable  = 5
+	NotPermitted = 6
+	Held         = 7
+	Unproved     = 8
+	Interrupted  = 130
+)
+
+// Meanings says what each code means, for the reference.
+var Meanings = map[int]string{
+	Done:         "done, or nothing to do",
+	Failed:       "failed, or a fault was found",
+	Usage:        "the command line or the configuration is wrong",
+	Dead:         "the token is revoked or expired",
+	Unknown:      "nobody is known by that name",
+	Unreachable:  "Vault or the Wazuh API cannot be reached",
+	NotPermitted: "our own token or user may not",
+	Held:         "held by a guard, refused, or overtaken",
+	Unproved:     "nothing is known to be wrong, and not all of it is done or proved",
+	Interrupted:  "interrupted, such as by Ctrl-C",
+}
 
 // Error is an error with its exit code. An Err of nil says that everything was printed already.
 type Error struct {
