@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/respond/ledger"
 )
@@ -17,7 +17,7 @@ type lastReads struct {
 }
 
 func (l *lastReads) note(d *pipeline.Decided) {
-	if d.Alert.Record == nil || d.Trust != config.Declared || !casefile.GivesSecret(d.Alert.Record) {
+	if d.Alert.Record == nil || d.Trust != config.Declared || !event.GivesSecret(d.Alert.Record) {
 		return
 	}
 	l.mu.Lock()

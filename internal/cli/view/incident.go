@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
@@ -144,10 +145,10 @@ func (n Incident) who() fact {
 	}
 	who.After = []string{sureText(a.Identity) + n.UsedBy}
 	if policies := a.Identity.Policies.All; len(policies) > 0 {
-		who.After = append(who.After, "policies: "+casefile.ShortList(policies, 8))
+		who.After = append(who.After, "policies: "+display.Few(policies, 8, maxText))
 	}
 	if reach := a.Identity.Reach; reach != nil && len(reach.Powers) > 0 && a.Kind != "root" {
-		who.After = append(who.After, "may: "+casefile.ShortList(reach.Powers, 8))
+		who.After = append(who.After, "may: "+display.Few(reach.Powers, 8, maxText))
 	}
 	return who
 }
@@ -212,7 +213,7 @@ func (n Incident) when() string {
 		end = n.End.Format(dayAndTime)
 	}
 	text := fmt.Sprintf("%s to %s UTC", n.Begin.Format(dayAndTime), end)
-	if span := casefile.SpanText(n.End.Sub(n.Begin)); span != "" {
+	if span := event.Lasted(n.End.Sub(n.Begin)); span != "" {
 		text += " (" + span + ")"
 	}
 	return text

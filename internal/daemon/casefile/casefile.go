@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 )
 
@@ -41,8 +42,8 @@ type Incident struct {
 	Others int      `json:"-"` // requests that are none of the deeds
 	UsedBy string   `json:"-"` // who probably used the login
 
-	deeds   []group
-	misused bool // the login was probably used by somebody who should not have it
+	activities []event.Activity
+	misused    bool // the login was probably used by somebody who should not have it
 }
 
 // Actor is who it was.

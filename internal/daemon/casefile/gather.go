@@ -33,9 +33,13 @@ func gather(m material, now time.Time) *Incident {
 		Actor: Actor{Name: m.row.Name}, Places: placesOf(own), Tokens: familyOf(requests), Timeline: timelineOf(m.alerts, requests, m.entries),
 	}
 	n.Paths, n.Requests = pathsOf(own)
-	n.deeds, n.Others = groupsOf(own)
-	for i := range n.deeds {
-		n.Deeds = append(n.Deeds, n.deeds[i].listed())
+	told := make([]event.Call, len(own))
+	for i := range own {
+		told[i] = own[i].Call
+	}
+	n.activities, n.Others = event.Activities(told)
+	for i := range n.activities {
+		n.Deeds = append(n.Deeds, n.activities[i].Listed())
 	}
 	_, whole := pathsOf(requests)
 	n.Requests.Earlier = whole.Secrets - n.Requests.Secrets
@@ -49,7 +53,12 @@ func gather(m material, now time.Time) *Incident {
 	if len(own) > 0 { // by Vault's clock
 		n.Begin, n.End = own[0].at(), own[len(own)-1].at()
 	}
-	n.Sentence = n.sentence(gravest)
+	n.Sentence = display.Word(n.Actor.Name, maxText) + ": its alerts are not kept"
+	if gravest != nil {
+		n.Sentence = event.Summary{
+			Gravest: gravest.in, Asked: n.Asked, Who: n.Actor.Identity, Activities: n.activities, Span: n.End.Sub(n.Begin), From: n.fromText(),
+		}.Sentence()
+	}
 	n.Done = doneOf(m.entries, gravest)
 	if m.certified {
 		n.Done = append(n.Done, Step{Text: "That is certified. This prints the signed proof: enrich incident certificate " + n.ID})
@@ -119,37 +128,11 @@ func whyOf(alerts []seen, gravest *seen) Why {
 	return why
 }
 
-// sentence says what happened: the worst deeds with their number, else what the gravest alert tells.
-func (n *Incident) sentence(gravest *seen) string {
-	switch {
-	case gravest == nil:
-		return display.Word(n.Actor.Name, maxText) + ": its alerts are not kept"
-	case len(n.deeds) == 0 || gravest.in.Alert.Record == nil:
-		return event.Description(gravest.in)
-	}
-	worst := n.deeds[0]
-	text := n.Actor.begins() + " " + worst.text()
-	if e := gravest.in.Evidence; e != nil && e.Verdict() == escalation.Refuted && n.Asked < escalation.Notify {
-		text = "False alarm. " + text
-	}
-	for _, next := range n.deeds[1:] {
-		if tail := deeds[next.deed].tail; next.happened && (tail == "" || tail != deeds[worst.deed].tail) {
-			text += " and " + next.text()
-			break
-		}
-	}
-	if span := SpanText(n.End.Sub(n.Begin)); span != "" && n.Requests.All-n.Others > 1 {
-		text += " within " + span
-	}
-	text += n.fromText()
-	if refused := worst.refused(); refused != "" {
-		text += ". " + Capitalized(refused)
-	}
-	return text
-}
-
 // fromText says where the requests came from.
 func (n *Incident) fromText() string {
+	if len(n.Places) == 0 {
+		return ""
+	}
 	first, text := n.Places[0], "" // the oddest
 	if len(n.Places) > 1 && !first.Outside || first.Address == "" {
 		return text + " from " + display.Count(len(n.Places), "address")
@@ -164,34 +147,8 @@ func (n *Incident) fromText() string {
 	return text
 }
 
-// begins names the actor at the beginning of a sentence.
-func (a Actor) begins() string {
-	switch {
-	case a.Identity.Rung == identity.RungNobody:
-		return "Somebody without a valid token"
-	case a.Nameless():
-		return "A root token"
-	}
-	return display.Word(a.Name, maxText)
-}
-
 // Nameless says whether it is a root token that belongs to nobody.
 func (a Actor) Nameless() bool { return a.Kind == "root" && a.Identity.Entity == nil }
-
-// SpanText is how long something took; empty: no time at all.
-func SpanText(span time.Duration) string {
-	switch {
-	case span < time.Second:
-		return ""
-	case span < 2*time.Minute:
-		return display.Count(int64(span/time.Second), "second")
-	case span < 2*time.Hour:
-		return display.Count(int64(span.Round(time.Minute)/time.Minute), "minute")
-	case span < 48*time.Hour:
-		return display.Count(int64(span.Round(time.Hour)/time.Hour), "hour")
-	}
-	return display.Count(int64(span/(24*time.Hour)), "day")
-}
 
 // doneOf says what custom-vault and people have done. What was only decided stands in Why.
 func doneOf(entries []ledger.Entry, gravest *seen) []Step {

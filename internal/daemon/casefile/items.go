@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 )
 
@@ -59,7 +60,7 @@ func (l *items) add(r *request, kind, name, do string) {
 		at, l.place[sum] = len(l.all), len(l.all)
 		l.all = append(l.all, Item{ID: sum[:idLength], Kind: kind, Name: name, Do: do, sum: sum})
 	}
-	if item := &l.all[at]; !known || r.outcome != denied {
+	if item := &l.all[at]; !known || r.Ended != event.CallDenied {
 		item.taken, item.noticed = latest(item.taken, r.at()), latest(item.noticed, r.in.Now)
 	}
 }
@@ -78,7 +79,7 @@ func itemsOf(alerts []seen) []Item {
 	for i := range requests {
 		r := &requests[i]
 		l.addAccess(r, tokens)
-		if r.outcome == allowed || r.outcome == unknown {
+		if r.Ended == event.CallAllowed || r.Ended == event.CallUnknown {
 			l.addTaken(r)
 		}
 	}
@@ -113,23 +114,23 @@ var leaveNothing = []string{"auth/token/create", "auth/token/lookup", "auth/toke
 // addTaken adds what a request has given to the attacker, or has changed.
 func (l *items) addTaken(r *request) {
 	record := r.in.Alert.Record
-	path := record.Namespace + r.path
+	path := record.Namespace + r.Path
 	switch {
-	case record.Login(), r.begins(leaveNothing...):
-	case r.write() && r.begins("sys/generate-root/update"), !r.write() && r.begins("sys/storage/raft/snapshot"):
+	case record.Login(), r.Below(leaveNothing...):
+	case r.Writes() && r.Below("sys/generate-root/update"), !r.Writes() && r.Below("sys/storage/raft/snapshot"):
 		l.add(r, ItemKeys, "unseal keys", "replace Vault's keys: vault operator rekey, and vault operator rotate")
-		if !r.write() {
+		if !r.Writes() {
 			l.add(r, ItemOther, path, "replace every secret, unless the attacker surely has no unseal keys for his snapshot")
 		}
-	case record.Serial != "" && r.write() && !record.Replaces():
+	case record.Serial != "" && r.Writes() && !record.Replaces():
 		l.named(r, ItemCertificate, "revoke the certificate issued at "+r.at().Format(time.RFC3339)+":", record.Asset())
-	case record.MountType == "kv" && (r.readsSecret() || r.write() && r.begins(record.MountPoint+"data/")):
+	case record.MountType == "kv" && (r.ReadsSecret() || r.Writes() && r.Below(record.MountPoint+"data/")):
 		l.named(r, ItemSecret, "replace the secret", record.Asset())
 	case record.Response.LeaseID != "":
 		l.named(r, ItemLease, "revoke the lease", record.Response.LeaseID)
-	case r.readsSecret():
+	case r.ReadsSecret():
 		l.named(r, ItemOther, "replace what was read at", path)
-	case r.write() || record.Operation == "delete":
-		l.add(r, ItemOther, r.did+" "+path, "check, and undo if needed: the actor "+r.did+" "+display.Word(path, maxItem))
+	case r.Writes() || record.Operation == "delete":
+		l.add(r, ItemOther, r.Did+" "+path, "check, and undo if needed: the actor "+r.Did+" "+display.Word(path, maxItem))
 	}
 }

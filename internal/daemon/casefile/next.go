@@ -101,7 +101,9 @@ func (n *Incident) nextOf(gravest *seen, entries []ledger.Entry, now time.Time) 
 	steps = append(steps, n.orphans()...)
 	steps = n.withoutDone(steps, done)
 	if n.Asked >= escalation.Notify {
-		steps = append(steps, leftBy(n.deeds)...)
+		for _, r := range event.Remedies(n.activities) {
+			steps = append(steps, Step{Text: r.Text, Commands: r.Commands, Note: r.Note})
+		}
 	}
 	if n.Requests.Secrets > 0 && n.Asked >= escalation.Notify {
 		steps = append(steps, Step{Text: "If it was an attack, replace what was read: " + display.Count(n.Requests.Secrets, "secret")})
@@ -206,9 +208,6 @@ func (n *Incident) withoutDone(steps []Step, done string) []Step {
 	}
 	return left
 }
-
-// pasteablePath is a path that can stand in a command.
-var pasteablePath = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._/-]*$`)
 
 // pasteable is an accessor that can stand in a command.
 var pasteable = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)

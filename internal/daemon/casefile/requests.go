@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
@@ -23,36 +22,10 @@ type seen struct {
 // at is when it happened, by Vault's clock if that is known.
 func (s *seen) at() time.Time { return escalation.EvidenceTime(s.in.Alert).UTC() }
 
-// How a request ended.
-const (
-	allowed = "allowed"
-	denied  = "denied"
-	failed  = "failed"
-	unknown = "unknown"
-)
-
-func outcomeOf(r *alert.Record) string {
-	switch r.Outcome() {
-	case alert.Done:
-		return allowed
-	case alert.Denied:
-		return denied
-	case alert.Failed:
-		return failed
-	case alert.Asked:
-		if r.Auth.Judged && r.Auth.Allowed && !r.Login() && !r.Cut {
-			return allowed
-		}
-	}
-	return unknown
-}
-
 // request is what was asked of Vault once. It has up to two records, and a record can have more than one alert.
 type request struct {
 	*seen
-	outcome string
-	path    string
-	did, do string
+	event.Call
 }
 
 // requestsOf gives each request once, in the order of their time: by the record that tells most.
@@ -64,14 +37,13 @@ func requestsOf(alerts []seen) []request {
 		if record == nil {
 			continue
 		}
-		next := request{seen: &alerts[i], outcome: outcomeOf(record)}
-		next.did, next.do, next.path = event.Phrase(record)
+		next := request{seen: &alerts[i], Call: event.CallOf(alerts[i].in.Alert)}
 		at, known := place[record.RequestID]
 		switch {
 		case record.RequestID == "" || !known:
 			place[record.RequestID] = len(all)
 			all = append(all, next)
-		case all[at].outcome == unknown || record.Type == "response":
+		case all[at].Ended == event.CallUnknown || record.Type == "response":
 			all[at] = next
 		}
 	}
@@ -79,32 +51,13 @@ func requestsOf(alerts []seen) []request {
 	return all
 }
 
-// noSecrets are mounts that have none.
-var noSecrets = []string{"sys/", "auth/", "identity/", "cubbyhole/"}
-
-// readsSecret says whether a request is for a secret, or for one that is made for it.
-func (r *request) readsSecret() bool { return asksForSecret(r.in.Alert.Record, r.path) }
-
-// GivesSecret says whether a record shows that Vault has allowed somebody to read a secret.
-func GivesSecret(record *alert.Record) bool {
-	return asksForSecret(record, record.Path) && outcomeOf(record) == allowed
-}
-
-func asksForSecret(record *alert.Record, path string) bool {
-	if record.Operation != "read" || slices.ContainsFunc(noSecrets, func(mount string) bool { return strings.HasPrefix(path, mount) }) {
-		return false
-	}
-	inMount := strings.TrimPrefix(path, record.MountPoint)
-	return !strings.HasPrefix(inMount, "metadata/") && inMount != "config"
-}
-
 func (e *Ended) add(outcome string) {
 	switch outcome {
-	case allowed:
+	case event.CallAllowed:
 		e.Allowed++
-	case denied:
+	case event.CallDenied:
 		e.Denied++
-	case failed:
+	case event.CallFailed:
 		e.Failed++
 	default:
 		e.Unknown++
@@ -121,15 +74,15 @@ func pathsOf(requests []request) (paths []Path, count Requests) {
 	for i := range requests {
 		r := &requests[i]
 		count.All++
-		count.add(r.outcome)
-		secret := r.readsSecret()
-		if secret && r.outcome == allowed {
-			secrets[r.secret()] = true
+		count.add(r.Ended)
+		secret := r.ReadsSecret()
+		if secret && r.Ended == event.CallAllowed {
+			secrets[r.Secret()] = true
 		}
-		if r.outcome == allowed && r.in.Alert.Record.MountType == "kv" && (strings.Contains(r.did, "deleted") || strings.Contains(r.did, "destroyed")) {
-			deleted[r.secret()] = true
+		if r.Ended == event.CallAllowed && r.in.Alert.Record.MountType == "kv" && (strings.Contains(r.Did, "deleted") || strings.Contains(r.Did, "destroyed")) {
+			deleted[r.Secret()] = true
 		}
-		key := [2]string{r.did, r.path}
+		key := [2]string{r.Did, r.Path}
 		at, known := place[key]
 		if !known {
 			if len(paths) == maxPaths {
@@ -137,28 +90,13 @@ func pathsOf(requests []request) (paths []Path, count Requests) {
 			}
 			at = len(paths)
 			place[key] = at
-			paths = append(paths, Path{Path: r.path, Did: r.did, First: r.at(), Secret: secret, Honey: r.in.Place.Honey, rank: rankOf(r)})
+			paths = append(paths, Path{Path: r.Path, Did: r.Did, First: r.at(), Secret: secret, Honey: r.in.Place.Honey, rank: rankOf(r)})
 		}
-		paths[at].add(r.outcome)
+		paths[at].add(r.Ended)
 	}
 	count.Secrets, count.Deleted = len(secrets), len(deleted)
 	slices.SortStableFunc(paths, func(a, b Path) int { return cmp.Compare(a.rank, b.rank) })
 	return paths, count
-}
-
-// rankOf orders requests: honey paths first, then the worst deeds that happened, then what was refused.
-func rankOf(r *request) int {
-	deed, ok := deedOf(r)
-	switch {
-	case r.in.Place.Honey:
-		return -1
-	case !ok:
-		deed = len(deeds)
-	}
-	if r.outcome != allowed {
-		deed += len(deeds) + 1
-	}
-	return deed
 }
 
 // pause is how long requests may rest that belong together.
@@ -199,7 +137,7 @@ func placesOf(requests []request) []Place {
 			places = append(places, Place{Address: from, Network: r.in.Place.Network, Outside: r.in.Place.Outside, First: r.at()})
 		}
 		places[at].Requests, places[at].Last = places[at].Requests+1, r.at()
-		if key := [2]string{from, r.secret()}; r.outcome == allowed && r.readsSecret() && !read[key] {
+		if key := [2]string{from, r.Secret()}; r.Ended == event.CallAllowed && r.ReadsSecret() && !read[key] {
 			read[key] = true
 			places[at].Secrets++
 		}
@@ -211,4 +149,12 @@ func placesOf(requests []request) []Place {
 		return cmp.Compare(b.Requests, a.Requests)
 	})
 	return places
+}
+
+// rankOf orders requests: honey paths come first.
+func rankOf(r *request) int {
+	if r.in.Place.Honey {
+		return -1
+	}
+	return r.Rank()
 }

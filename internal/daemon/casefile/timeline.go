@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 )
@@ -62,7 +63,7 @@ func requestMoments(requests []request, decisions []Moment) []Moment {
 	for i, group := range groups {
 		first, record := &group[0], group[0].in.Alert.Record
 		moments[i] = Moment{
-			Kind: KindRequest, Begin: first.at(), End: group[len(group)-1].at(), Outcome: first.outcome, Times: len(group), Address: record.From(),
+			Kind: KindRequest, Begin: first.at(), End: group[len(group)-1].at(), Outcome: first.Ended, Times: len(group), Address: record.From(),
 			Token: first.in.Identity.Accessor, Request: record.RequestID, Alert: first.AlertID, Before: first.before, Text: didText(group),
 		}
 	}
@@ -89,7 +90,7 @@ func together(groups [][]request, decisions []Moment) [][]request {
 }
 
 func (r *request) alike(other *request) bool {
-	return r.did == other.did && r.outcome == other.outcome && r.before == other.before && r.in.Alert.Record.From() == other.in.Alert.Record.From() &&
+	return r.Did == other.Did && r.Ended == other.Ended && r.before == other.before && r.in.Alert.Record.From() == other.in.Alert.Record.From() &&
 		r.in.Identity.Accessor == other.in.Identity.Accessor
 }
 
@@ -97,8 +98,8 @@ func (r *request) alike(other *request) bool {
 func didText(requests []request) string {
 	var paths []string
 	for i := range requests {
-		if !slices.Contains(paths, requests[i].path) {
-			paths = append(paths, requests[i].path)
+		if !slices.Contains(paths, requests[i].Path) {
+			paths = append(paths, requests[i].Path)
 		}
 	}
 	text := display.Words(paths[:min(len(paths), named)], maxText)
@@ -111,15 +112,15 @@ func didText(requests []request) string {
 		text += fmt.Sprintf(", %d times", len(requests))
 	}
 	first := &requests[0]
-	switch first.outcome {
-	case allowed:
-		return first.did + " " + text
-	case denied:
-		return "was not allowed to " + first.do + " " + text
-	case failed:
-		return "failed to " + first.do + " " + text
+	switch first.Ended {
+	case event.CallAllowed:
+		return first.Did + " " + text
+	case event.CallDenied:
+		return "was not allowed to " + first.Do + " " + text
+	case event.CallFailed:
+		return "failed to " + first.Do + " " + text
 	}
-	return "tried to " + first.do + " " + text
+	return "tried to " + first.Do + " " + text
 }
 
 // decisionMoments are the alerts with which custom-vault came to a graver decision, or a rule asked for a graver act.

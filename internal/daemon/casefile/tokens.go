@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 )
 
@@ -65,7 +66,7 @@ func (f *family) add(r *request) {
 	if user != "" {
 		f.use(user, r, who)
 	}
-	if r.outcome != allowed {
+	if r.Ended != event.CallAllowed {
 		return
 	}
 	for _, made := range []string{record.Response.AuthAccessor, record.Response.WrappedAccessor} {
@@ -73,9 +74,9 @@ func (f *family) add(r *request) {
 			continue
 		}
 		if t := f.at(made); t != nil && t.Parent == "" {
-			t.Parent, t.Path, t.Created = user, r.path, r.at()
+			t.Parent, t.Path, t.Created = user, r.Path, r.at()
 			t.Name, t.Policies = cmp.Or(t.Name, record.Response.AuthDisplayName), record.Response.AuthPolicies
-			t.Orphan = t.Orphan || strings.HasPrefix(r.path, "auth/token/create-orphan")
+			t.Orphan = t.Orphan || strings.HasPrefix(r.Path, "auth/token/create-orphan")
 		}
 	}
 }
@@ -97,7 +98,7 @@ func (f *family) use(key string, r *request, who identity.Identity) {
 		t.Policies = who.Policies.All
 	}
 	if r.in.Alert.Record.Actor().Acting == alert.ActingLoggedIn && t.Path == "" {
-		t.Path = r.path
+		t.Path = r.Path
 	}
 }
 

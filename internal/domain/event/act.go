@@ -39,15 +39,3 @@ func actOf(record *alert.Record) act {
 	}
 	return act{done: verbs[record.Operation], do: do, on: path}
 }
-
-// Phrase tells what a request does, for a list of many: alice <done> <on>, or alice tried to <do> <on>.
-func Phrase(record *alert.Record) (done, do, on string) {
-	a := actOf(record)
-	switch {
-	case record.Login():
-		return "logged in at", "log in at", a.on
-	case a.done == "":
-		return "sent a request to", "send a request to", a.on
-	}
-	return a.done, a.do, a.on
-}

@@ -1,0 +1,242 @@
+package event
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"custom-vault/internal/platform/display"
+)
+
+// activityKind is a kind of act that people have to know of. Where it is counted, thing is its noun; where one has no words of
+// its own, its path is shown.
+type activityKind struct {
+	did, do string
+	one     string
+	thing   string
+	tail    string
+	refused string // what is said where it did not happen
+	each    bool   // each request is about another thing, whatever its path
+	fits    func(r *Call) bool
+	stays   func(g *Activity) Remedy // what is left to do when the actor is stopped; nil: nothing
+}
+
+// Remedy is what is left to do when the actor is stopped.
+type Remedy struct {
+	Text     string
+	Commands []string
+	Note     string
+}
+
+// maxPath is how much of a path or a name the summary of an incident shows, in bytes.
+const maxPath = 160
+
+// activityKinds are in the order of their gravity, the worst first.
+var activityKinds = []activityKind{
+	{did: "replaced all data in Vault by that of", do: "replace all data in Vault by that of", one: "a snapshot", fits: writes("sys/storage/raft/snapshot"), stays: remedy("Find out which data Vault has lost, and restore it from a backup")},
+	{did: "downloaded", do: "download", one: "a copy of all of Vault", fits: does("read", "sys/storage/raft/snapshot"), stays: copied},
+	{did: "switched off", do: "switch off", one: "an audit log", thing: "audit log", fits: does("delete", "sys/audit/"), stays: remedy("Switch the audit log on again", "vault audit enable -help")},
+	{did: "made", do: "make", one: "a root token", thing: "root token", each: true, fits: makesRoot},
+	{did: "sent unseal keys for", do: "make", one: "a new root token", refused: "no root token was made", fits: func(r *Call) bool { return r.Below("sys/generate-root/") }, stays: remedy("Find out whether there is a new root token now: look for requests by root tokens that nobody knows", "enrich incident search root")},
+	{did: "registered", do: "register", one: "a plugin", thing: "plugin", tail: " (a program that runs on the Vault server)", fits: writes("sys/plugins/catalog/"), stays: removed("Remove the plugin, which stays when the token is revoked", "Vault starts a plugin to register it, so the program has run. Look for what it did on the Vault servers")},
+	{did: "destroyed", do: "destroy", thing: "secret", tail: " for good", fits: onSecrets("destroyed"), stays: counted("Restore %s from a backup of Vault, or make them anew: they are destroyed for good")},
+	{did: "removed", do: "remove", one: "a secrets engine with all its secrets", thing: "secrets engine", fits: does("delete", "sys/mounts/"), stays: remedy("Restore the secrets engine from a backup of Vault")},
+	{did: "set all secrets in", do: "set all secrets in", thing: "secrets engine", tail: " to be deleted after a time", fits: byRule("100835"), stays: takenBack("Switch off the deletion of all secrets")},
+	{
+		did: "changed the settings of", do: "change the settings of", thing: "secrets engine", tail: ", perhaps to delete its secrets after a time",
+		fits: byRule("100841"), stays: takenBack("Switch off the deletion of all secrets"),
+	},
+	{did: "set", do: "set", thing: "secret", tail: " to be deleted after a time", fits: byRule("100837"), stays: takenBack("Switch off the deletion of these secrets")},
+	{did: "deleted", do: "delete", thing: "secret", fits: onSecrets("deleted"), stays: counted("Restore %s that were deleted. This shows how", "vault kv undelete -help")},
+	{did: "added", do: "add", one: "an audit device", thing: "audit device", fits: writes("sys/audit/"), stays: removed("Remove the audit device if it is not yours, as it stays when the token is revoked", "")},
+	{did: "enabled", do: "enable", one: "a secrets engine", thing: "secrets engine", fits: writes("sys/mounts/")},
+	{did: "read", do: "read", thing: "secret", fits: (*Call).ReadsSecret},
+	{did: "changed", do: "change", one: "a policy", thing: "policy", fits: writes("sys/policies/acl/", "sys/policy/"), stays: remedy("Check the policies that were changed", "vault policy list")},
+	{did: "changed", do: "change", one: "a way to log in", thing: "login method", fits: writes("sys/auth/"), stays: remedy("Check the ways to log in", "vault auth list -detailed")},
+	{did: "changed", do: "change", thing: "secret", fits: writesSecret, stays: counted("See whether %s that were changed have to be put back to an earlier version. This shows how", "vault kv rollback -help")},
+}
+
+func does(operation string, paths ...string) func(*Call) bool {
+	return func(r *Call) bool { return r.record.Operation == operation && r.Below(paths...) }
+}
+
+func writes(paths ...string) func(*Call) bool {
+	return func(r *Call) bool { return r.Writes() && r.Below(paths...) }
+}
+
+// byRule goes by Wazuh's rule, which has seen what was written.
+func byRule(id string) func(*Call) bool {
+	return func(r *Call) bool { return r.rule == id }
+}
+
+func onSecrets(word string) func(*Call) bool {
+	return func(r *Call) bool { return r.record.MountType == "kv" && strings.Contains(r.Did, word) }
+}
+
+func writesSecret(r *Call) bool {
+	return r.record.MountType == "kv" && r.Writes() && !strings.Contains(r.Did, "restored")
+}
+
+func makesRoot(r *Call) bool {
+	record := r.record
+	return !record.Login() && slices.Contains(record.Response.AuthPolicies, "root") && !strings.Contains(r.Path, "/renew")
+}
+
+// kindOf is the place of a request's kind among them; ok is false where it is none of them.
+func kindOf(r *Call) (at int, ok bool) {
+	at = slices.IndexFunc(activityKinds, func(d activityKind) bool { return d.fits(r) })
+	return at, at >= 0
+}
+
+// Activity is requests that did the same kind of thing, or tried to.
+type Activity struct {
+	kind     int
+	happened bool
+	things   []string // each once
+	paths    []string
+	requests int
+	unknown  bool // how one of them ended
+}
+
+// Activities all requests, and counts those of no kind: what happened before what was only tried, and the worst first.
+func Activities(requests []Call) (all []Activity, others int) {
+	for i := range requests {
+		r := &requests[i]
+		kind, ok := kindOf(r)
+		if !ok {
+			others++
+			continue
+		}
+		happened := r.Ended == CallAllowed && (!r.Below("sys/generate-root/") || r.Writes() && r.Below("sys/generate-root/update")) // the others only begin it, or end it
+		at := slices.IndexFunc(all, func(g Activity) bool { return g.kind == kind && g.happened == happened })
+		if at < 0 {
+			at = len(all)
+			all = append(all, Activity{kind: kind, happened: happened})
+		}
+		g, thing := &all[at], r.Secret()
+		g.requests, g.unknown = g.requests+1, g.unknown || r.Ended == CallUnknown
+		if activityKinds[kind].each || !slices.Contains(g.things, thing) {
+			g.things, g.paths = append(g.things, thing), append(g.paths, r.Path)
+		}
+	}
+	all = slices.DeleteFunc(all, func(g Activity) bool { // an attempt at what worked in the end
+		worked := !g.happened && slices.ContainsFunc(all, func(other Activity) bool { return other.happened && other.covers(&g) })
+		if worked {
+			others += g.requests
+		}
+		return worked
+	})
+	slices.SortStableFunc(all, func(a, b Activity) int {
+		if a.happened != b.happened {
+			return map[bool]int{true: -1, false: 1}[a.happened]
+		}
+		return cmp.Compare(a.kind, b.kind)
+	})
+	return all, others
+}
+
+// covers says whether requests did what others tried.
+func (g *Activity) covers(other *Activity) bool {
+	return g.kind == other.kind && (activityKinds[g.kind].thing == "" || !slices.ContainsFunc(other.things, func(thing string) bool { return !slices.Contains(g.things, thing) }))
+}
+
+// text says what was done, and to how many.
+func (g *Activity) text() string {
+	d := activityKinds[g.kind]
+	what := cmp.Or(d.one, display.Word(g.things[0], maxPath))
+	if d.thing != "" && len(g.things) > 1 {
+		what = display.Count(len(g.things), d.thing)
+	}
+	if !g.happened {
+		return "tried to " + d.do + " " + what + d.tail
+	}
+	return d.did + " " + what + d.tail
+}
+
+// refused says that something did not happen, where that is known and matters.
+func (g *Activity) refused() string {
+	if g.happened || g.unknown {
+		return ""
+	}
+	return activityKinds[g.kind].refused
+}
+
+// Listed says what was done, and to how many, with the first names.
+func (g *Activity) Listed() string {
+	text := g.text()
+	if d := activityKinds[g.kind]; d.thing != "" && !d.each && (len(g.things) > 1 || d.one != "") {
+		text += ": " + display.Few(g.things, 3, maxPath)
+	}
+	if refused := g.refused(); refused != "" {
+		text += "; " + refused
+	}
+	return text
+}
+
+func remedy(text string, commands ...string) func(*Activity) Remedy {
+	return func(*Activity) Remedy { return Remedy{Text: text, Commands: commands} }
+}
+
+func counted(text string, commands ...string) func(*Activity) Remedy {
+	return func(g *Activity) Remedy {
+		return Remedy{Text: fmt.Sprintf(text, display.Count(len(g.things), "secret")), Commands: commands}
+	}
+}
+
+func copied(*Activity) Remedy {
+	return Remedy{
+		Text: "Find out where the copy of Vault is now, and delete it",
+		Note: "Whoever has the copy and the unseal keys can read every secret in it. If that is possible, replace all secrets",
+	}
+}
+
+// fewCommands is how many are shown that are alike.
+const fewCommands = 3
+
+// forEach adds the command for each path to a step, and says for how many there is none.
+func forEach(g *Activity, step Remedy, before, behind string) Remedy {
+	for _, path := range g.paths {
+		if len(step.Commands) < fewCommands && pasteable.MatchString(path) {
+			step.Commands = append(step.Commands, before+path+behind)
+		}
+	}
+	if more := len(g.paths) - len(step.Commands); more > 0 {
+		step.Note = strings.TrimSuffix("Do the same for "+display.Count(more, "other path")+", listed below. "+step.Note, ". ")
+	}
+	return step
+}
+
+func removed(text, note string) func(*Activity) Remedy {
+	return func(g *Activity) Remedy { return forEach(g, Remedy{Text: text, Note: note}, "vault delete ", "") }
+}
+
+func takenBack(text string) func(*Activity) Remedy {
+	return func(g *Activity) Remedy {
+		step := Remedy{Text: text, Note: "Versions that were written since then are still deleted: write them again"}
+		return forEach(g, step, "vault write ", " delete_version_after=0s")
+	}
+}
+
+// Remedies are the steps for what stays when the actor is stopped.
+func Remedies(all []Activity) []Remedy {
+	var steps []Remedy
+	for i := range all {
+		if stays := activityKinds[all[i].kind].stays; stays != nil && all[i].happened {
+			steps = append(steps, stays(&all[i]))
+		}
+	}
+	return steps
+}
+
+// Rank orders requests, the lowest first: the worst that happened, then the worst that was refused.
+func (r *Call) Rank() int {
+	kind, ok := kindOf(r)
+	if !ok {
+		kind = len(activityKinds)
+	}
+	if r.Ended != CallAllowed {
+		kind += len(activityKinds) + 1
+	}
+	return kind
+}
