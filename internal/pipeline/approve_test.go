@@ -22,7 +22,7 @@ func asksPeople(cfg *config.Config) {
 
 func (w *world) reads(t *testing.T, name, accessor string) Result {
 	t.Helper()
-	result, err := w.Take(t.Context(), Batch{Lines: linesOf(lineOf(name, "100617", 14, accessor))})
+	result, err := w.Take(t.Context(), batchOf("alerts", "", lineOf(name, "100617", 14, accessor)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +89,7 @@ func TestAFloodAsksFewQuestions(t *testing.T) {
 	for i := range 50 {
 		lines = append(lines, lineOf(string(rune('A'+i)), "100617", 14, "token-"+string(rune('A'+i))))
 	}
-	if _, err := w.Take(t.Context(), Batch{Lines: linesOf(lines...)}); err != nil {
+	if _, err := w.Take(t.Context(), batchOf("alerts", "", lines...)); err != nil {
 		t.Fatal(err)
 	}
 	if got := len(w.questions(t)); got != 5 {

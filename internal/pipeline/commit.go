@@ -76,7 +76,7 @@ func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 
 // decided gathers the row of a decided alert, and reports it.
 func (p *Pipeline) decided(j *job, d *Decided, row rowKind) {
-	p.addRow(j, d, row)
+	j.addRow(d, row)
 	p.report(d)
 	p.deps.OnDecided(d)
 }

@@ -24,8 +24,8 @@ func (Discard) GraveIncident(context.Context, string, time.Time) (*incident.Inci
 	return nil, nil
 }
 
-// LastIncident knows no incident.
-func (Discard) LastIncident(context.Context, string, string) (*incident.Incident, error) {
+// LastIncidents knows no incident.
+func (Discard) LastIncidents(context.Context, string, []string) (map[string]*incident.Incident, error) {
 	return nil, nil
 }
 

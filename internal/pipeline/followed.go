@@ -48,7 +48,8 @@ func (p *Pipeline) findUnordered(ctx context.Context, snap *snapshot, in Identif
 		subject = current.Subject
 	}
 	snap.unordered[in.Alert.Key] = subjectKey{in.Cluster, subject}
-	return p.loadIncident(ctx, snap, subjectKey{in.Cluster, subject})
+	snap.needIncident(subjectKey{in.Cluster, subject})
+	return nil
 }
 
 // joinUnordered adds such a seal to what goes on at the cluster: most likely it is why somebody has sealed it.

@@ -13,31 +13,44 @@ type subjectKey struct{ cluster, subject string }
 
 func (in *Identified) incidentKey() subjectKey { return subjectKey{in.Cluster, in.subject()} }
 
-// loadIncident reads the last incident of a subject into the snapshot, unless it is there.
-func (p *Pipeline) loadIncident(ctx context.Context, snap *snapshot, key subjectKey) error {
-	if _, ok := snap.incidents[key]; ok || key.subject == "" {
-		return nil
+// loadIncidents reads into the snapshot each incident that the job may add to. It is the last step of takeSnapshot: the
+// steps before it name some of them.
+func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) error {
+	for _, cluster := range p.cfg.Clusters { // those that many subjects make together
+		snap.needIncident(newcomersOf(cluster.Name))
+		for _, token := range event.Credentials() {
+			snap.needIncident(misused(cluster.Name, token))
+		}
 	}
-	current, err := p.deps.Store.LastIncident(ctx, key.cluster, key.subject)
-	if err == nil {
-		snap.incidents[key] = current
+	for i := range j.identified {
+		if in := &j.identified[i]; !in.own() {
+			snap.needIncident(in.incidentKey())
+		}
 	}
-	return err
-}
-
-// loadCrowds reads the incidents that many subjects make together.
-func (p *Pipeline) loadCrowds(ctx context.Context, snap *snapshot) error {
-	for _, cluster := range p.cfg.Clusters {
-		if err := p.loadIncident(ctx, snap, newcomersOf(cluster.Name)); err != nil {
+	for i := range p.unproved { // the batch may prove it
+		snap.needIncident(p.unproved[i].incidentKey())
+	}
+	subjects := make(map[string][]string)
+	for key := range snap.incidents {
+		subjects[key.cluster] = append(subjects[key.cluster], key.subject)
+	}
+	for cluster, wanted := range subjects {
+		last, err := p.deps.Store.LastIncidents(ctx, cluster, wanted)
+		if err != nil {
 			return err
 		}
-		for _, token := range event.Credentials() {
-			if err := p.loadIncident(ctx, snap, misused(cluster.Name, token)); err != nil {
-				return err
-			}
+		for subject, n := range last {
+			snap.incidents[subjectKey{cluster, subject}] = n
 		}
 	}
 	return nil
+}
+
+// needIncident has loadIncidents read the incident of a subject.
+func (snap *snapshot) needIncident(key subjectKey) {
+	if key.subject != "" {
+		snap.incidents[key] = nil
+	}
 }
 
 // joinIncident adds a decided alert to its subject's incident. What our own token does is not counted here: whether it

@@ -26,12 +26,12 @@ type job struct {
 	identified []Identified
 	commit     store.Commit
 	result     Result
+	rows       []rowKind   // of result.Decided
 	settled    []alert.Key // alerts that were left to a response, and are not any more once this is kept
 
 	lines, bytes int  // that were read
 	primary      bool // it comes from the first source of Run
 	acting       bool // a rule could act on one of the alerts
-	collect      bool // result is to have the decisions, which are 4 kB each
 }
 
 type step int
@@ -90,6 +90,7 @@ func (p *Pipeline) runStages(ctx context.Context, j *job) error {
 // decideBatch observes and decides each alert, and gathers the commit. It cannot fail: what it needs is in the snapshot.
 func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	j.commit.At, j.commit.Alerts = snap.now, make([]store.Alert, 0, len(j.identified))
+	j.result.Decided = make([]Decided, 0, len(j.identified))
 	for _, a := range j.foreign {
 		escalation.Disown(p.windows, a.Alert)
 	}
@@ -113,6 +114,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		}
 	}
 	p.addForeignLines(j, snap.now)
+	p.encodeRows(j)
 	p.addOtherManager(j, snap)
 	p.addProgress(j)
 	p.addIntruders(j, snap)

@@ -46,7 +46,8 @@ func (p *Pipeline) loadSealingPlan(ctx context.Context, snap *snapshot, in Ident
 		p.report(report.Failure("keep: a plan in the store cannot be read", err, nil))
 	}
 	snap.triggers[in.Alert.Key] = trigger
-	return p.loadIncident(ctx, snap, subjectKey{in.Cluster, trigger.Subject})
+	snap.needIncident(subjectKey{in.Cluster, trigger.Subject})
+	return nil
 }
 
 // joinSealingIncident adds an alert to the incident because of which we seal.

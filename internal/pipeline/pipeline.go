@@ -32,7 +32,7 @@ import (
 // Store is what the pipeline needs of the state. storetest.RunPipeline holds its contract.
 type Store interface {
 	Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error)
-	LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error)
+	LastIncidents(ctx context.Context, cluster string, subjects []string) (map[string]*incident.Incident, error)
 	GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error)
 	PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error)
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
@@ -238,7 +238,6 @@ type Result struct {
 // Take takes one batch through every stage and the commit. Run does the same with what its sources yield.
 func (p *Pipeline) Take(ctx context.Context, batch source.Batch) (Result, error) {
 	j := p.newJob(batch)
-	j.collect = true
 	err := p.process(ctx, j)
 	return j.result, err
 }

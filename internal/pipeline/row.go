@@ -7,6 +7,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/grounds"
 )
@@ -20,28 +21,38 @@ const (
 	foreignRow         // of a line from no source
 )
 
-// addRow writes a decision down, while all that it went by is still in the processor's cache. What cannot be written
-// down is logged and left out: the rest of the alert, and all that come behind it, must not wait for that.
-func (p *Pipeline) addRow(j *job, d *Decided, kind rowKind) {
-	if j.collect {
-		j.result.Decided = append(j.result.Decided, *d)
+// addRow notes that a decision is to be stored.
+func (j *job) addRow(d *Decided, kind rowKind) {
+	j.result.Decided, j.rows = append(j.result.Decided, *d), append(j.rows, kind)
+}
+
+// encodeRows turns the job's decisions into rows, on all processors: that takes longer than it took to decide. What
+// cannot be encoded is logged and left out, so that the rest of the alert, and all behind it, are stored.
+func (p *Pipeline) encodeRows(j *job) {
+	decided := j.result.Decided
+	rows := make([]store.Alert, len(decided))
+	wait.All(len(rows), func(i int) {
+		var err error
+		if rows[i], err = decided[i].row(p.deps.Rules.Hash()); err != nil {
+			p.report(encodeFailure(&decided[i], err))
+		}
+	})
+	for i, row := range rows {
+		switch j.rows[i] {
+		case lateRow:
+			j.commit.Late = append(j.commit.Late, store.LateDecision{
+				Key: row.Key, Subject: row.Subject, Incident: row.Incident, Decision: row.Decision, Identity: row.Identity, Grounds: row.Grounds,
+			})
+			continue
+		case foreignRow:
+			row.Outcome = "foreign"
+		case firstRow:
+		}
+		j.commit.Alerts = append(j.commit.Alerts, row)
 	}
-	row, err := d.row(p.deps.Rules.Hash())
-	if err != nil {
-		p.report(encodeFailure(d, err))
+	if len(rows) > 0 {
+		p.addRules(j)
 	}
-	p.addRules(j)
-	switch kind {
-	case lateRow:
-		j.commit.Late = append(j.commit.Late, store.LateDecision{
-			Key: row.Key, Subject: row.Subject, Incident: row.Incident, Decision: row.Decision, Identity: row.Identity, Grounds: row.Grounds,
-		})
-		return
-	case foreignRow:
-		row.Outcome = "foreign"
-	case firstRow:
-	}
-	j.commit.Alerts = append(j.commit.Alerts, row)
 }
 
 // row is what the store keeps of the alert; on an error what could not be encoded is missing from it.

@@ -114,7 +114,7 @@ func (p *Pipeline) addForeignLines(j *job, now time.Time) {
 	}
 	for _, sighting := range p.foreign.Due(now) {
 		d := p.decideForeign(sighting, now)
-		p.addRow(j, &d, foreignRow)
+		j.addRow(&d, foreignRow)
 		p.report(report.Entry{Level: report.Warning, Text: "accept: lines that look like Vault's came from a place that is not in clusters[].sources", Fields: report.Fields{
 			"alert": d.Alert.ID, "agent": d.Alert.Agent.ID, "location": d.Alert.Location, "lines": sighting.Lines,
 		}})

@@ -3,7 +3,6 @@ package pipeline
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"custom-vault/internal/config"
@@ -55,9 +54,6 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 	if snap.silences, err = p.deps.Store.Silences(ctx, snap.now); err != nil {
 		return nil, err
 	}
-	if err := p.loadCrowds(ctx, snap); err != nil {
-		return nil, err
-	}
 	if snap.foreignPlan, err = p.findForeignPlan(ctx, j); err != nil {
 		return nil, err
 	}
@@ -76,19 +72,14 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 			state.CatchingUp = state.CatchingUp && !j.catchesUp()
 			snap.guards[in.Cluster] = state
 		}
-		if err := errors.Join(p.loadIncident(ctx, snap, in.incidentKey()), p.loadSealingPlan(ctx, snap, in)); err != nil {
+		if err := p.loadSealingPlan(ctx, snap, in); err != nil {
 			return nil, err
 		}
 		if err := p.findUnordered(ctx, snap, in); err != nil {
 			return nil, err
 		}
 	}
-	for _, d := range p.unproved { // the batch may prove it
-		if err := p.loadIncident(ctx, snap, d.incidentKey()); err != nil {
-			return nil, err
-		}
-	}
-	return snap, nil
+	return snap, p.loadIncidents(ctx, snap, j)
 }
 
 func (in *Identified) own() bool { return in.Verdict == screen.Lookup }

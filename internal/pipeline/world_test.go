@@ -98,20 +98,16 @@ func batchOf(from, cursor string, texts ...string) source.Batch {
 	return batch
 }
 
-// jobOf is a job of alerts.json whose decisions are collected.
+// jobOf is a job of alerts.json.
 func (w *world) jobOf(cursor string, texts ...string) *job {
-	j := w.newJob(batchOf("alerts", cursor, texts...))
-	j.collect = true
-	return j
+	return w.newJob(batchOf("alerts", cursor, texts...))
 }
 
 // jobSince is one of a source that was last caught up at a time.
 func (w *world) jobSince(since time.Time, text string) *job {
 	batch := batchOf("alerts", "b", text)
 	batch.Since = since
-	j := w.newJob(batch)
-	j.collect = true
-	return j
+	return w.newJob(batch)
 }
 
 // clock stands still until it is moved.
@@ -222,11 +218,11 @@ func (f *faulty) Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Ke
 	return f.Store.Known(ctx, alerts)
 }
 
-func (f *faulty) LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error) {
+func (f *faulty) LastIncidents(ctx context.Context, cluster string, subjects []string) (map[string]*incident.Incident, error) {
 	if f.fails("LastIncident") {
 		return nil, errFault
 	}
-	return f.Store.LastIncident(ctx, cluster, subject)
+	return f.Store.LastIncidents(ctx, cluster, subjects)
 }
 
 func (f *faulty) PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error) {

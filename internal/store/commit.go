@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -249,6 +250,28 @@ func (s *Store) LastIncident(ctx context.Context, cluster, subject string) (*inc
 		return nil, err
 	}
 	return &n, nil
+}
+
+var selectLastIncidents = selectIncidents + `AS n WHERE cluster=$1 AND subject IN (` + placesFrom(2, knownAtOnce) + `)
+  AND last=(SELECT MAX(last) FROM incidents WHERE cluster=$1 AND subject=n.subject)`
+
+// LastIncidents is LastIncident for the subjects of a batch, most of which have none and are missing from the result.
+func (s *Store) LastIncidents(ctx context.Context, cluster string, subjects []string) (map[string]*incident.Incident, error) {
+	last := make(map[string]*incident.Incident)
+	for chunk := range slices.Chunk(subjects, knownAtOnce) {
+		args := []any{cluster}
+		for i := range knownAtOnce {
+			args = append(args, chunk[min(i, len(chunk)-1)]) // the last one fills up
+		}
+		found, err := list(ctx, s, "incidents", incidentFields, selectLastIncidents, args...)
+		if err != nil {
+			return nil, err
+		}
+		for i := range found {
+			last[found[i].Subject] = &found[i]
+		}
+	}
+	return last, nil
 }
 
 // GraveIncident returns the incident at a cluster to which an alert has come last, since a time, and of which people

@@ -27,25 +27,26 @@ type document struct {
 	Rules    string
 	Alert    *alert.Alert
 	Seen     observe.Observations
-	Recent   [4]observe.Span // what the JSON form of Seen leaves out
-	Usual    observe.Usual
-	New      observe.Novelty
-	Pattern  observe.Pattern
-	Place    declared.Place
-	Declared declared.Known
-	Evidence *escalation.Evidence
+	Recent   [4]observe.Span      // what the JSON form of Seen leaves out
+	Usual    observe.Usual        `json:",omitzero"`
+	New      observe.Novelty      `json:",omitzero"`
+	Pattern  observe.Pattern      `json:",omitzero"`
+	Place    declared.Place       `json:",omitzero"`
+	Declared declared.Known       `json:",omitzero"`
+	Evidence *escalation.Evidence `json:",omitzero"`
 	State    escalation.State
 	Now      time.Time
 	Waited   time.Duration
-	Past     *past
-	Again    *escalation.Decision
+	Past     *past                `json:",omitzero"`
+	Again    *escalation.Decision `json:",omitzero"`
 }
 
 // Write encodes what a decision went by, and the hash of the rules. It only reads in.
 func Write(in *escalation.Input, rules string) ([]byte, error) {
-	seen := &in.Seen
+	keyless, seen := *in.Alert, &in.Seen
+	keyless.Key = alert.Key{} // the row has it, and it does not compress
 	doc := document{
-		Rules: rules, Alert: in.Alert, Seen: *seen, Recent: [4]observe.Span{seen.Last1m, seen.Last5m, seen.Last10m, seen.Last1h},
+		Rules: rules, Alert: &keyless, Seen: *seen, Recent: [4]observe.Span{seen.Last1m, seen.Last5m, seen.Last10m, seen.Last1h},
 		Usual: seen.Usual, New: seen.New, Pattern: seen.Pattern, Place: in.Place, Declared: in.Declared, Evidence: in.Evidence,
 		State: in.State, Now: in.Now, Waited: in.Waited, Again: in.Again,
 	}

@@ -105,9 +105,15 @@ func (m *Memory) latest(matches func(incident.Incident) bool) (latest *incident.
 	return latest
 }
 
-// LastIncident returns the subject's latest incident, or nil.
-func (m *Memory) LastIncident(_ context.Context, cluster, subject string) (*incident.Incident, error) {
-	return m.latest(func(n incident.Incident) bool { return n.Cluster == cluster && n.Subject == subject }), nil
+// LastIncidents returns the latest incident of each subject that has one.
+func (m *Memory) LastIncidents(_ context.Context, cluster string, subjects []string) (map[string]*incident.Incident, error) {
+	last := make(map[string]*incident.Incident)
+	for _, subject := range subjects {
+		if n := m.latest(func(n incident.Incident) bool { return n.Cluster == cluster && n.Subject == subject }); n != nil {
+			last[subject] = n
+		}
+	}
+	return last, nil
 }
 
 // GraveIncident returns the latest incident since a time of which people were told, or nil.

@@ -19,7 +19,7 @@ import (
 // PipelineStore is the part of a store that the pipeline relies on.
 type PipelineStore interface {
 	Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error)
-	LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error)
+	LastIncidents(ctx context.Context, cluster string, subjects []string) (map[string]*incident.Incident, error)
 	GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error)
 	PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error)
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
@@ -38,6 +38,7 @@ func RunPipeline(t *testing.T, open func(*testing.T) PipelineStore) {
 		testBookmarksAreOnePerSource,
 		testTheNextBatchSeesWhatACommitLedTo,
 		testTheFirstCommitOfAnAlertWins,
+		testEachSubjectHasItsLatestIncident,
 		testTheGraveIncidentIsTheLatestThatPeopleWereToldOf,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {
@@ -85,6 +86,31 @@ func testTheFirstCommitOfAnAlertWins(t *testing.T, s PipelineStore) {
 	}
 }
 
+func testEachSubjectHasItsLatestIncident(t *testing.T, s PipelineStore) {
+	var c store.Commit
+	var subjects []string
+	for i := range 70 {
+		subject := fmt.Sprint("entity:", i)
+		if subjects = append(subjects, subject); i%2 == 0 {
+			continue
+		}
+		c.Incidents = append(c.Incidents,
+			incident.Incident{ID: "latest " + subject, Cluster: "prod", Subject: subject, Last: now},
+			incident.Incident{ID: "earlier " + subject, Cluster: "prod", Subject: subject, Last: now.Add(-time.Hour)},
+			incident.Incident{ID: "elsewhere " + subject, Cluster: "staging", Subject: subject, Last: now.Add(time.Hour)})
+	}
+	commit(t, s, c)
+	last, err := s.LastIncidents(t.Context(), "prod", subjects)
+	if err != nil || len(last) != len(subjects)/2 {
+		t.Fatalf("%d incidents, %v", len(last), err)
+	}
+	for subject, n := range last {
+		if n.ID != "latest "+subject {
+			t.Errorf("%s: %+v", subject, n)
+		}
+	}
+}
+
 func testTheGraveIncidentIsTheLatestThatPeopleWereToldOf(t *testing.T, s PipelineStore) {
 	for i, highest := range []escalation.Action{escalation.Seal, escalation.Notify, escalation.Watch} {
 		n := incident.Incident{ID: highest.String(), Cluster: "prod", Opened: now, Last: now.Add(time.Duration(i) * time.Minute), Highest: highest}
@@ -117,8 +143,8 @@ func testAStaleCopyTakesNothingFromAnIncident(t *testing.T, s PipelineStore) {
 						t.Fatal(err)
 					}
 				}
-				got, err := s.LastIncident(t.Context(), "prod", id)
-				if diff := cmp.Diff(&grown, got); diff != "" || err != nil {
+				got, err := s.LastIncidents(t.Context(), "prod", []string{id})
+				if diff := cmp.Diff(&grown, got[id]); diff != "" || err != nil {
 					t.Errorf("%s: %v\n%s", id, err, diff)
 				}
 			}
