@@ -46,7 +46,7 @@ func checkConfig(cmd *cobra.Command, file config.File) error {
 	}
 	out := cmd.OutOrStdout()
 	_, err = fmt.Fprintf(out, "%s is good: %s, rules %s, sealing is %s, publishing %s\n",
-		file.Name, display.Count(len(cfg.Clusters), "cluster"), cfg.Decide.Rules, daemon.SealMode(cfg), cfg.Publish.What)
+		file.Name, display.Count(len(cfg.Clusters), "cluster"), cfg.Decide.Rules, cfg.Decide.SealText(), cfg.Publish.What)
 	return cli.Failed(errors.Join(err, cfg.AdviseOnSources(out)))
 }
 

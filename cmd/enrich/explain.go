@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/logs"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
@@ -134,7 +135,7 @@ func runAlert(cmd *cobra.Command, opts *cli.Options, path string, asJSON bool) e
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), alertTime)
 	defer cancel()
-	result, err := daemon.DryRun(ctx, cfg, line, daemon.Warnings(cmd.ErrOrStderr()))
+	result, err := daemon.DryRun(ctx, cfg, line, logs.Warnings(cmd.ErrOrStderr()))
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
 		return cli.Interrupted(ctx)

@@ -6,7 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
-	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/logs"
+	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/vaultlookup"
@@ -39,7 +40,7 @@ func runLookup(cmd *cobra.Command, opts *cli.Options, name, key string, asJSON b
 	if err != nil {
 		return cli.Usage(err)
 	}
-	who, note, err := daemon.WhoIs(cmd.Context(), cfg, cluster, key, daemon.Warnings(cmd.ErrOrStderr()))
+	who, note, err := vaults.WhoIs(cmd.Context(), cfg, cluster, key, logs.Warnings(cmd.ErrOrStderr()))
 	if err := cli.Interrupted(cmd.Context()); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
-	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/platform/exit"
@@ -130,7 +130,7 @@ func newRulesetList(opts *cli.Options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			list, unknown := daemon.DeclaredJobs(cfg)
+			list, unknown := watch.DeclaredJobs(cfg)
 			for _, job := range unknown {
 				cli.Warn(cmd.ErrOrStderr(), "job "+job+" is not in the list: Wazuh knows it only by the id of its entity")
 			}

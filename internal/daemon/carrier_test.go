@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/respond/order"
 	"custom-vault/internal/vault/sealwatch"
 )
@@ -26,7 +27,7 @@ func TestEachOrderExpiresByTheClockOfItsNode(t *testing.T) {
 	skew := skewedNodes{"ahead": 75 * time.Second, "behind": -75 * time.Second, "right": 0}
 	nodes := []config.Node{{Name: "ahead", Agent: "001"}, {Name: "behind", Agent: "002"}, {Name: "right", Agent: "003"}}
 	inst := &instance{cfg: config.Config{Clusters: []config.Cluster{{Name: "prod", Nodes: nodes}}}}
-	inst.seals = sealwatch.New(sealwatch.Config{Prober: skew, Nodes: nodesOf(inst.cfg)})
+	inst.seals = sealwatch.New(sealwatch.Config{Prober: skew, Nodes: vaults.NodeNames(inst.cfg)})
 	inst.seals.ProbeAll(t.Context())
 	now := time.Now()
 	for _, node := range nodes {

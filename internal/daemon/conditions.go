@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/respond/orderkey"
 )
@@ -36,9 +36,9 @@ func (inst *instance) Conditions(ctx context.Context, name string) []service.Con
 			nodes[i] = answers(node.Name, status.Sealed, err)
 		})
 	}
-	found := inst.checkReadiness(ctx, activeresponse.NewLookout(inst.api, time.Now), []config.Cluster{cluster})
+	found := watch.CheckReadiness(ctx, inst.api, activeresponse.NewLookout(inst.api, time.Now), []config.Cluster{cluster})
 	looking.Wait()
-	return slices.Concat([]service.Condition{inst.orderKey(), found.api()}, found.agents(cluster), nodes)
+	return slices.Concat([]service.Condition{inst.orderKey(), apiCondition(found)}, agentConditions(found, cluster), nodes)
 }
 
 // answers is whether a node can prove that it is sealed.
@@ -63,30 +63,30 @@ func (inst *instance) orderKey() service.Condition {
 	return service.Condition{About: "orders", Met: true, Found: "they are signed"}
 }
 
-// api is whether the Wazuh API takes orders.
-func (r readiness) api() service.Condition {
+// apiCondition is whether the Wazuh API takes orders.
+func apiCondition(r watch.Readiness) service.Condition {
 	const about = "Wazuh API"
 	switch {
-	case r.noLogin != "":
-		return service.Condition{About: about, Found: "it refuses the daemon's login: " + r.noLogin}
-	case r.noAPI != "":
-		return service.Condition{About: about, Found: "it does not answer as it should: " + r.noAPI}
+	case r.NoLogin != "":
+		return service.Condition{About: about, Found: "it refuses the daemon's login: " + r.NoLogin}
+	case r.NoAPI != "":
+		return service.Condition{About: about, Found: "it does not answer as it should: " + r.NoAPI}
 	}
 	return service.Condition{About: about, Met: true, Found: "it accepts the daemon's login"}
 }
 
-// agents are whether the agent of each node would carry out an order; nothing where the API has not told.
-func (r readiness) agents(cluster config.Cluster) (all []service.Condition) {
-	if !r.checked {
+// agentConditions are whether the agent of each node would carry out an order; nothing where the API has not told.
+func agentConditions(r watch.Readiness, cluster config.Cluster) (all []service.Condition) {
+	if !r.Checked {
 		return nil
 	}
 	for _, node := range cluster.Nodes {
-		i := slices.IndexFunc(r.unready, func(u health.Unready) bool { return u.Node == node.Name })
+		i := slices.IndexFunc(r.Unready, func(u watch.Unready) bool { return u.Node == node.Name })
 		switch {
 		case node.Agent == "":
 			all = append(all, service.Condition{About: node.Name, Found: "it has no agent in the configuration"})
 		case i >= 0:
-			why := r.unready[i]
+			why := r.Unready[i]
 			all = append(all, service.Condition{About: node.Name, Met: why.Obstacle == activeresponse.Unseen, Found: fmt.Sprintf("its agent %s %s", why.Agent, why.Why)})
 		default:
 			all = append(all, service.Condition{About: node.Name, Met: true, Found: fmt.Sprintf("its agent %s is connected, and runs active responses", node.Agent)})

@@ -15,6 +15,8 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/logs"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
@@ -81,7 +83,7 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 		return nil, &ConfigError{err}
 	}
 	d := &Daemon{options: o, reloads: make(chan chan error), ended: make(chan struct{})}
-	d.log, d.closeLog = newLog(cfg, o.Stderr)
+	d.log, d.closeLog = logs.New(cfg, o.Stderr)
 	cas, err := readFiles(cfg, d.warn)
 	if err := errors.Join(err, checkHome(cfg)); err != nil {
 		return nil, errors.Join(&ConfigError{err}, d.closeLog())
@@ -89,10 +91,7 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	if d.sharedState, err = openSharedState(ctx, cfg, o.Since, d.log); err != nil {
 		return nil, errors.Join(err, d.closeLog())
 	}
-	d.seams, d.monitor = o.Seams, newMonitor(o.Version, o.ConfigPath)
-	if err := d.monitor.restoreFaults(ctx, d.store); err != nil {
-		d.log.WithError(err).Warn("health: the faults from before the restart cannot be read")
-	}
+	d.seams, d.monitor = o.Seams, newMonitor(o, health.NewMonitor(ctx, d.store, d.log))
 	d.endpoints = newEndpoints(cfg, d)
 	if d.first, err = newInstance(d.sharedState, cfg, cas, d.log); err != nil {
 		return nil, errors.Join(err, d.Close())
@@ -111,14 +110,17 @@ func (d *Daemon) Run(ctx context.Context) error {
 	watching, endWatch := context.WithCancel(context.WithoutCancel(ctx))
 	defer endWatch()
 	var watched sync.WaitGroup
-	watched.Go(func() { d.monitor.run(watching, d.options.Manager, d.options.FeedEvery, d.log) })
+	watched.Go(func() { d.monitor.faults.Run(watching) })
+	if period := d.options.FeedEvery; period > 0 {
+		watched.Go(func() { d.monitor.watchdog.Feed(watching, period, d.options.Manager.Alive, d.log) })
+	}
 	err := d.run(ctx, inst)
 	endWatch()
 	if d.stillRunning = errors.Is(err, errStillRunning); d.stillRunning {
 		return err
 	}
 	watched.Wait()
-	d.monitor.saveLast(ctx, d.log)
+	d.monitor.faults.Flush(ctx)
 	d.endpoints.close()
 	return err
 }
@@ -174,7 +176,7 @@ func (d *Daemon) run(ctx context.Context, inst *instance) (err error) {
 
 func (d *Daemon) about(cfg config.Config) logrus.Fields {
 	return logrus.Fields{
-		"version": d.options.Version, "clusters": len(cfg.Clusters), "rules": cfg.Decide.Rules.String(), "seal": SealMode(cfg), "publish": cfg.Publish.What,
+		"version": d.options.Version, "clusters": len(cfg.Clusters), "rules": cfg.Decide.Rules.String(), "seal": cfg.Decide.SealText(), "publish": cfg.Publish.What,
 	}
 }
 
@@ -245,11 +247,11 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	}
 	d.served = true
 	inst.route(ctx)
-	inst.currentResolvers.Store(inst.resolvers)
+	inst.currentVaults.Store(inst.vaults)
 	inst.monitor.setCurrent(inst)
-	d.logNotify(d.options.Manager.Ready("following alerts; sealing is " + SealMode(inst.cfg)))
+	d.logNotify(d.options.Manager.Ready("following alerts; sealing is " + inst.cfg.Decide.SealText()))
 	running, ctx := errgroup.WithContext(ctx)
-	running.Go(func() error { inst.watchReadiness(ctx); return nil }) // status waits for it, so it does not wait for Vault
+	running.Go(func() error { inst.agents.Run(ctx); return nil }) // status waits for it, so it does not wait for Vault
 	inst.firstLogin(ctx)
 	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(), "journal": inst.cfg.Wazuh.JournalDir()}).Info("serve: following")
 	running.Go(func() error { return inst.pipeline.Run(ctx, inst.sources...) })
@@ -260,7 +262,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { return inst.approvals.Run(ctx) })
 	running.Go(func() error { return inst.lockouts.Run(ctx) })
 	running.Go(func() error { inst.seals.Run(ctx); return nil })
-	running.Go(func() error { inst.watchHosts(ctx); return nil })
+	running.Go(func() error { inst.hosts.Run(ctx, inst.api, inst.cfg); return nil })
 	running.Go(func() error { inst.keepLosses(ctx); return nil })
 	running.Go(func() error { inst.runDrills(ctx); return nil })
 	running.Go(func() error { limitMemory(ctx); return nil })
@@ -270,10 +272,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	for _, c := range inst.canaries {
 		running.Go(func() error { c.Run(ctx); return nil })
 	}
-	for _, v := range inst.resolvers.clusters {
-		running.Go(func() error { v.run(ctx); return nil })
-		running.Go(func() error { v.names.run(ctx, inst.cfg.Declared); return nil })
-	}
+	running.Go(func() error { inst.vaults.Run(ctx); return nil })
 	err = running.Wait()
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		err = nil
@@ -290,10 +289,7 @@ func (inst *instance) firstLogin(ctx context.Context) {
 	var looking sync.WaitGroup
 	defer looking.Wait()
 	looking.Go(func() { inst.seals.ProbeAll(ctx) })
-	if err := inst.resolvers.begin(ctx); err != nil {
+	if err := inst.vaults.Begin(ctx); err != nil {
 		inst.log.WithError(err).Error("lookup: Vault does not accept the daemon's token; until it does, only the audit log names actors")
-	}
-	for cluster := range inst.resolvers.clusters {
-		inst.resolvers.self(cluster) // kept before the first request is made in its name
 	}
 }

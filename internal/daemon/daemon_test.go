@@ -13,7 +13,9 @@ import (
 	"go.uber.org/goleak"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
@@ -168,8 +170,9 @@ func TestASourceThatCannotBeReadFromTheStartIsAFault(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- d.Run(ctx) }()
 	m.hears(m.notify, "READY=1")
-	if sources := d.monitor.standing(ctx).Sources; sources[0].Trouble == "" || sources[1].Trouble != "" {
-		t.Errorf("sources: %+v", sources)
+	r := &catalog.Report{Now: time.Now().Add(time.Minute)}
+	if d.monitor.current().reportFaults(ctx, r); !r.Has(catalog.SourceUnreadable, "alerts") || r.Has(catalog.SourceUnreadable, "journal") {
+		t.Errorf("faults: %+v", r.Found)
 	}
 	end()
 	must(t, <-ended)
@@ -201,7 +204,7 @@ func TestTheStoreForgetsByAgeAndBySize(t *testing.T) {
 		At: now, Alerts: []store.Alert{{Key: alert.Key{1}, At: now}}, Events: []event.Message{{EventID: "waits", Body: []byte("{}")}},
 	}))
 	inst := &instance{sharedState: s, cfg: cfg}
-	s.monitor = newMonitor("test", "config.yml")
+	s.monitor = newMonitor(Options{}, health.NewMonitor(t.Context(), s.store, nil))
 	kept := func() bool {
 		t.Helper()
 		known, err := s.store.Known(t.Context(), []*alert.Alert{{Key: alert.Key{1}}})

@@ -76,7 +76,7 @@ func TestASecondDestination(t *testing.T) {
 	must(t, <-ended)
 
 	worker := func() (found health.Worker) {
-		for _, w := range d.monitor.workers() {
+		for _, w := range d.monitor.watchdog.Workers() {
 			if w.Name == "publisher to webhook" {
 				found = w
 			}

@@ -9,6 +9,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
@@ -19,7 +20,7 @@ const drillLook = time.Minute
 // runDrills repeats drills while sealing is armed, so that a node that could not be sealed is noticed before it has to
 // be: a program that is gone, a key or a token that does not fit.
 func (inst *instance) runDrills(ctx context.Context) {
-	state := sealState(inst.cfg)
+	state := inst.cfg.Decide.SealState()
 	if inst.cfg.Decide.DrillEvery <= 0 || inst.api == nil || state != "armed" && state != "approve" {
 		return
 	}
@@ -28,7 +29,7 @@ func (inst *instance) runDrills(ctx context.Context) {
 	for _, cluster := range inst.cfg.Clusters {
 		clusters.Go(func() {
 			var last rollCall
-			every(ctx, min(drillLook, inst.cfg.Decide.DrillEvery, inst.cfg.Wazuh.API.CheckEvery), func(time.Time) {
+			wait.Every(ctx, min(drillLook, inst.cfg.Decide.DrillEvery, inst.cfg.Wazuh.API.CheckEvery), func(time.Time) {
 				if err := inst.drillAgain(ctx, cluster, &last); err != nil && ctx.Err() == nil {
 					inst.report(report.Failure("response: a drill could not begin; the daemon tries again", err, report.Fields{"cluster": cluster.Name}))
 				}

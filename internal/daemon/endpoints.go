@@ -13,6 +13,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/logs"
 	"custom-vault/internal/platform/unixhttp"
 )
 
@@ -103,7 +104,7 @@ func (e *endpoint) serve(ctx context.Context, listener net.Listener, log logrus.
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		options := unixhttp.Options{Known: e.known, Report: func(what any) { logTo(log.WithField("endpoint", e.name), what) }}
+		options := unixhttp.Options{Known: e.known, Report: func(what any) { logs.Write(log.WithField("endpoint", e.name), what) }}
 		if err := unixhttp.Serve(ctx, listener, e.handler, options); err != nil {
 			log.WithError(err).Errorf("serve: the %s does not answer any more", e.name)
 		}

@@ -9,6 +9,9 @@ import (
 	"slices"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/vaults"
+	"custom-vault/internal/daemon/watch"
+	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/secret"
@@ -59,16 +62,16 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 	if err != nil {
 		warn(err.Error())
 	}
-	for _, clash := range clashesOf(installed) {
+	for _, clash := range watch.Clashes(installed) {
 		warn(clash + "; give the rules of custom-vault other ids: enrich ruleset install --base 110600, then restart the manager")
 	}
-	checkList(cfg, warn)
+	watch.CheckJobList(cfg, warn)
 	_, found := readAuthorities(cfg, warn)
 	if cfg.Decide.Seal == config.ModeApprove && len(cfg.Wazuh.API.Addresses) == 0 {
 		warn("decide.seal is approve, but nobody is asked and nothing is sealed: wazuh.api.addresses is empty, so no agent can be told")
 	}
 	_, unknown := cfg.Permissions()
-	found = slices.Concat(found, checkSecrets(cfg), checkReviewed(cfg), unknown)
+	found = slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg), unknown)
 	if _, err := rulesOf(&cfg); err != nil {
 		found = append(found, config.Problem{Path: "$.decide.rules", Text: err.Error()})
 	}
@@ -79,7 +82,7 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 // is odd. What the secret files hold is not kept: it is read again at each login.
 func readFiles(cfg config.Config, warn func(string)) (authorities, error) {
 	cas, found := readAuthorities(cfg, warn)
-	return cas, joined(slices.Concat(found, checkSecrets(cfg), checkReviewed(cfg)))
+	return cas, joined(slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg)))
 }
 
 func joined(found []config.Problem) error {
@@ -156,4 +159,18 @@ func checkSecrets(cfg config.Config) []config.Problem {
 		check("$.wazuh.api.password_file", api.PasswordFile, func(held secret.Text) error { return wazuhapi.CheckPassword(held.Reveal()) })
 	}
 	return found
+}
+
+// rulesOf reads the rules, and takes in when they were changed. Whoever can write them decides what is done.
+func rulesOf(cfg *config.Config) (*rules.Set, error) {
+	set, err := rules.Load(func(path string) ([]byte, error) { return config.ReadGuarded("file of rules", path) }, cfg.Decide.Rules...)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range cfg.Decide.Rules {
+		if info, err := os.Stat(name); err == nil && info.ModTime().After(cfg.Changed) {
+			cfg.Changed = info.ModTime()
+		}
+	}
+	return set, nil
 }

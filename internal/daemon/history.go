@@ -1,11 +1,10 @@
 package daemon
 
 import (
-	"slices"
 	"sync"
 	"time"
 
-	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/store"
 )
 
@@ -43,17 +42,5 @@ func (h *history) Forgot(at time.Time) bool {
 // clusterHistory is the pipeline's history: that of the daemon, with what each cluster has told of our own token.
 type clusterHistory struct {
 	*history
-	resolvers *resolvers
-}
-
-// KnowsOwn says whether a cluster has ever told how our own token shows there, on devices that hash accessors, too. One
-// that is never asked need not.
-func (r clusterHistory) KnowsOwn(cluster string) bool {
-	if _, asked := r.resolvers.clusters[cluster]; !asked {
-		return true
-	}
-	self, hashed := r.resolvers.self(cluster), r.resolvers.hashed[cluster]
-	return len(self.EntityIDs) > 0 || slices.ContainsFunc(self.Accessors, func(accessor string) bool {
-		return !hashed || alert.Hashed(accessor)
-	})
+	*vaults.Set
 }

@@ -4,14 +4,18 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/probe"
 	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/daemon/vaults"
+	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
@@ -19,6 +23,7 @@ import (
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/halt"
@@ -36,14 +41,14 @@ type instance struct {
 	cfg        config.Config
 	cas        authorities
 	log        logrus.FieldLogger
-	resolvers  *resolvers
+	vaults     *vaults.Set
 	pipeline   *pipeline.Pipeline
 	sources    []source.Source
 	publishers map[event.Destination]*publish.Publisher
 	responder  *response.Responder
-	trial      *trial           // of the rules; nil in a dry run
+	trial      *watch.Trial     // of the rules; nil in a dry run
 	seals      *sealwatch.Watch // nil in a dry run
-	prober     *prober          // nil in a dry run
+	members    vaults.Members
 	api        *wazuhapi.Client // nil: none is configured
 	people     access.Table     // who may do what
 	approvals  *approval.Desk
@@ -51,9 +56,10 @@ type instance struct {
 	receivers  []*notify.Destination
 	lockouts   *revoke.Desk
 	closers    []func() error
-	inspection inspection
+	inspection probe.Inspection
+	agents     *watch.Agents
 	lastReads  lastReads
-	canaries   map[string]*canary.Canary // by cluster
+	canaries   watch.Canaries
 
 	ruleHash  string
 	ruleList  []escalation.Rule
@@ -82,21 +88,21 @@ func (inst *instance) assemble() (err error) {
 		return &ConfigError{err}
 	}
 	inst.ruleHash, inst.ruleList = set.Hash(), set.RuleSet.Rules()
-	if inst.resolvers, err = newResolvers(inst.cfg, inst.cas, inst.requestLog, inst.ownTokens, inst.log); err != nil {
+	if inst.vaults, err = vaults.New(inst.cfg, inst.cas.vaults, inst.own, inst.log); err != nil {
 		return &ConfigError{err}
 	}
-	inst.currentResolvers.CompareAndSwap(nil, inst.resolvers)
-	inst.closers = append(inst.closers, func() error { inst.resolvers.close(); return nil })
-	inst.rules.refresh(inst.cfg, time.Now())
+	inst.currentVaults.CompareAndSwap(nil, inst.vaults)
+	inst.closers = append(inst.closers, func() error { inst.vaults.Close(); return nil })
+	inst.rules.Refresh(inst.cfg, time.Now())
 	deps := pipeline.Deps{
-		Meaning: inst.rules.meaning, Tuned: inst.rules.tuned, Directory: inst.resolvers.directory, Unhide: inst.unhide,
-		Store: inst.pipelineStore(), Resolver: inst.resolvers, Screen: inst.screen, Rules: set.RuleSet, Report: inst.report,
-		RetryLookups: inst.resolvers.retry, Memory: inst.memory,
-		Unable: inst.resolvers.unable, Revocations: inst.revocations.all, HostAt: inst.hosts.at,
+		Meaning: inst.rules.Meaning, Tuned: inst.rules.Tuned, Directory: inst.vaults.Directory, Unhide: inst.vaults.Unhide,
+		Store: inst.pipelineStore(), Resolver: inst.vaults, Screen: inst.screen, Rules: set.RuleSet, Report: inst.report,
+		RetryLookups: inst.vaults.Retry, Memory: inst.memory,
+		Unable: inst.vaults.Unable, Revocations: inst.revocations.all, HostAt: inst.hosts.At,
 	}
 	if inst.store != nil {
-		inst.trial = newTrial(inst.dir, set.Hash())
-		deps.History, deps.Hooks, inst.sources = clusterHistory{&inst.history, inst.resolvers}, inst.hooks(), inst.newSources()
+		inst.trial = watch.NewTrial(inst.dir, set.Hash())
+		deps.History, deps.Hooks, inst.sources = clusterHistory{&inst.history, inst.vaults}, inst.hooks(), inst.newSources()
 		if err := inst.watchSeals(); err != nil {
 			return err
 		}
@@ -113,11 +119,17 @@ func (inst *instance) assemble() (err error) {
 func (inst *instance) hooks() pipeline.Hooks {
 	m := inst.monitor
 	return pipeline.Hooks{
-		OnProgress: m.pipeline.beat, OnDated: m.noteRecordsAhead, OnUndated: m.noteUndated,
-		OnEcho: inst.canaryEcho, OnScreened: inst.canaryRequest,
+		OnProgress: m.beat,
+		OnDated:    func(d pipeline.Dated) { m.records.Ahead(d.Cluster, d.Agent, d.Ahead) },
+		OnUndated:  func(u pipeline.Undated) { m.records.Undated(u.Cluster, u.Agent) },
+		OnEcho:     func(id string) { inst.canaries.EventCame(id) },
+		OnScreened: func(s pipeline.Screened) { inst.canaries.RequestCame(s) },
 		OnDecided: func(d *pipeline.Decided) {
-			m.noteSealer(d)
-			inst.hearSealer(d)
+			m.records.Note(d.Alert, d.Origin)
+			m.sealers.Note(d.Alert, d.Origin)
+			if said := d.Alert.Report; said != nil && d.Trust == config.Declared {
+				inst.responder.Hear(response.Report{Plan: said.Plan, Node: said.Node, Agent: d.Alert.Agent.ID, Level: said.Level, Text: watch.SealerText(said)})
+			}
 			inst.lastReads.note(d)
 		},
 		Committed: inst.committed, OnRead: inst.progress.setReadUntil, KeepMemory: inst.keepMemory,
@@ -126,20 +138,19 @@ func (inst *instance) hooks() pipeline.Hooks {
 
 // watchSeals makes what asks the nodes whether they are sealed.
 func (inst *instance) watchSeals() error {
-	nodes, err := newProber(inst.cfg, inst.cas)
+	nodes, err := vaults.NewProber(inst.cfg, inst.cas.vaults)
 	if err != nil {
 		return &ConfigError{err}
 	}
-	inst.closers = append(inst.closers, func() error { nodes.close(); return nil })
-	inst.prober = nodes
-	inst.seals = sealwatch.New(sealwatch.Config{Prober: nodes, Store: inst.store, Nodes: nodesOf(inst.cfg), Started: inst.started, Report: inst.report})
+	inst.closers = append(inst.closers, func() error { nodes.Close(); return nil })
+	inst.members = vaults.Members{Set: inst.vaults, Prober: nodes, Store: inst.store, Report: inst.report}
+	inst.seals = sealwatch.New(sealwatch.Config{Prober: nodes, Store: inst.store, Nodes: vaults.NodeNames(inst.cfg), Started: inst.started, Report: inst.report})
 	return nil
 }
 
 // workers makes the publishers and the responder.
 func (inst *instance) workers() error {
 	var err error
-	inst.newCanaries()
 	socket := analysisd.New(inst.cfg.Wazuh.QueueSocket(), analysisd.DialectOf(inst.cfg.Wazuh.Version), 0)
 	inst.closers = append(inst.closers, socket.Close)
 	err = inst.publishTo(socket, publish.Config{
@@ -155,6 +166,9 @@ func (inst *instance) workers() error {
 	if inst.api, err = newAPI(inst.cfg, inst.cas); err != nil {
 		return &ConfigError{err}
 	}
+	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.api}
+	failed := slices.ContainsFunc(inst.monitor.faults.Faults(), func(f health.Fault) bool { return f.Code.OfCanary() })
+	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.api, inst.progress.alertsReadUntil, failed)
 	var carrier response.Carrier // nil: there is no way to tell an agent
 	if inst.api != nil {
 		carrier = inst.newCarrier()
@@ -163,7 +177,7 @@ func (inst *instance) workers() error {
 	inst.lockouts = inst.newDesk()
 	inst.responder = response.New(response.Config{
 		Acts:  map[escalation.Action]response.Act{escalation.Revoke: revoke.Revoke{Desk: inst.lockouts}, escalation.Disable: revoke.Disable{Desk: inst.lockouts}},
-		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.unlisted,
+		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.members.Unlisted,
 		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide), Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
 	})
 	inst.approvals = approval.NewDesk(approval.Config{
@@ -175,6 +189,25 @@ func (inst *instance) workers() error {
 	})
 	inst.service = service.New(inst.serviceDeps())
 	return nil
+}
+
+// newAPI makes the client of the Wazuh API; nil where none is configured.
+func newAPI(cfg config.Config, cas authorities) (*wazuhapi.Client, error) {
+	api := cfg.Wazuh.API
+	if len(api.Addresses) == 0 {
+		return nil, nil
+	}
+	client, err := wazuhapi.New(wazuhapi.Config{
+		Addresses: api.Addresses, CAPEM: cas.api, ServerName: api.ServerName, User: api.User, RequestTimeout: api.Timeout,
+		Password: func() ([]byte, error) {
+			password, err := secret.ReadFile(api.PasswordFile)
+			return password.Reveal(), err
+		},
+	})
+	if err != nil {
+		return nil, fmt.Errorf("wazuh api: %w", err)
+	}
+	return client, nil
 }
 
 // publishTo adds a destination that acknowledges nothing. All destinations are woken, run and watched alike.

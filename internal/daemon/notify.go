@@ -6,11 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
-	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/store"
 )
 
@@ -23,10 +20,11 @@ func (inst *instance) notifyPeople() error {
 			return err
 		}
 		inst.closers = append(inst.closers, receiver.Close)
-		publisher, err := publish.NewAcknowledged(publish.Config{
-			To: name, PerSecond: receiver.PerSecond(), Burst: 5, SeenWithin: 30 * time.Second, MaxSends: 1000,
-			Most: to.Queue, GiveUpAfter: to.Keep, Batch: 100, Report: inst.report,
-		}, watchedOutbox{inst.store.Outbox(name), inst, receiver}, receiver)
+		publisher, err := receiver.Publisher(inst.store.Outbox(name), func(ctx context.Context, e event.Event) {
+			if err := inst.publish(ctx, e); err != nil { // no retry: the fault stays in any case
+				inst.log.WithError(err).Error("notify: the event about notifications that do not arrive is missing")
+			}
+		})
 		if err != nil {
 			return err
 		}
@@ -35,22 +33,9 @@ func (inst *instance) notifyPeople() error {
 	return nil
 }
 
-// routesOf says which events go to which destination.
-func routesOf(cfg config.Config) []event.Route {
-	var routes []event.Route
-	for _, to := range cfg.Destinations() {
-		route := event.Route{To: event.Destination(to.Name), Level: to.Level, Clusters: to.Clusters, Actions: to.Actions}
-		for _, kind := range to.Events {
-			route.Kinds = append(route.Kinds, event.Kind(kind))
-		}
-		routes = append(routes, route)
-	}
-	return routes
-}
-
 // route says from now on what goes where, and gives up what waits for destinations that there are no more.
 func (inst *instance) route(ctx context.Context) {
-	inst.store.Route(routesOf(inst.cfg))
+	inst.store.Route(notify.Routes(inst.cfg))
 	lost, err := inst.store.GiveUpOthers(ctx, slices.Collect(maps.Keys(inst.publishers)))
 	switch {
 	case err != nil:
@@ -60,64 +45,14 @@ func (inst *instance) route(ctx context.Context) {
 	}
 }
 
-func (inst *instance) receiverStandings() []health.Receiver {
-	var all []health.Receiver
-	for _, receiver := range inst.receivers {
-		state := receiver.State()
-		r := health.Receiver{Name: receiver.Name(), Since: state.Since, LastSuccess: state.LastSuccess}
-		if state.Failure != nil {
-			r.Why = state.Failure.Error()
-		}
-		all = append(all, r)
-	}
-	return all
-}
-
-// watchedOutbox is the outbox of a destination besides Wazuh. It tells Wazuh, and so all other destinations, of events
-// that do not arrive.
-type watchedOutbox struct {
-	store.Outbox
-	inst     *instance
-	receiver *notify.Destination
-}
-
-// waitsLong is how long a destination may take nothing until others are told.
-const waitsLong = 10 * time.Minute
-
-// GiveUp implements publish.Outbox. The publisher calls it every few seconds.
-func (t watchedOutbox) GiveUp(ctx context.Context, before time.Time, most int) (late, over int, err error) {
-	late, over, err = t.Outbox.GiveUp(ctx, before, most)
-	if late+over > 0 {
-		t.lost(ctx)
-	}
-	if state := t.receiver.State(); state.Failure != nil && time.Since(state.Since) > waitsLong && t.receiver.ReportOnce(state.Since) {
-		t.publish(ctx, event.Waiting(t.receiver.Name(), state.Failure.Error(), state.Since))
-	}
-	return late, over, err
-}
-
-// MarkLost implements publish.Outbox.
-func (t watchedOutbox) MarkLost(ctx context.Context, id string, loss event.Loss) error {
-	err := t.Outbox.MarkLost(ctx, id, loss)
-	if err == nil {
-		t.lost(ctx)
-	}
-	return err
-}
-
-func (t watchedOutbox) lost(ctx context.Context) {
-	t.publish(ctx, event.Undeliverable(t.receiver.Name(), time.Now()))
-}
-
-// publish is not tried again where it fails: the fault stays in any case.
-func (t watchedOutbox) publish(ctx context.Context, e event.Event) {
+// publish puts an event of the daemon's own into the outbox, for Wazuh and for the destinations that want it.
+func (inst *instance) publish(ctx context.Context, e event.Event) error {
 	message, err := event.MessageFor(event.Analysisd, e)
 	if err == nil {
-		err = t.inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []event.Message{message}})
+		err = inst.store.Commit(ctx, store.Commit{At: time.Now(), Events: []event.Message{message}})
 	}
-	if err != nil {
-		t.inst.log.WithError(err).Error("notify: the event about notifications that do not arrive is missing")
-		return
+	if err == nil {
+		inst.wakePublishers()
 	}
-	t.inst.wakePublishers()
+	return err
 }

@@ -35,8 +35,15 @@ func TestADestinationThatHangsDelaysNoOther(t *testing.T) {
 		body, _ := io.ReadAll(r.Body)
 		got <- string(body)
 	})
-	asked, over := make(chan bool, 100), make(chan bool)
-	dead := m.receiver("dead", func(http.ResponseWriter, *http.Request) { asked <- true; <-over })
+	asked, refuse, over := make(chan bool, 100), make(chan bool), make(chan bool)
+	dead := m.receiver("dead", func(w http.ResponseWriter, _ *http.Request) {
+		asked <- true
+		select {
+		case <-refuse:
+			w.WriteHeader(http.StatusBadRequest) // the event is given up
+		case <-over:
+		}
+	})
 	t.Cleanup(func() { close(over) })
 	m.configure(fmt.Sprintf("publish: {what: all}\nnotify:\n- {name: siem, kind: webhook, url: %q, ca_file: %s}\n- {name: dead, kind: webhook, url: %q, ca_file: %s, timeout: 30s}",
 		siem.URL, m.path("siem.pem"), dead.URL, m.path("dead.pem")))
@@ -73,11 +80,7 @@ func TestADestinationThatHangsDelaysNoOther(t *testing.T) {
 	if b := backlog(); b.Events["dead"].Pending != 2 {
 		t.Errorf("waiting: %+v", b.Events)
 	}
-	inst := d.monitor.current()
-	_, full, err := watchedOutbox{d.store.Outbox("dead"), inst, inst.receivers[1]}.GiveUp(t.Context(), time.Now().Add(-time.Hour), 1)
-	if full != 1 || err != nil {
-		t.Errorf("%d given up, %v", full, err)
-	}
+	refuse <- true
 	comes(`"undelivered":{"to":"dead","state":"lost"}`)
 	m.hears(m.queue, `"event":"undelivered"`)
 

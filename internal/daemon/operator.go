@@ -3,9 +3,9 @@ package daemon
 import (
 	"context"
 	"errors"
-	"time"
 
 	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vault/vaultcluster"
 )
@@ -14,7 +14,7 @@ import (
 func (inst *instance) serviceDeps() service.Deps {
 	return service.Deps{
 		Config: inst.cfg, Rules: inst.ruleList, Store: inst.store, Silences: inst.store, Records: inst.store.Reader(),
-		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst, Revoker: inst.lockouts, Vault: operatorVault{inst},
+		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst, Revoker: inst.lockouts, Vault: operatorVault{inst.vaults, inst},
 		Receivers: inst.receivers, Status: inst.status, Begin: func(response.Intent) { inst.responder.Wake() },
 		Committed: inst.stepWritten, HaltLock: &inst.halting, Report: inst.report,
 	}
@@ -29,21 +29,13 @@ func (d *Daemon) service() *service.Service {
 }
 
 // operatorVault implements service.Vault.
-type operatorVault struct{ inst *instance }
-
-func (o operatorVault) Resolve(ctx context.Context, cluster, typed string) (string, error) {
-	if v, ok := o.inst.resolvers.clusters[cluster]; ok {
-		return v.keyOf(ctx, o.inst.cfg, cluster, typed)
-	}
-	return typed, nil
-}
-
-func (o operatorVault) SilenceSubject(ctx context.Context, cluster, typed string) (string, error) {
-	return o.inst.silenceSubject(ctx, cluster, typed)
+type operatorVault struct {
+	*vaults.Set
+	inst *instance
 }
 
 func (o operatorVault) Gone(ctx context.Context, cluster, id string, lease bool) (bool, error) {
-	v := o.inst.resolvers.clusters[cluster]
+	v := o.inst.vaults.Clusters[cluster]
 	switch {
 	case v == nil:
 		return false, errors.New("custom-vault has no token for this cluster")
@@ -58,8 +50,3 @@ func (o operatorVault) Gone(ctx context.Context, cluster, id string, lease bool)
 	}
 	return false, err
 }
-
-const (
-	maxWhy      = 500             // bytes of what a person has typed, in an error
-	readyWithin = 8 * time.Second // how long a person waits for Vault's answer about a name
-)

@@ -45,7 +45,7 @@ func (inst *instance) pruneStore(ctx context.Context, now time.Time) error {
 	}
 	over, err := tooBig()
 	if err == nil {
-		inst.monitor.setRetention(over)
+		inst.monitor.retention.Set(over)
 	}
 	return err
 }

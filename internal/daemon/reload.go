@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/logs"
 )
 
 // tryReload reads the configuration anew, whole or not at all; an error says that the old one goes on. The log is
@@ -85,7 +86,7 @@ func (d *Daemon) warn(what string) { d.log.Warn("serve: " + what) }
 
 // reopenLog opens the log anew: as it is configured now, and after a rotation under its new name.
 func (d *Daemon) reopenLog(cfg config.Config) {
-	fresh, closeFresh := newLog(cfg, d.options.Stderr)
+	fresh, closeFresh := logs.New(cfg, d.options.Stderr)
 	d.log.SetLevel(fresh.GetLevel())
 	d.log.SetFormatter(fresh.Formatter)
 	d.log.SetOutput(fresh.Out)

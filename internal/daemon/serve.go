@@ -5,11 +5,13 @@ import (
 	"errors"
 	"log"
 	"os"
+
+	"custom-vault/internal/daemon/logs"
 )
 
 // Serve runs the daemon until ctx ends. It reads the configuration anew at each signal.
 func Serve(ctx context.Context, reload <-chan os.Signal, o Options) error {
-	log.SetOutput(libraryLog{os.Stderr})
+	log.SetOutput(logs.Library{To: os.Stderr})
 	d, err := New(ctx, o)
 	if err != nil {
 		return err

@@ -11,6 +11,8 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/vaults"
+	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
@@ -25,22 +27,21 @@ import (
 
 // sharedState is what one instance hands on to the next: a daemon that reads its configuration anew forgets nothing.
 type sharedState struct {
-	version          string // of the program
-	started          time.Time
-	store            *store.Store // nil in a dry run
-	screen           *screen.Screen
-	ownTokens        *conn.Memory
-	requestLog       *conn.RequestWriter // what is asked of Vault
-	memory           *pipeline.Memory
-	progress         readProgress
-	files            source.Files
-	seams            Seams
-	currentResolvers atomic.Pointer[resolvers] // they know how our own token shows now
-	monitor          *monitor                  // nil in a dry run
-	history          history
-	revocations      revocations
-	hosts            hosts
-	rules            installedRules
+	version       string // of the program
+	started       time.Time
+	store         *store.Store // nil in a dry run
+	screen        *screen.Screen
+	own           conn.Own
+	memory        *pipeline.Memory
+	progress      readProgress
+	files         source.Files
+	seams         Seams
+	currentVaults atomic.Pointer[vaults.Set] // they know how our own token shows now
+	monitor       *monitor                   // nil in a dry run
+	history       history
+	revocations   revocations
+	hosts         watch.Hosts
+	rules         watch.InstalledRules
 
 	dir           string     // that of the store
 	journal       string     // the folder with the store mark
@@ -55,7 +56,7 @@ type sharedState struct {
 // openSharedState opens the store, and takes up what the process before has left.
 func openSharedState(ctx context.Context, cfg config.Config, since time.Duration, log logrus.FieldLogger) (_ *sharedState, err error) {
 	s := &sharedState{started: time.Now(), memory: pipeline.NewMemory(), dir: cfg.Store.Dir}
-	if s.ownTokens, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
+	if s.own.Memory, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
 		return nil, err
 	}
 	if s.store, err = sqlite.Open(ctx, cfg.Store.Dir); err != nil {
@@ -76,8 +77,7 @@ func openSharedState(ctx context.Context, cfg config.Config, since time.Duration
 // not take that for an intruder's.
 func newDryRunState(cfg config.Config, log logrus.FieldLogger) (_ *sharedState, err error) {
 	s := &sharedState{memory: pipeline.NewMemory()}
-	s.requestLog = conn.NewRequestWriter(cfg.Store.Dir, s.reporter(log))
-	if s.ownTokens, err = conn.LoadMemory(cfg.Store.Dir, true, s.reporter(log)); err != nil {
+	if s.own, err = conn.OwnOfCommand(cfg.Store.Dir, s.reporter(log)); err != nil {
 		return nil, err
 	}
 	s.screen = screen.New(s.self, screen.NopRequestLog{})
@@ -86,8 +86,8 @@ func newDryRunState(cfg config.Config, log logrus.FieldLogger) (_ *sharedState, 
 
 // self is how our own tokens for a cluster show now.
 func (s *sharedState) self(cluster string) screen.Self {
-	if asking := s.currentResolvers.Load(); asking != nil {
-		return asking.self(cluster)
+	if asking := s.currentVaults.Load(); asking != nil {
+		return asking.Self(cluster)
 	}
 	return screen.Self{}
 }
@@ -99,7 +99,7 @@ func (s *sharedState) restoreRequests(ctx context.Context, cfg config.Config, lo
 	if err != nil {
 		return err
 	}
-	s.screen, s.requestLog = screen.New(s.self, requests), requests.RequestWriter
+	s.screen, s.own.Requests = screen.New(s.self, requests), requests.RequestWriter
 	return s.restoreSuspects(ctx, cfg, now, log)
 }
 
@@ -153,10 +153,10 @@ func (s *sharedState) pipelineStore() pipeline.Store {
 
 func (s *sharedState) close() error {
 	if s.store == nil {
-		return s.requestLog.Close()
+		return s.own.Requests.Close()
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), markEvery)
 	defer cancel()
 	_ = s.writeStoreMark(ctx) // the mark is a second behind at most
-	return errors.Join(s.saveMemory(wholeMemory, s.memory.Copy()), s.requestLog.Close(), s.store.Close())
+	return errors.Join(s.saveMemory(wholeMemory, s.memory.Copy()), s.own.Requests.Close(), s.store.Close())
 }

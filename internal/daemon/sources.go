@@ -16,7 +16,7 @@ import (
 func (inst *instance) newSources() []source.Source {
 	sources := inst.files.Sources(source.Config{
 		AlertsFile: inst.cfg.Wazuh.AlertsFile(), JournalDir: inst.cfg.Wazuh.JournalDir(),
-		Committed: inst.cursorOf, OnStatus: inst.monitor.setSourceError, Report: inst.report,
+		Committed: inst.cursorOf, OnStatus: inst.monitor.sources.Set, Report: inst.report,
 	})
 	if inst.seams.Sources != nil {
 		return inst.seams.Sources(sources)
@@ -35,7 +35,7 @@ func (inst *instance) openSources(ctx context.Context, d *Daemon) error {
 			return err
 		}
 		inst.log.WithError(err).Error("serve: alerts cannot be read; the daemon tries again")
-		inst.monitor.pipeline.beat() // a disk that fails is no reason to be restarted
+		inst.monitor.beat() // a disk that fails is no reason to be restarted
 		if !wait.For(ctx, reopenAfter) {
 			return ctx.Err()
 		}
@@ -45,7 +45,7 @@ func (inst *instance) openSources(ctx context.Context, d *Daemon) error {
 // openSourcesOnce opens each source at its committed cursor; one without begins with alerts as old as since. It stores
 // where they begin, or a crash before the first alert would skip what came meanwhile.
 func (inst *instance) openSourcesOnce(ctx context.Context, since time.Duration) (err error) {
-	inst.monitor.clearSourceErrors() // those of the sources before; these report their own
+	inst.monitor.sources.Reset() // those of the sources before; these report their own
 	if err := inst.pipeline.TakeOver(ctx); err != nil {
 		return err
 	}

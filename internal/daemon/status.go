@@ -3,41 +3,62 @@ package daemon
 import (
 	"context"
 	"os"
-	"slices"
 	"time"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/metrics"
 	"custom-vault/internal/daemon/service"
-	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/notify"
+	"custom-vault/internal/respond/halt"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/conn"
 )
 
-// checkingPoll is how often Status looks whether the first checks have ended.
-const checkingPoll = 100 * time.Millisecond
+// snapshot is the state of this moment, for the gauges and for status.
+func (inst *instance) snapshot(ctx context.Context) metrics.Snapshot {
+	s := metrics.Snapshot{
+		At: time.Now(), Suspects: inst.screen.Waiting(), Receivers: make(map[string]notify.State), Clocks: make(map[string]time.Duration),
+	}
+	s.Store, _ = inst.store.Backlog(ctx) // a store that fails is a fault
+	for _, source := range inst.sources {
+		s.Sources = append(s.Sources, metrics.Source{Name: source.Name(), Unread: inst.lag(ctx, source)})
+	}
+	for _, to := range inst.receivers {
+		s.Receivers[to.Name()] = to.State()
+	}
+	for _, cluster := range inst.cfg.Clusters {
+		_, s.Clocks[cluster.Name] = inst.seals.WorstClock(cluster.Name)
+		if v, ok := inst.vaults.Clusters[cluster.Name]; ok {
+			s.Clusters = append(s.Clusters, metrics.Cluster{
+				Status: inst.vaults.Status(cluster, inst.seals), Cached: v.Cached(), Indexed: v.Indexed(), Trip: inst.canaries.Took(cluster.Name),
+			})
+		}
+	}
+	return s
+}
 
 // status looks at the daemon now. Right after a start or a reload it waits for the first checks.
 func (inst *instance) status(ctx context.Context) service.Status {
-	inst.inspection.refresh(ctx, inst.cfg, inspectForPeople)
-	f, faults := inst.monitor.refresh(ctx, inst.log)
-	for asked := f.At; f.Checking(faults) && f.At.Sub(asked) < health.AnswerWithin && wait.For(ctx, checkingPoll); {
-		f, faults = inst.monitor.refresh(ctx, inst.log)
-	}
+	faults := inst.monitor.faults.Current(ctx)
+	f := inst.snapshot(ctx)
+	halted, _ := halt.On(inst.cfg.HaltFiles()...) // an error is a fault
 	s := service.Status{
-		Healthy: health.Healthy(faults), Faults: faults, Version: inst.version, PID: os.Getpid(), Started: f.Started, Config: inst.monitor.configFile,
-		Seal: f.Responding.Seal, Halted: f.Responding.Halted, Publish: inst.cfg.Publish.What, Suspects: f.Suspects,
+		Healthy: health.Healthy(faults), Faults: faults, Version: inst.version, PID: os.Getpid(), Started: inst.monitor.faults.Started,
+		Config: inst.monitor.configFile,
+		Seal:   inst.cfg.Decide.SealState(), Halted: halted, Publish: inst.cfg.Publish.What, Suspects: f.Suspects,
 		Outbox:    outboxStatus(f.Store),
 		Responses: service.Responses{Waiting: f.Store.Waiting, Running: f.Store.Running},
-		Sources:   []service.Source{}, Clusters: []service.Cluster{}, StoreBytes: f.Store.Bytes, StoreMost: f.StoreMost,
+		Sources:   []service.Source{}, Clusters: []service.Cluster{}, StoreBytes: f.Store.Bytes, StoreMost: int64(inst.cfg.Store.MaxSize) << 20,
 		ConfigSum: inst.cfg.Sum, Workers: make(map[string]int64),
 	}
 	for _, source := range f.Sources {
 		s.Sources = append(s.Sources, service.Source{Name: source.Name, Unread: source.Unread})
 	}
 	for _, cluster := range f.Clusters {
-		s.Clusters = append(s.Clusters, clusterStatus(cluster, slices.Contains(f.Sealed, cluster.Name)))
+		s.Clusters = append(s.Clusters, clusterStatus(cluster.Status, inst.seals.Status(cluster.Name).Sealed))
 	}
-	for _, worker := range f.Workers {
-		s.Workers[worker.Name] = f.At.Sub(worker.Last).Milliseconds()
+	for _, worker := range inst.monitor.watchdog.Workers() {
+		s.Workers[worker.Name] = time.Since(worker.Last).Milliseconds()
 	}
 	return s
 }
@@ -54,10 +75,10 @@ func outboxStatus(backlog store.Backlog) service.Outbox {
 	return all
 }
 
-func clusterStatus(cluster health.Cluster, sealed bool) service.Cluster {
+func clusterStatus(cluster conn.Status, sealed bool) service.Cluster {
 	return service.Cluster{
 		Name: cluster.Name, Nodes: cluster.Nodes, NodesAway: cluster.Stats.Open,
 		NodesSilent: len(cluster.Stats.Silent), Silent: cluster.Stats.SilentBecause(), Sealed: sealed, Asked: cluster.Asked() || len(cluster.Stats.Silent) > 0,
-		TokenTried: cluster.Own.Tried, TokenValid: cluster.Own.Valid && cluster.Own.Tried, TokenExpires: cluster.Own.Expires, Renewable: cluster.Own.Renewable,
+		TokenTried: cluster.Token.Tried, TokenValid: cluster.Token.Valid && cluster.Token.Tried, TokenExpires: cluster.Token.Expires, Renewable: cluster.Token.Renewable,
 	}
 }

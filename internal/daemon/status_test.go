@@ -17,10 +17,14 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/process"
+	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
 
-func TestARefusedLoginShowsInTheFirstStatusAndAfterARestart(t *testing.T) {
+const checkingPoll = 100 * time.Millisecond
+
+func TestSlowARefusedLoginShowsInTheFirstStatusAndAfterARestart(t *testing.T) {
 	t.Parallel()
 	var answering sync.Mutex // the API hangs while the test holds it
 	m, vault := newManager(t), vaultfake.ForTest(t, vaultfake.Good)
@@ -69,9 +73,8 @@ decide: {seal: armed, halt_file: %[1]s/halt}
 	answering.Lock()
 	defer answering.Unlock()
 	m.serve(func(d *Daemon) {
-		inst := d.monitor.current()
-		inst.inspection.refresh(t.Context(), inst.cfg, 0)
-		if f, faults := d.monitor.refresh(t.Context(), d.log); f.Responding.NoAPI == "" && !slices.ContainsFunc(faults, refused) {
+		faults := d.monitor.faults.Current(t.Context()) // it waits for the API in vain
+		if !slices.ContainsFunc(faults, func(f health.Fault) bool { return refused(f) || f.Code == catalog.APIUnreachable }) {
 			t.Errorf("faults after the restart: %+v", faults)
 		}
 	})
@@ -81,16 +84,20 @@ func TestKeptFaultsEndOnAQuietSystem(t *testing.T) {
 	t.Parallel()
 	m := newManager(t)
 	m.configure("")
+	kept, err := sqlite.Open(t.Context(), m.path("state"))
+	must(t, err)
+	must(t, kept.KeepFaults(t.Context(), []store.Fault{
+		{Code: string(catalog.SourceUnreadable), Of: "journal"}, {Code: string(catalog.AnalysisdAway)},
+		{Code: string(catalog.EntityOverdue)}, {Code: string(catalog.APIUnreachable)},
+	}))
+	must(t, kept.Close())
 	m.serve(func(d *Daemon) {
-		for code, of := range map[catalog.Code]string{catalog.SourceUnreadable: "journal", catalog.AnalysisdAway: "", catalog.EntityOverdue: "", catalog.APIUnreachable: ""} {
-			d.monitor.board.Restore([]health.Saved{{Fault: health.Fault{Code: code, Of: of}}})
-		}
 		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(checkingPoll) {
 			if s, err := d.service().Status(t.Context(), access.Principal{Admin: true}); err == nil && s.Healthy {
 				return
 			}
 		}
-		t.Errorf("faults: %+v", d.monitor.board.Save())
+		t.Errorf("faults: %+v", d.monitor.faults.Current(t.Context()))
 	})
 }
 

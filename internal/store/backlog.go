@@ -9,22 +9,14 @@ import (
 
 // Backlog is what waits in the store, and since when; a time is zero where nothing waits.
 type Backlog struct {
-	Events        map[event.Destination]Events // without destinations that nothing waits for
-	Waiting       int                          // intents
+	Events        map[event.Destination]event.Queue // without destinations that nothing waits for
+	Waiting       int                               // intents
 	OldestWaiting time.Time
 	Asked         int // approvals that wait for people
 	OldestAsked   time.Time
 	Running       int // plans
 	OldestRunning time.Time
 	Bytes         int64 // of the database that are in use
-}
-
-// Events is what waits for one destination.
-type Events struct {
-	Pending, Sent, Faults int       // not sent yet, sent and not known to have arrived, given up
-	NewestFault           time.Time // when the last event that was given up had been made
-	OldestPending         time.Time
-	OldestSent            time.Time
 }
 
 const (
@@ -36,10 +28,10 @@ const (
 )
 
 // events counts what waits for each destination.
-func (s *Store) events(ctx context.Context) (map[event.Destination]Events, error) {
+func (s *Store) events(ctx context.Context) (map[event.Destination]event.Queue, error) {
 	type row struct {
 		to string
-		Events
+		event.Queue
 	}
 	all, err := list(ctx, s, "what waits in the outbox", func(r *row) []any {
 		return []any{&r.to, &r.Pending, (*unixMillis)(&r.OldestPending), &r.Sent, (*unixMillis)(&r.OldestSent)}
@@ -53,9 +45,9 @@ func (s *Store) events(ctx context.Context) (map[event.Destination]Events, error
 	if err != nil || len(all)+len(givenUp) == 0 {
 		return nil, err
 	}
-	found := make(map[event.Destination]Events)
+	found := make(map[event.Destination]event.Queue)
 	for _, r := range all {
-		found[event.Destination(r.to)] = r.Events
+		found[event.Destination(r.to)] = r.Queue
 	}
 	for _, r := range givenUp {
 		events := found[event.Destination(r.to)]

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
@@ -13,14 +14,15 @@ import (
 // lasts is how long a fault has to be there before it is an event. A restart of Wazuh or of Vault takes less.
 const lasts = 3 * time.Minute
 
-// Events are the events about faults: at once for a failed test of the alarm chain, and for each other error or warning
+// events are the events about faults: at once for a failed test of the alarm chain, and for each other error or warning
 // that lasts and follows from no other fault.
-func (f Standing) Events(faults []Fault) (events []event.Event) {
+func events(r *catalog.Report, cfg config.Config, faults []Fault) (events []event.Event) {
 	add := func(kind event.Kind, fault Fault) {
 		about := event.Fault{Code: string(fault.Code), Of: fault.Of, Run: fault.Run}
 		what, _, _ := strings.Cut(fault.Text, "\n") // further lines quote the configuration, and must not leave the machine
 		e := event.Unhealthy(kind, about, fault.Since, display.Line(strings.TrimSuffix(what, ":"), 500), fault.Why, fault.Do)
-		if name, _, _ := strings.Cut(fault.Of, "/"); slices.ContainsFunc(f.Clusters, func(c Cluster) bool { return c.Name == name }) {
+		name, _, _ := strings.Cut(fault.Of, "/")
+		if slices.ContainsFunc(cfg.Clusters, func(c config.Cluster) bool { return c.Name == name && c.HasToken() }) {
 			e.Cluster = name
 		}
 		events = append(events, e)
@@ -30,11 +32,11 @@ func (f Standing) Events(faults []Fault) (events []event.Event) {
 			add(event.KindSilentLog, fault)
 		}
 	}
-	if f.At.Sub(f.Started) < lasts {
+	if r.Now.Sub(r.Started) < lasts {
 		return events
 	}
 	for _, c := range Chains(faults) {
-		if f.At.Sub(c.Since) >= lasts && !Healthy([]Fault{c.Fault}) && !c.Code.OfCanary() && !catalog.Faults()[rank(c.Code)].OwnEvent {
+		if r.Now.Sub(c.Since) >= lasts && !Healthy([]Fault{c.Fault}) && !c.Code.OfCanary() && !catalog.Faults()[rank(c.Code)].OwnEvent {
 			add(event.KindFault, c.Fault)
 		}
 	}

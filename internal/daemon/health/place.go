@@ -34,7 +34,7 @@ func (p Place) of(name string) catalog.With {
 	}
 	for _, c := range p.Config.Clusters {
 		for at, n := range c.Nodes {
-			if name == c.Name && at == 0 || name == c.Name+"/"+n.Name || name == (Sealer{Agent: string(n.Agent)}).name() {
+			if name == c.Name && at == 0 || name == c.Name+"/"+n.Name || name == catalog.OfAgent(n.Agent) {
 				maps.Copy(with, ofCluster(c))
 				maps.Copy(with, OfNode(n))
 			}

@@ -8,18 +8,43 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"custom-vault/internal/daemon/canary"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/notify"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 )
 
+// Snapshot is the daemon's state at one moment, for the gauges and for enrich status.
+type Snapshot struct {
+	At        time.Time
+	Sources   []Source
+	Suspects  int
+	Store     store.Backlog
+	Receivers map[string]notify.State  // by name
+	Clusters  []Cluster                // that we have a token for
+	Clocks    map[string]time.Duration // by cluster: how far its worst node runs ahead
+}
+
+// Source is a source of alerts.
+type Source struct {
+	Name   string
+	Unread int64 // bytes behind the committed cursor
+}
+
+// Cluster is a Vault cluster that is asked who acted.
+type Cluster struct {
+	conn.Status
+	Cached, Indexed int           // accessors with a cached answer; known hashes of accessors
+	Trip            time.Duration // of the last test of the alarm chain
+}
+
 // factsCollector is a prometheus.Collector of the daemon's facts of this moment.
 type factsCollector struct {
-	facts  func(context.Context) health.Standing
+	facts  func(context.Context) Snapshot
 	faults func() []health.Fault
 }
 
@@ -154,8 +179,8 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 			collectEvents(to, events, age, show)
 		}
 	}
-	for _, r := range f.Receivers {
-		collectReceiver(r, show)
+	for name, state := range f.Receivers {
+		collectReceiver(name, state, show)
 	}
 	show(responses(), float64(f.Store.Waiting), "waiting")
 	show(responses(), float64(f.Store.Running), "running")
@@ -165,8 +190,8 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 	for _, cluster := range f.Clusters {
 		collectCluster(cluster, show)
 	}
-	for _, clock := range f.Clocks {
-		show(clockAhead(), clock.Ahead.Seconds(), clock.Cluster)
+	for cluster, ahead := range f.Clocks {
+		show(clockAhead(), ahead.Seconds(), cluster)
 	}
 	counts := make(map[catalog.Code]int)
 	for _, f := range s.faults() {
@@ -177,7 +202,7 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-func collectEvents(to event.Destination, events store.Events, age func(time.Time) float64, show func(g gauge, value float64, labels ...string)) {
+func collectEvents(to event.Destination, events event.Queue, age func(time.Time) float64, show func(g gauge, value float64, labels ...string)) {
 	show(outboxEvents(), float64(events.Pending), string(to), "pending")
 	show(outboxEvents(), float64(events.Sent), string(to), "sent")
 	show(outboxEvents(), float64(events.Faults), string(to), "fault")
@@ -185,31 +210,27 @@ func collectEvents(to event.Destination, events store.Events, age func(time.Time
 	show(outboxAge(), age(events.OldestSent), string(to), "sent")
 }
 
-func collectReceiver(r health.Receiver, show func(g gauge, value float64, labels ...string)) {
+func collectReceiver(name string, r notify.State, show func(g gauge, value float64, labels ...string)) {
 	last, failing := 0.0, 0.0
 	if !r.LastSuccess.IsZero() {
 		last = float64(r.LastSuccess.Unix())
 	}
-	if r.Why != "" {
+	if r.Failure != nil {
 		failing = 1
 	}
-	show(notified(), last, r.Name)
-	show(notifyFailing(), failing, r.Name)
+	show(notified(), last, name)
+	show(notifyFailing(), failing, name)
 }
 
-func collectCluster(cluster health.Cluster, show func(g gauge, value float64, labels ...string)) {
+func collectCluster(cluster Cluster, show func(g gauge, value float64, labels ...string)) {
 	valid, expires := 0.0, 0.0
-	if cluster.Own.Valid && cluster.Own.Tried {
+	if cluster.Token.Valid && cluster.Token.Tried {
 		valid = 1
 	}
-	if !cluster.Own.Expires.IsZero() {
-		expires = float64(cluster.Own.Expires.Unix())
+	if !cluster.Token.Expires.IsZero() {
+		expires = float64(cluster.Token.Expires.Unix())
 	}
-	trip := canary.Trip{}
-	if cluster.Canary != nil {
-		trip = *cluster.Canary
-	}
-	show(auditTrip(), trip.Request.Took.Seconds(), cluster.Name)
+	show(auditTrip(), cluster.Trip.Seconds(), cluster.Name)
 	show(tokenValid(), valid, cluster.Name)
 	show(tokenExpires(), expires, cluster.Name)
 	paths := maps.Clone(cluster.Stats.Calls) // those asked so far; the login's has the name of a mount in it

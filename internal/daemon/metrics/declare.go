@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
@@ -25,7 +26,7 @@ func (m *Metrics) declare() {
 		label{"source", sources()}, label{"outcome", []string{"accepted", "duplicate", "refused", "not-ours", "foreign"}})
 	m.refused = m.counter("lines_refused_total", "Lines that the daemon could not read as an alert.", label{"reason", labelValues(alert.Refusals())})
 	m.arrivalCounts = m.counter("lines_ways_total", "Alerts that came from alerts.json, from the hook's journal, or from both. An alert is counted two minutes after it first came, or sooner while more than 50,000 alerts wait for that.",
-		label{"ways", arrivalNames[:]})
+		label{"ways", watch.ArrivalNames[:]})
 	m.gaps = m.counter("gaps_total", "Places in alerts.json or the hook's journal where alerts were lost before the daemon could read them.",
 		label{"source", []string{source.Alerts, source.Journal}}, label{"reason", labelValues(source.GapReasons())})
 	m.verdicts = m.counter("verdicts_total", "Alerts by what they show. foreign: something that custom-vault did not do; echo: an event of custom-vault; lookup: a request of the daemon to Vault; peer: a request of another manager's daemon; suspect: a request with the daemon's token that the daemon may not have made; stranger: a request with another token that has the same policy.", label{"verdict", labelValues(screen.Verdicts())})

@@ -6,7 +6,6 @@ package metrics
 import (
 	"context"
 	"net/http"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -21,19 +20,13 @@ import (
 type Metrics struct {
 	registry   *prometheus.Registry
 	now        func() time.Time
-	arrivals   *arrivals
 	alertTimes *alertTimes
-	unread     notUnderstood
 
 	lines, refused, arrivalCounts, verdicts, rungs, reasons, decisions, held, events, gaps                             *prometheus.CounterVec
 	batches, faults, refusals, plans, lockouts, deliveries, pruned, reloads, sent, resent, outboxFailed, notifications *prometheus.CounterVec
 	commit                                                                                                             prometheus.Histogram
 	latency                                                                                                            *prometheus.HistogramVec
 	seen, dropped, ahead                                                                                               prometheus.Counter
-
-	mu      sync.Mutex
-	failing string
-	outage  socketOutage
 }
 
 // New makes metrics. now may be nil.
@@ -43,7 +36,6 @@ func New(version string, now func() time.Time) *Metrics {
 	}
 	m := &Metrics{registry: prometheus.NewRegistry(), now: now, alertTimes: newAlertTimes()}
 	m.declare()
-	m.arrivals = newArrivals(func(name string) { m.arrivalCounts.WithLabelValues(name).Inc() })
 	info := prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "custom_vault_build_info", Help: "Always 1. The label says which version runs.",
 	}, []string{"version"})
@@ -52,9 +44,9 @@ func New(version string, now func() time.Time) *Metrics {
 	return m
 }
 
-// RegisterStanding adds the gauges that come from the daemon's facts, which are asked for at each reading.
-func (m *Metrics) RegisterStanding(facts func(context.Context) health.Standing, faults func() []health.Fault) {
-	m.registry.MustRegister(&factsCollector{facts: facts, faults: faults})
+// RegisterGauges adds the gauges. snapshot and faults are called at each scrape.
+func (m *Metrics) RegisterGauges(snapshot func(context.Context) Snapshot, faults func() []health.Fault) {
+	m.registry.MustRegister(&factsCollector{facts: snapshot, faults: faults})
 }
 
 // Handler serves the metrics in Prometheus' formats.
@@ -62,15 +54,8 @@ func (m *Metrics) Handler() http.Handler {
 	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{MaxRequestsInFlight: 2, Timeout: 10 * time.Second})
 }
 
-// AddStanding fills in what the metrics alone know of the daemon's state.
-func (m *Metrics) AddStanding(f *health.Standing) {
-	f.Arrivals = m.arrivals.recent(f.At)
-	f.Unread = m.unread.recent(f.At)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	f.StoreFailing = m.failing
-	f.Away, f.AwaySince = m.outage.why, m.outage.since
-}
+// Arrived counts a line by the sources that delivered it: one of watch.ArrivalNames.
+func (m *Metrics) Arrived(ways string) { m.arrivalCounts.WithLabelValues(ways).Inc() }
 
 // Pruned counts rows of the store.
 func (m *Metrics) Pruned(table string, rows int) {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/catalog"
@@ -118,8 +117,7 @@ func TestAnAlertOnItsWayIsCounted(t *testing.T) {
 	m.Report(response.Carried{Receipt: response.Receipt{Reason: "sent"}})
 	m.Pruned("alerts", 300)
 	m.Reloaded(true)
-	c.at = start.Add(otherSourceWithin)
-	m.AddStanding(&health.Standing{At: c.at})
+	m.Arrived("both")
 
 	want := []string{
 		`batches_total{outcome="failed"} 1`, `batches_total{outcome="kept"} 1`, `commit_seconds_count 1`,
@@ -146,93 +144,15 @@ func TestAnAlertOnItsWayIsCounted(t *testing.T) {
 	}
 }
 
-func TestTheDaemonsStateIsKnown(t *testing.T) {
-	t.Parallel()
-	c := &clock{at: start}
-	m := New("v1", c.now)
-	m.Report(pipeline.CommitResult{Took: 0, Err: errors.New("disk full")})
-	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalFull}})
-	c.at = start.Add(time.Second)
-	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
-	f := health.Standing{At: c.at}
-	m.AddStanding(&f)
-	want := health.Standing{
-		At: c.at, StoreFailing: "disk full", Away: analysisd.RefusalDown, AwaySince: start,
-	}
-	if diff := cmp.Diff(want, f); diff != "" {
-		t.Error(diff)
-	}
-	m.Report(pipeline.CommitResult{Took: time.Millisecond, Err: nil})
-	m.Report(publish.Accepted{To: "other"})
-	if m.AddStanding(&f); f.Away == "" {
-		t.Error("another destination takes events, and analysisd counts as back")
-	}
-	m.Report(publish.Accepted{To: event.Analysisd})
-	m.AddStanding(&f)
-	if f.StoreFailing != "" || f.Away != "" {
-		t.Errorf("it is over: %+v", f)
-	}
-}
-
-// The publisher after a reload was never refused, so it reports only that an event has left.
-func TestAnEventThatLeavesEndsAnOutage(t *testing.T) {
-	t.Parallel()
-	m := New("v1", nil)
-	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
-	m.Report(publish.Sent{To: event.Analysisd})
-	var f health.Standing
-	if m.AddStanding(&f); f.Away != "" {
-		t.Errorf("analysisd is still %s", f.Away)
-	}
-}
-
-func TestLinesByOneWayOnly(t *testing.T) {
-	t.Parallel()
-	c := &clock{at: start}
-	m := New("v1", c.now)
-	for i := range 3 {
-		m.Report(pipeline.Arrived{Source: "alerts", Alert: alertOf(fmt.Sprint("alone", i), start), First: true})
-		m.Report(pipeline.Arrived{Source: "journal", Alert: alertOf(fmt.Sprint("both", i), start), First: true})
-		m.Report(pipeline.Arrived{Source: "alerts", Alert: alertOf(fmt.Sprint("both", i), start), First: false})
-	}
-	m.Report(pipeline.Arrived{Source: "journal", Alert: alertOf("too long for alerts.json", start), First: true})
-	m.Report(pipeline.Arrived{Source: "command", Alert: alertOf("by hand", start), First: true})
-	own := alertOf("echo", start)
-	own.Kind = alert.KindOwn
-	m.Report(pipeline.Arrived{Source: "alerts", Alert: own, First: true})
-
-	f := health.Standing{At: start.Add(otherSourceWithin - 1)}
-	if m.AddStanding(&f); f.Arrivals != (health.Arrivals{}) {
-		t.Errorf("the other way was not waited for: %+v", f.Arrivals)
-	}
-	f.At = start.Add(otherSourceWithin)
-	want := health.Arrivals{Both: 3, AlertsOnly: 3, JournalOnly: 1}
-	if m.AddStanding(&f); f.Arrivals != want {
-		t.Errorf("%+v, want %+v", f.Arrivals, want)
-	}
-	f.At = start.Add(50 * time.Minute)
-	if m.AddStanding(&f); f.Arrivals != want {
-		t.Errorf("50 minutes later: %+v", f.Arrivals)
-	}
-	f.At = start.Add(3 * time.Hour)
-	if m.AddStanding(&f); f.Arrivals != (health.Arrivals{}) {
-		t.Errorf("hours later: %+v", f.Arrivals)
-	}
-}
-
 func TestMemoryIsBounded(t *testing.T) {
 	t.Parallel()
 	m := New("v1", func() time.Time { return start })
-	for i := range 3 * maxOpenLines {
+	for i := range 3 * maxAlertTimes {
 		name := fmt.Sprint(i)
-		m.Report(pipeline.Arrived{Source: "alerts", Alert: alertOf(name, start), First: true})
 		m.Report(pipeline.Published{Kind: event.KindEnriched, ID: name, AlertTime: start})
 		if i%3 == 0 {
 			m.Report(pipeline.Seen{ID: name, At: start})
 		}
-	}
-	if n := len(m.arrivals.open); n > maxOpenLines || n != len(m.arrivals.order) {
-		t.Errorf("%d open lines, in an order of %d", n, len(m.arrivals.order))
 	}
 	if n := len(m.alertTimes.byID); n > maxAlertTimes || len(m.alertTimes.order) > maxAlertTimes {
 		t.Errorf("the times of %d alerts", n)
@@ -242,14 +162,14 @@ func TestMemoryIsBounded(t *testing.T) {
 func TestFactsAreGauges(t *testing.T) {
 	t.Parallel()
 	m := New("v1", nil)
-	m.RegisterStanding(func(context.Context) health.Standing {
-		return health.Standing{
-			At: start, Suspects: 4, Sources: []health.Source{{Name: "alerts", Unread: 100}, {Name: "journal"}},
-			Store: store.Backlog{Events: map[event.Destination]store.Events{event.Analysisd: {Pending: 3, OldestPending: start.Add(-time.Minute)}}, Waiting: 1, OldestWaiting: start.Add(-2 * time.Second), Bytes: 4096},
-			Clusters: []health.Cluster{{
-				Name: "prod", Nodes: 3, Own: conn.State{Valid: true, Tried: true, Expires: start.Add(time.Hour)},
+	m.RegisterGauges(func(context.Context) Snapshot {
+		return Snapshot{
+			At: start, Suspects: 4, Sources: []Source{{Name: "alerts", Unread: 100}, {Name: "journal"}},
+			Store: store.Backlog{Events: map[event.Destination]event.Queue{event.Analysisd: {Pending: 3, OldestPending: start.Add(-time.Minute)}}, Waiting: 1, OldestWaiting: start.Add(-2 * time.Second), Bytes: 4096},
+			Clusters: []Cluster{{Status: conn.Status{
+				Name: "prod", Nodes: 3, Token: conn.State{Valid: true, Tried: true, Expires: start.Add(time.Hour)},
 				Stats: vaultcluster.Stats{Calls: map[string]int64{"auth/token/lookup-accessor": 7, "auth/approle/login": 1}, Open: 1},
-			}},
+			}}},
 		}
 	}, func() []health.Fault { return []health.Fault{{Code: catalog.Halted, Severity: catalog.Warning}} })
 	got := scrape(t, m)
@@ -267,33 +187,4 @@ func TestFactsAreGauges(t *testing.T) {
 			t.Errorf("%s is %q, want %s", series, got[series], want)
 		}
 	}
-}
-
-func TestLinesThatAreNotUnderstoodAreCountedForADay(t *testing.T) {
-	t.Parallel()
-	clock := &clock{at: start}
-	m := New("", clock.now)
-	tell := func(kind alert.Kind, trust config.Trust) {
-		m.Report(&pipeline.Decided{Observed: pipeline.Observed{Identified: pipeline.Identified{Accepted: pipeline.Accepted{
-			Alert: &alert.Alert{Kind: kind}, Origin: config.Origin{Cluster: "prod", Trust: trust},
-		}}}})
-	}
-	lines := func(want int) {
-		t.Helper()
-		facts := health.Standing{At: clock.at}
-		if m.AddStanding(&facts); facts.Unread["prod"] != want {
-			t.Errorf("%v, want %d", facts.Unread, want)
-		}
-	}
-	lines(0)
-	tell(alert.KindUnread, config.Declared)
-	tell(alert.KindUnread, config.Elsewhere)
-	tell(alert.KindAudit, config.Declared)
-	clock.at = start.Add(12 * time.Hour)
-	tell(alert.KindUnread, config.Declared)
-	lines(2)
-	clock.at = start.Add(25 * time.Hour)
-	lines(1)
-	clock.at = start.Add(37 * time.Hour)
-	lines(0)
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"custom-vault/internal/config"
-	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/wazuh/source"
@@ -27,9 +25,6 @@ func (m *Metrics) arrived(a pipeline.Arrived) {
 		outcome = "accepted"
 	}
 	m.counted(a.Source, outcome)
-	if a.Alert.Kind != alert.KindOwn { // which integratord may not be told to hand over
-		m.arrivals.arrived(a.Source, a.Alert.Key, m.now())
-	}
 }
 
 // decided counts an alert's identity and decision, and how long both took from the alert's own time.
@@ -42,9 +37,6 @@ func (m *Metrics) decided(d *pipeline.Decided) {
 	}
 	if d.Decision.Undone != "" {
 		m.held.WithLabelValues(escalation.NoResponder).Inc()
-	}
-	if d.Alert.Kind == alert.KindUnread && d.Trust == config.Declared {
-		m.unread.note(d.Cluster, m.now())
 	}
 	m.observeLatency("decided", d.Alert.Timestamp, d.Input.Now)
 }
@@ -61,14 +53,11 @@ func (m *Metrics) kept(k pipeline.CommitResult) {
 	if errors.Is(k.Err, context.Canceled) {
 		return // the daemon ends
 	}
-	outcome, failing := "kept", ""
+	outcome := "kept"
 	if k.Err != nil {
-		outcome, failing = "failed", k.Err.Error()
+		outcome = "failed"
 	} else {
 		m.commit.Observe(k.Took.Seconds())
 	}
 	m.batches.WithLabelValues(outcome).Inc()
-	m.mu.Lock()
-	m.failing = failing
-	m.mu.Unlock()
 }

@@ -2,19 +2,12 @@ package metrics
 
 import (
 	"errors"
-	"time"
 
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
 )
-
-// socketOutage is why analysisd takes nothing, and since when.
-type socketOutage struct {
-	why   analysisd.Refusal
-	since time.Time
-}
 
 func (m *Metrics) sentEvent(s publish.Sent) {
 	m.sent.WithLabelValues(string(s.To)).Inc()
@@ -55,19 +48,4 @@ func (m *Metrics) wasRefused(r publish.Refused) {
 		return // another destination
 	}
 	m.refusals.WithLabelValues(string(refused.Refusal)).Inc()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.outage.why == "" {
-		m.outage.since = m.now()
-	}
-	m.outage.why = refused.Refusal
-}
-
-func (m *Metrics) wasAccepted(a publish.Accepted) {
-	if a.To != event.Analysisd {
-		return
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.outage = socketOutage{}
 }

@@ -10,16 +10,18 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/notify"
+	"custom-vault/internal/vault/conn"
 )
 
 // complete are the metrics of a daemon that has one of everything.
 func complete() *Metrics {
 	m := New("", nil)
 	m.Notifies("pager")
-	m.RegisterStanding(func(context.Context) health.Standing {
-		return health.Standing{
-			At: time.Now(), Sources: []health.Source{{Name: "alerts"}}, Clusters: []health.Cluster{{Name: "prod"}},
-			Clocks: []health.Clock{{Cluster: "prod"}}, Receivers: []health.Receiver{{Name: "pager"}},
+	m.RegisterGauges(func(context.Context) Snapshot {
+		return Snapshot{
+			At: time.Now(), Sources: []Source{{Name: "alerts"}}, Clusters: []Cluster{{Status: conn.Status{Name: "prod"}}},
+			Clocks: map[string]time.Duration{"prod": 0}, Receivers: map[string]notify.State{"pager": {}},
 		}
 	}, func() []health.Fault { return nil })
 	return m

@@ -50,7 +50,6 @@ func (m *Metrics) reportPublisher(what any) {
 	switch what := what.(type) {
 	case publish.Sent:
 		m.sentEvent(what)
-		m.wasAccepted(publish.Accepted{To: what.To}) // after a reload the publisher does not know of the refusal
 	case publish.GivenUp:
 		m.gaveUp(what)
 	case publish.GaveUpOld:
@@ -59,8 +58,6 @@ func (m *Metrics) reportPublisher(what any) {
 		m.notifications.WithLabelValues(string(what.To), string(what.Outcome)).Inc()
 	case publish.Refused:
 		m.wasRefused(what)
-	case publish.Accepted:
-		m.wasAccepted(what)
 	case publish.OutboxFailed:
 		m.outboxFailed.WithLabelValues(string(what.To)).Inc()
 	}

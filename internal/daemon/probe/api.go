@@ -2,24 +2,19 @@ package probe
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
-	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/catalog"
-	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/platform/versions"
 	"custom-vault/internal/respond/activeresponse"
-	"custom-vault/internal/respond/halt"
-	"custom-vault/internal/respond/orderkey"
 	"custom-vault/internal/wazuhapi"
 )
 
@@ -54,45 +49,19 @@ func (i *Installation) api(ctx context.Context) (found []catalog.Finding, err er
 		return found, err
 	}
 	defer client.Close()
-	now := time.Now()
-	standing := health.Standing{At: now, Started: now, Responding: health.Responding{Seal: "armed"}} // or the API would not matter
+	var ready watch.Readiness
 	clock, err := client.Clock(ctx)
 	if err == nil {
 		found = i.judgeAPI(clock, time.Now())
-		standing.Responding.Unready, err = Agents(ctx, activeresponse.NewLookout(client, time.Now), i.Config.Clusters)
-		i.agentsSeen.Store(err == nil)
+		ready, err = watch.CheckAgents(ctx, activeresponse.NewLookout(client, time.Now), i.Config.Clusters)
+		i.agentsSeen.Store(ready.Checked)
 	}
-	if failed := new(wazuhapi.Error); errors.As(err, &failed) && failed.RefusesLogin() {
-		standing.Responding.NoLogin = firstLine(err)
-	} else if err != nil {
-		standing.Responding.NoAPI = firstLine(err)
+	if err != nil {
+		ready = watch.APIFailed(err, firstLine(err))
 	}
-	return append(found, health.Assess(standing)...), nil
-}
-
-// Agents finds the Vault nodes whose agents would not carry out an order.
-func Agents(ctx context.Context, lookout *activeresponse.Lookout, clusters []config.Cluster) (found []health.Unready, err error) {
-	nodes := make(map[wazuh.AgentID][]health.Unready)
-	var agents []wazuh.AgentID
-	for _, cluster := range clusters {
-		for _, node := range cluster.Nodes {
-			if node.Agent != "" && nodes[node.Agent] == nil {
-				agents = append(agents, node.Agent)
-			}
-			nodes[node.Agent] = append(nodes[node.Agent], health.Unready{Cluster: cluster.Name, Node: node.Name})
-		}
-	}
-	if len(agents) == 0 {
-		return nil, nil
-	}
-	unready, err := lookout.Check(ctx, agents)
-	for _, agent := range unready {
-		for _, node := range nodes[agent.Agent] {
-			node.Unready = agent
-			found = append(found, node)
-		}
-	}
-	return found, err
+	r := catalog.Report{Now: time.Now(), Found: found}
+	ready.Report(&r)
+	return r.Found, nil
 }
 
 // apiStartTime is how long after the last of the manager's daemons the API may begin to listen.
@@ -136,22 +105,10 @@ func (i *Installation) judgeAPI(clock, now time.Time) (found []catalog.Finding) 
 
 // responding looks at what could keep the daemon from sealing, as the daemon itself does.
 func (i *Installation) responding(context.Context) ([]catalog.Finding, error) {
-	now := time.Now()
-	standing := health.Standing{At: now, Started: now, Responding: health.Responding{Seal: string(i.Config.Decide.Seal), ArmedNode: i.Config.Decide.ArmedNode}}
-	for _, cluster := range i.Config.Clusters {
-		if len(cluster.Sources) == 0 {
-			standing.NoSources = append(standing.NoSources, cluster.Name)
-		}
-	}
-	if i.Config.Decide.ObserveOnly {
-		standing.Responding.Seal = "off"
-	}
+	r := catalog.Report{Now: time.Now()}
+	watch.ReportArming(&r, i.Config)
 	if len(i.Config.Wazuh.API.Addresses) > 0 {
-		standing.Responding.OrderKey = orderkey.Check(i.Config.Wazuh.API.OrderKeyFile)
+		watch.ReportOrderKey(&r, i.Config)
 	}
-	halted, err := halt.On(i.Config.HaltFiles()...)
-	if standing.Responding.Halted = halted; err != nil {
-		standing.Responding.HaltUnknown = err.Error()
-	}
-	return health.Assess(standing), nil
+	return r.Found, nil
 }

@@ -50,7 +50,9 @@ func (i *Installation) testChain(ctx context.Context, vaults []*vault, known []c
 		if trip.Request.Back() {
 			trips, places[at] = append(trips, Trip{name, trip.Request.Took.Milliseconds(), trip.Event.Took.Milliseconds()}), nil
 		}
-		for _, f := range append(health.AssessTrip(name, trip, places[at]), places[at]...) {
+		r := catalog.Report{Found: places[at]}
+		trip.Report(&r, name)
+		for _, f := range r.Found {
 			f.Looked, f.With = "the alarm chain", health.OfNode(vaults[at].session.Load().active)
 			found = append(found, f)
 		}

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,8 +32,8 @@ func (s *session) close() {
 }
 
 // token looks at the daemon's token: whether Vault takes it, what it may do, and what Vault says to it. It adds to
-// standing what the daemon would know. A login by AppRole makes a new token, so it is left to a daemon that runs.
-func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Cluster) ([]catalog.Finding, error) {
+// known what the daemon would know. A login by AppRole makes a new token, so it is left to a daemon that runs.
+func (v *vault) token(ctx context.Context, ca []byte, seen []nodeSeen, known *conn.Status) ([]catalog.Finding, error) {
 	cluster := v.cluster
 	if cluster.TokenFile == "" && v.statusErr == nil && !v.full {
 		return nil, nil
@@ -42,33 +41,37 @@ func (v *vault) token(ctx context.Context, seen []nodeSeen, standing *health.Clu
 	if found := v.storeAccess(); len(found) > 0 { // the daemon would report an intruder
 		return nil, errors.New("requests with the daemon's token cannot be written down in " + v.Config.Store.Dir)
 	}
-	memory, err := conn.LoadMemory(v.Config.Store.Dir, true, report.Nobody)
+	own, err := conn.OwnOfCommand(v.Config.Store.Dir, report.Nobody)
 	if err != nil {
 		return nil, err
 	}
-	s := &session{requests: conn.NewRequestWriter(v.Config.Store.Dir, report.Nobody)}
-	var clients []*vaultclient.Client
+	s, to := &session{requests: own.Requests}, connOf(cluster, ca)
+	var open []vaultclient.Config
 	var status vaultclient.SealStatus
-	for _, n := range seen {
+	for at, n := range seen {
 		if n.err != nil || n.status.Sealed {
 			continue
 		}
-		if clients = append(clients, n.client); n.leader.IsSelf || len(clients) == 1 {
+		if open = append(open, to.Nodes[at]); n.leader.IsSelf || len(open) == 1 {
 			s.active, status = n.Node, n.status
 		}
 	}
-	s.nodes = vaultcluster.New(vaultcluster.Options{Nodes: clients, Namespaces: v.namespaces(), Trace: s.requests.Of(cluster.Name)})
-	keeper := conn.New(conn.Options{Vault: s.nodes, Source: sourceOf(cluster), Cluster: cluster.Name, Memory: memory})
+	to.Nodes, to.HashedDevices = open, nil // auditDevices looks at the devices
+	c, err := conn.Open(to, own, conn.Options{})
+	if err != nil {
+		return nil, err
+	}
+	s.nodes = c.Nodes
 	var self vaultcluster.Fields
-	if err := keeper.Begin(ctx); err == nil && keeper.State().Valid {
+	if err := c.Token.Begin(ctx); err == nil && c.Token.State().Valid {
 		self, _ = s.nodes.Read(ctx, vaultcluster.LookupSelf)
 	}
-	if standing.Own = keeper.State(); self == nil { // the token's state says why, or the nodes do
+	if known.Token = c.Token.State(); self == nil { // the token's state says why, or the nodes do
 		if silent := s.nodes.Stats().Silent; len(silent) > 0 {
-			standing.Stats.Silent = append(standing.Stats.Silent, slices.Repeat(silent[:1], len(seen)-len(standing.Stats.Silent))...)
+			known.Stats.Silent = append(known.Stats.Silent, slices.Repeat(silent[:1], len(seen)-len(known.Stats.Silent))...)
 		}
 		s.close()
-		if slices.Contains(standing.Stats.Silent, vaultclient.Throttled) {
+		if slices.Contains(known.Stats.Silent, vaultclient.Throttled) {
 			return fault(catalog.VaultThrottles, cluster.Name, nil, "cluster %s answers the daemon's requests with status 429", cluster.Name), nil
 		}
 		return nil, nil
@@ -128,14 +131,6 @@ func allows(rights vaultcluster.Fields, path, capability string) bool {
 	return slices.Contains(rights.List(path), capability) || slices.Contains(rights.List(path), "root")
 }
 
-func sourceOf(cluster config.Cluster) conn.Source {
-	if cluster.TokenFile != "" {
-		return conn.Source{File: cluster.TokenFile}
-	}
-	role := cluster.AppRole
-	return conn.Source{AppRole: &conn.AppRole{Mount: cmp.Or(role.Mount, "approle"), RoleID: role.RoleID, SecretIDFile: role.SecretIDFile}}
-}
-
 // usual are the policies by which Wazuh's rules know the daemon's requests (vault_rules_own.xml).
 var usual = []string{"default", "wazuh-lookup", "wazuh-lookup-list"}
 
@@ -174,13 +169,10 @@ func rightsNeeded(cluster config.Cluster, openBao bool) []right {
 		{vaultcluster.LookupAccessor, "update"}, {vaultcluster.Capabilities, "update"}, {vaultcluster.LookupSelf, "read"}, {vaultcluster.RenewSelf, "update"},
 		{vaultcluster.EntityByID + "/x", "read"}, {vaultcluster.GroupByID + "/x", "read"},
 	}
-	for _, device := range cluster.AuditDevices {
-		if device.Hashed {
-			needed = append(needed, right{vaultcluster.AuditHash + "/" + strings.Trim(device.Name, "/"), "update"})
-		}
+	for _, device := range connOf(cluster, nil).HashedDevices {
+		needed = append(needed, right{vaultcluster.AuditHash + "/" + device, "update"})
 	}
-	for _, namespace := range cluster.Namespaces {
-		namespace = strings.Trim(namespace, "/") + "/"
+	for _, namespace := range cluster.NamespacePaths() {
 		needed = append(needed, right{namespace + vaultcluster.EntityByID + "/x", "read"})
 		if openBao { // which answers about a token only in its own namespace
 			needed = append(needed, right{namespace + vaultcluster.LookupAccessor, "update"}, right{namespace + vaultcluster.Capabilities, "update"})

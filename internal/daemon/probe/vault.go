@@ -11,21 +11,23 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/sealwatch"
 	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vaultlookup"
 )
 
 // vault looks at one cluster.
 type vault struct {
 	*Installation
 	cluster config.Cluster
-	full    bool                              // somebody has asked for the whole canary
-	openBao atomic.Bool                       // a node says that it is OpenBao
-	names   atomic.Pointer[health.Resolution] // nil until Vault was asked about the declared names
-	session atomic.Pointer[session]           // nil until Vault has accepted the daemon's token
+	full    bool                                   // somebody has asked for the whole canary
+	openBao atomic.Bool                            // a node says that it is OpenBao
+	names   atomic.Pointer[vaultlookup.Resolution] // nil until Vault was asked about the declared names
+	session atomic.Pointer[session]                // nil until Vault has accepted the daemon's token
 }
 
 func (v *vault) close() {
@@ -51,10 +53,10 @@ func (v *vault) probe(ctx context.Context) ([]catalog.Finding, error) {
 		}
 	}()
 	v.openBao.Store(slices.ContainsFunc(nodes, func(n nodeSeen) bool { return n.status.OpenBao }))
-	now := time.Now()
-	standing, found := standingOf(cluster, nodes, now), append(judgeNodes(cluster, nodes), v.judgeUnits(nodes)...)
+	r := catalog.Report{Now: time.Now()}
+	status, found := statusOf(cluster, nodes), append(judgeNodes(cluster, nodes), v.judgeUnits(nodes)...)
 	if cluster.HasToken() && slices.ContainsFunc(nodes, func(n nodeSeen) bool { return n.err == nil && !n.status.Sealed }) {
-		about, err := v.token(ctx, nodes, &standing.Clusters[0])
+		about, err := v.token(ctx, ca.PEM, nodes, &status)
 		if err != nil {
 			return found, err
 		}
@@ -63,7 +65,14 @@ func (v *vault) probe(ctx context.Context) ([]catalog.Finding, error) {
 			v.resolveNames(ctx, s)
 		}
 	}
-	return append(found, health.Assess(standing)...), nil
+	if len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n nodeSeen) bool { return n.err != nil || !n.status.Sealed }) {
+		sealwatch.ReportSealed(&r, cluster.Name)
+	} else {
+		status.Report(&r)
+	}
+	node, ahead := worstClock(nodes, r.Now)
+	sealwatch.ReportClock(&r, cluster.Name, node, ahead)
+	return append(found, r.Found...), nil
 }
 
 // nodeSeen is what a node says of itself, without a token.
@@ -79,12 +88,16 @@ type nodeSeen struct {
 // nodeTime bounds the questions to a node. Vault answers them from its memory.
 const nodeTime = 5 * time.Second
 
+func connOf(cluster config.Cluster, ca []byte) conn.Cluster {
+	return cluster.Conn(vaultclient.Config{CAPEM: ca, Timeout: nodeTime, DialTimeout: nodeTime, TLSTimeout: nodeTime})
+}
+
 func askNodes(ctx context.Context, cluster config.Cluster, ca []byte) ([]nodeSeen, error) {
 	nodes := make([]nodeSeen, len(cluster.Nodes))
 	var asking sync.WaitGroup
 	defer asking.Wait()
 	for at, node := range cluster.Nodes {
-		client, err := vaultclient.New(vaultclient.Config{Address: node.Address, CAPEM: ca, ServerName: node.ServerName, Timeout: nodeTime, DialTimeout: nodeTime, TLSTimeout: nodeTime})
+		client, err := vaultclient.New(connOf(cluster, ca).Nodes[at])
 		if err != nil {
 			return nil, err
 		}
@@ -101,26 +114,25 @@ func askNodes(ctx context.Context, cluster config.Cluster, ca []byte) ([]nodeSee
 	return nodes, nil
 }
 
-// standingOf is what the daemon would know of the cluster, so that the same faults have the same words.
-func standingOf(cluster config.Cluster, nodes []nodeSeen, now time.Time) health.Standing {
-	seen := health.Cluster{Name: cluster.Name, Nodes: len(nodes)}
-	clock := health.Clock{Cluster: cluster.Name}
-	sealed := len(nodes) > 0
+// statusOf is what the daemon would know of the cluster, so that the same faults have the same words.
+func statusOf(cluster config.Cluster, nodes []nodeSeen) conn.Status {
+	status := conn.Status{Name: cluster.Name, Nodes: len(nodes)}
 	for _, n := range nodes {
-		sealed = sealed && n.err == nil && n.status.Sealed
 		if n.err != nil {
-			seen.Stats.Silent = append(seen.Stats.Silent, vaultclient.Classify(n.err))
-			continue
-		}
-		if ahead := n.status.Clock.Sub(now); !n.status.Clock.IsZero() && ahead.Abs() > clock.Ahead.Abs() {
-			clock.Node, clock.Ahead = n.Name, ahead
+			status.Stats.Silent = append(status.Stats.Silent, vaultclient.Classify(n.err))
 		}
 	}
-	standing := health.Standing{At: now, Started: now, Clusters: []health.Cluster{seen}, Clocks: []health.Clock{clock}}
-	if sealed {
-		standing.Sealed = []string{cluster.Name}
+	return status
+}
+
+// worstClock is the node whose clock differs most from ours.
+func worstClock(nodes []nodeSeen, now time.Time) (node string, worst time.Duration) {
+	for _, n := range nodes {
+		if ahead := n.status.Clock.Sub(now); n.err == nil && !n.status.Clock.IsZero() && ahead.Abs() > worst.Abs() {
+			node, worst = n.Name, ahead
+		}
 	}
-	return standing
+	return node, worst
 }
 
 // judgeNodes judges each node, and then all of them together.

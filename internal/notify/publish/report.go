@@ -90,3 +90,22 @@ func (a Accepted) Entry() report.Entry {
 func (o OutboxFailed) Entry() report.Entry {
 	return report.Failure(fmt.Sprintf("publish: the store cannot give out events for %s; the daemon tries again", o.To), o.Err, nil)
 }
+
+// ProgressOf reports whether something that was reported shows a publisher at work, and which one.
+func ProgressOf(what any) (to event.Destination, alive bool) {
+	switch what := what.(type) {
+	case Heartbeat:
+		return what.To, true
+	case Sent:
+		return what.To, true
+	case GivenUp:
+		return what.To, true
+	case Refused:
+		return what.To, true
+	case Accepted:
+		return what.To, true
+	case OutboxFailed:
+		return what.To, true
+	}
+	return "", false
+}

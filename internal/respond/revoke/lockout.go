@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
@@ -132,11 +133,15 @@ func New(cfg Config) *Desk {
 	return &Desk{Config: cfg, checked: make(map[string]bool), overdue: report.NewTrouble(cfg.Report, cfg.Now, "response", "entities that were disabled for a time are enabled again")}
 }
 
-// OverdueKnown says whether Run has checked yet what Overdue tells.
-func (d *Desk) OverdueKnown() bool { return d.looked.Load() }
-
-// Overdue says why an entity stays disabled whose time is over; empty: none does.
-func (d *Desk) Overdue() string { return d.overdue.Reason() }
+// ReportFaults adds an entity that stays disabled although its time is over.
+func (d *Desk) ReportFaults(r *catalog.Report) {
+	if !d.looked.Load() {
+		r.Checking(catalog.Any, catalog.EntityOverdue)
+	}
+	if why := d.overdue.Reason(); why != "" {
+		r.Add(catalog.EntityOverdue, "", "%s", why)
+	}
+}
 
 // cluster finds the way to ask a cluster, and says why there is none now.
 func (d *Desk) cluster(name string) (Cluster, error) {

@@ -163,7 +163,7 @@ func testBacklogCountsWhatWaits(t *testing.T, open Open) {
 		t.Fatal(err)
 	}
 	want := store.Backlog{
-		Events: map[event.Destination]store.Events{
+		Events: map[event.Destination]event.Queue{
 			event.Analysisd: {Pending: 3, OldestPending: now, Sent: 1, OldestSent: now.Add(time.Second), Faults: 1, NewestFault: now.Add(time.Second)},
 			"other":         {Pending: 1, OldestPending: now.Add(time.Minute)},
 		},

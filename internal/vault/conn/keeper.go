@@ -1,4 +1,5 @@
-// Package conn is our own access to a Vault cluster. A Keeper gets the token from a file or by AppRole, renews it, and
+// Package conn is our own access to a Vault cluster: Open joins its clients, token and request log.
+// A Keeper gets the token from a file or by AppRole, renews it, and
 // knows how it shows in audit records. The RequestLog has each request before it is sent, and then the id of its
 // answer, so that the daemon can tell our requests from an intruder's, also after a crash. Each process writes segments
 // of its own. No token or secret id may reach a log, an error or a segment.
@@ -61,8 +62,8 @@ type Vault interface {
 	OnInvalidToken(callback func())
 }
 
-// Options say which token to keep. Vault and Source are required.
-type Options struct {
+// keeperOptions say which token to keep. Vault and Source are required.
+type keeperOptions struct {
 	Vault   Vault
 	Source  Source
 	Name    string   // how it is called; empty: the daemon's Vault token
@@ -104,8 +105,8 @@ type Keeper struct {
 	unhashed *report.Trouble // the hashes of our accessor are missing, which they may be while the token is well
 }
 
-// New makes a keeper. It asks nothing yet.
-func New(opts Options) *Keeper {
+// newKeeper makes a keeper. It asks nothing yet.
+func newKeeper(opts keeperOptions) *Keeper {
 	if opts.Now == nil {
 		opts.Now = time.Now
 	}

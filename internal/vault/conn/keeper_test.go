@@ -131,7 +131,7 @@ func keep(t *testing.T, vault Vault, source Source, devices ...string) (*Keeper,
 	t.Helper()
 	var mu sync.Mutex
 	var notes []report.Entry
-	k := New(Options{Vault: vault, Source: source, Devices: devices, Report: func(what any) {
+	k := newKeeper(keeperOptions{Vault: vault, Source: source, Devices: devices, Report: func(what any) {
 		mu.Lock()
 		defer mu.Unlock()
 		notes = append(notes, what.(report.Entry))
@@ -484,7 +484,7 @@ func TestARevokedTokenIsKnownAtOnceAndReplaced(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "token")
 	write(t, file, "hvs.revoked")
 	better := 0
-	k := New(Options{Vault: cluster, Source: Source{File: file}, OnToken: func() { better++ }})
+	k := newKeeper(keeperOptions{Vault: cluster, Source: Source{File: file}, OnToken: func() { better++ }})
 	ask := func() vaultclient.Failure {
 		_, failure := cluster.Write(context.Background(), vaultcluster.LookupAccessor, map[string]any{"accessor": "OwnAccessor0000000000000"})
 		return failure

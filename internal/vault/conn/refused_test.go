@@ -20,7 +20,7 @@ func process(t *testing.T, dir string, vault *memory, source Source, span time.D
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := New(Options{Vault: vault, Source: source, Cluster: "prod", Memory: own})
+	k := newKeeper(keeperOptions{Vault: vault, Source: source, Cluster: "prod", Memory: own})
 	ctx, end := context.WithTimeout(context.Background(), span)
 	defer end()
 	k.Run(ctx)

@@ -1,0 +1,120 @@
+package vaults
+
+import (
+	"context"
+	"path/filepath"
+	"sync"
+
+	"github.com/sirupsen/logrus"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/logs"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/vault/accessorindex"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vaultlookup"
+)
+
+// Cluster is one Vault cluster that we have a token for.
+type Cluster struct {
+	*vaultlookup.Resolver
+	*conn.Conn
+	Responder *Responder // nil: nobody can be revoked or disabled
+
+	cfg    config.Cluster
+	hashed bool                 // an audit device hashes accessors
+	index  *accessorindex.Index // nil: hashed accessors are not looked up
+	names  nameCache
+	retry  wait.Signal // given when a node is back, our token is valid again, or the index grew; nil: nobody waits for it
+}
+
+func open(cfg config.Config, cluster config.Cluster, ca []byte, own conn.Own, log logrus.FieldLogger) (_ *Cluster, err error) {
+	log = log.WithField("cluster", cluster.Name)
+	to := cluster.Conn(vaultclient.Config{CAPEM: ca, Timeout: cfg.Lookup.Timeout, MaxAnswer: vaultlookup.MaxAnswer})
+	v := &Cluster{cfg: cluster, hashed: len(to.HashedDevices) > 0, names: nameCache{changed: wait.NewSignal()}}
+	if v.Conn, err = conn.Open(to, own, conn.Options{Report: logAs("lookup", log), OnRecovery: v.recovered}); err != nil {
+		return nil, err
+	}
+	v.names.finder = vaultlookup.Finder{Vault: v.Nodes, Namespaces: to.Namespaces, Devices: to.HashedDevices}
+	options := vaultlookup.Options{
+		Vault: v.Nodes, Deadline: cfg.Lookup.Timeout, TTL: cfg.Lookup.Cache, Entries: cfg.Lookup.Entries, PerSecond: cfg.Lookup.PerSecond,
+		Places: vaultlookup.DefaultPlaces(cluster.SecretMounts...), Namespaces: to.Namespaces,
+		DevicesChanged: v.rehash, NamesChanged: v.names.changed.Give,
+	}
+	if cluster.HashIndex.Enabled {
+		v.index, err = accessorindex.New(accessorindex.Options{
+			Vault: v.Nodes, Devices: to.HashedDevices, PerSecond: float64(cluster.HashIndex.PerSecond), Namespaces: to.Namespaces,
+			File: filepath.Join(cfg.Store.Dir, "accessors-"+cluster.Name+".json"), Report: logAs("lookup", log), OnFound: func() { v.retry.Give() },
+		})
+		if err != nil {
+			return nil, err
+		}
+		options.Index = v.index
+	}
+	if file := cfg.ResponderToken(cluster); file != "" {
+		to := cluster.Conn(vaultclient.Config{CAPEM: ca, Timeout: cfg.Lookup.Timeout})
+		to.Source, v.Responder = conn.Source{File: file}, &Responder{file: file}
+		if v.Responder.Conn, err = conn.Open(to, own, conn.Options{Report: logAs("response", log), ResponderOf: v.Conn}); err != nil {
+			return nil, err
+		}
+	}
+	v.Resolver, err = vaultlookup.New(options)
+	return v, err
+}
+
+// logAs logs the entries of a part that does not know under which log code it works.
+func logAs(code string, log logrus.FieldLogger) report.Func {
+	return func(what any) {
+		if entry, ok := what.(report.Entry); ok {
+			entry.Text = code + ": " + entry.Text
+			logs.Write(log, entry)
+		}
+	}
+}
+
+func (v *Cluster) run(ctx context.Context, names declared.Declared) {
+	var running sync.WaitGroup
+	running.Go(func() { v.Conn.Run(ctx) })
+	running.Go(func() { v.names.run(ctx, names) })
+	if v.Responder != nil {
+		running.Go(func() { v.Responder.run(ctx) })
+	}
+	if v.index != nil {
+		running.Go(func() { v.index.Run(ctx) })
+	}
+	running.Wait()
+}
+
+func (v *Cluster) close() {
+	v.Resolver.Close()
+	v.Conn.Close()
+	if v.Responder != nil {
+		v.Responder.Close()
+	}
+}
+
+// recovered is called when Vault can be asked again.
+func (v *Cluster) recovered() {
+	v.retry.Give()
+	v.names.changed.Give()
+}
+
+// rehash is called when an audit device was enabled or disabled.
+func (v *Cluster) rehash() {
+	v.Token.Rehash()
+	v.names.changed.Give()
+	if v.index != nil {
+		v.index.Doubt()
+	}
+}
+
+// Indexed is how many hashes of accessors are known.
+func (v *Cluster) Indexed() int {
+	if v.index == nil {
+		return 0
+	}
+	return v.index.Size()
+}

@@ -1,0 +1,190 @@
+package vaults
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
+	"custom-vault/internal/vaultlookup"
+)
+
+// How often a cluster is asked about the declared names. A change of identities in the audit log makes it sooner, but
+// the pause grows with the list of aliases, which Vault has to send and to audit.
+const (
+	resolveEvery    = time.Hour
+	resolvePause    = 2 * time.Second
+	pauseForAlias   = 100 * time.Millisecond
+	pauseIfRefused  = time.Minute
+	resolveDeadline = time.Minute
+)
+
+// nameCache holds what one cluster last answered about the declared names. It is safe for concurrent use.
+type nameCache struct {
+	finder  vaultlookup.Finder
+	changed wait.Signal
+	last    atomic.Pointer[vaultlookup.Resolution]
+}
+
+func (c *nameCache) resolution() vaultlookup.Resolution {
+	if last := c.last.Load(); last != nil {
+		return *last
+	}
+	return vaultlookup.Resolution{}
+}
+
+// run keeps the cache fresh until ctx ends. While Vault does not answer, the last answers stay, and it backs off.
+func (c *nameCache) run(ctx context.Context, d declared.Declared) {
+	backoff := resolvePause
+	for refs := declared.Refs(d.Names(time.Now())); len(refs) > 0 && ctx.Err() == nil; refs = declared.Refs(d.Names(time.Now())) {
+		asking, cancel := context.WithTimeout(ctx, resolveDeadline)
+		found := c.finder.Find(asking, refs...)
+		cancel()
+		next := vaultlookup.Resolution{Directory: make(identity.Directory), NotPermitted: found.Failure == vaultclient.NotPermitted}
+		maps.Copy(next.Directory, c.resolution().Directory)
+		maps.Copy(next.Directory, found.Directory)
+		c.last.Store(&next)
+		pause, again := resolvePause+time.Duration(found.Aliases)*pauseForAlias, resolveEvery
+		switch {
+		case next.NotPermitted: // each try is a refusal in the audit log
+			pause = max(pause, pauseIfRefused)
+		case found.Failure != vaultclient.None:
+			again, backoff = backoff, min(2*backoff, resolveEvery)
+		default:
+			backoff = resolvePause
+		}
+		wait.For(ctx, min(pause, resolveEvery))
+		c.changed.Within(ctx, again)
+	}
+}
+
+// Directory is what a cluster has answered about the declared names; nil where it is not asked.
+func (s *Set) Directory(cluster string) identity.Directory {
+	if v, ok := s.Clusters[cluster]; ok {
+		return v.names.resolution().Directory
+	}
+	return nil
+}
+
+// maxShown bounds a typed name in a message, in bytes.
+const maxShown = 500
+
+func ambiguous(ref identity.Ref, matches []identity.Match) error {
+	return exit.With(exit.Usage, fmt.Errorf("%s fits %d identities: %s. Give one of these forms, or the id of the entity",
+		display.Word(string(ref), maxShown), len(matches), vaultlookup.Forms(matches)))
+}
+
+// Resolve turns a name that a person has typed into the id of one entity, where the cluster can be asked.
+func (s *Set) Resolve(ctx context.Context, cluster, typed string) (string, error) {
+	if v, ok := s.Clusters[cluster]; ok {
+		return v.keyOf(ctx, s.cfg, cluster, typed)
+	}
+	return typed, nil
+}
+
+// keyOf turns a name that a person has typed into the id of one entity. An accessor, its hash and the id of an entity
+// stay as they are. Who has used a role only the daemon's store knows; that also answers where Vault refuses to.
+func (v *Cluster) keyOf(ctx context.Context, cfg config.Config, cluster, typed string) (string, error) {
+	ref := identity.ParseRef(typed)
+	if ref.IsAccessor() || alert.Hashed(string(ref)) {
+		return string(ref), nil
+	}
+	found := v.names.finder.Find(ctx, ref)
+	matches, unanswered := found.Directory[ref], vaultcluster.ErrorOf(found.Failure)
+	if errors.Is(unanswered, vaultcluster.ErrUnreachable) {
+		return "", unanswered
+	}
+	if ref.IsEntityID() && len(matches) == 0 {
+		return string(ref), nil
+	}
+	if unanswered != nil || len(matches) == 1 && matches[0].Entity == "" {
+		seen, err := entitiesSeen(ctx, cfg.Store.Dir, cluster, ref, found.Directory)
+		if err != nil {
+			return "", errors.Join(unanswered, err)
+		}
+		if len(seen) > 0 {
+			matches = seen
+		}
+	}
+	if len(matches) == 0 && !strings.Contains(typed, "/") { // Vault has the last word on what an accessor is
+		if _, err := v.Lookup(ctx, typed); !errors.Is(err, vaultcluster.ErrGone) || mistypedAccessor.MatchString(typed) {
+			return typed, nil
+		}
+	}
+	switch name := display.Word(typed, maxShown); {
+	case len(matches) > 1:
+		return "", ambiguous(ref, matches)
+	case len(matches) == 1 && matches[0].Entity != "":
+		return matches[0].Entity, nil
+	case len(matches) == 1:
+		return "", fmt.Errorf("%w: %s is %s, and no entity is known to have logged in by it. Name a token by its accessor", vaultcluster.ErrUnknown, name, vaultlookup.Forms(matches))
+	case unanswered != nil:
+		return "", fmt.Errorf("find out who %s is: %w", name, unanswered)
+	default:
+		return "", fmt.Errorf("%w: %s is no login name, role or entity in Vault. If it is an accessor, the token is gone", vaultcluster.ErrUnknown, name)
+	}
+}
+
+// mistypedAccessor has lost or gained a few of its 24 characters.
+var mistypedAccessor = regexp.MustCompile(`^[0-9A-Za-z]{20,28}$`)
+
+// searchedAlerts is how many of the newest alerts with a name in them are searched for its owners.
+const searchedAlerts = 5000
+
+// entitiesSeen lists the entities of stored alerts that a reference fits.
+func entitiesSeen(ctx context.Context, dir, cluster string, ref identity.Ref, directory identity.Directory) (matches []identity.Match, err error) {
+	text := path.Base(string(ref))
+	if known := directory[ref]; len(known) == 1 && len(known[0].Keys) > 0 {
+		text = path.Base(string(known[0].Keys[0]))
+	}
+	err = sqlite.EachIdentity(ctx, dir, cluster, text, searchedAlerts, func(stored string, _ time.Time) (enough bool) {
+		var who identity.Identity
+		if json.Unmarshal([]byte(stored), &who) != nil || who.Entity == nil || who.Entity.Gone || !directory.Fits(ref, who) {
+			return false
+		}
+		if !slices.ContainsFunc(matches, func(m identity.Match) bool { return m.Entity == who.Entity.ID }) {
+			matches = append(matches, identity.Match{Form: who.Name(), Entity: who.Entity.ID})
+		}
+		return false
+	})
+	return matches, err
+}
+
+// SilenceSubject refuses a name that fits several identities in a cluster. It returns the form that alerts will fit.
+func (s *Set) SilenceSubject(ctx context.Context, cluster, typed string) (string, error) {
+	ref := identity.ParseRef(typed)
+	if ref != identity.Ref(typed) && ref.IsID() || typed == "" {
+		return typed, nil // the subject of an incident
+	}
+	ctx, cancel := context.WithTimeout(ctx, 8*time.Second)
+	defer cancel()
+	for name, v := range s.Clusters {
+		if cluster != "" && cluster != name {
+			continue
+		}
+		switch matches := v.names.finder.Find(ctx, ref).Directory[ref]; {
+		case len(matches) > 1:
+			return "", ambiguous(ref, matches)
+		case len(matches) == 1 && len(matches[0].Keys) > 0 && (ref.IsEntityID() || matches[0].Role && matches[0].Entity == ""):
+			return string(matches[0].Keys[0]), nil // an alias in the form of an id, or an AWS role
+		}
+	}
+	return string(ref), nil
+}
