@@ -1,11 +1,9 @@
 package main
 
 import (
-	"compress/gzip"
 	"context"
 	"encoding/pem"
 	"errors"
-	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -58,6 +56,7 @@ func setUp(env *testscript.Env) error {
 	if block, _ := pem.Decode(fake.CAPEM); block == nil {
 		return errors.New("the CA is no PEM")
 	}
+	env.Setenv("GORACE", "atexit_sleep_ms=0") // or each command sleeps a second under the race detector
 	env.Values["queue"] = new(queue)
 	configs, err := filepath.Glob(filepath.Join(env.WorkDir, "*.yml"))
 	for _, config := range configs {
@@ -76,16 +75,7 @@ func setUp(env *testscript.Env) error {
 
 // recordedAlert is rule 100617's alert about bob's tenth read, as a real manager wrote it.
 func recordedAlert() (string, error) {
-	file, err := os.Open("../../internal/pipeline/testdata/bob-story.alerts.jsonl.gz")
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	unzip, err := gzip.NewReader(file)
-	if err != nil {
-		return "", err
-	}
-	text, err := io.ReadAll(unzip)
+	text, err := keptstory.Read("../../internal/pipeline/testdata/bob-story.alerts.jsonl.gz")
 	for line := range strings.Lines(string(text)) {
 		if strings.Contains(line, `"id":"100617"`) {
 			return strings.TrimSuffix(line, "\n"), nil

@@ -21,7 +21,8 @@ import (
 
 // Options are those of every command.
 type Options struct {
-	Config string // path of the configuration file
+	Config  string // path of the configuration file
+	Version string // of the program
 }
 
 // Load reads the configuration.

@@ -1,0 +1,56 @@
+// Package commands has the commands of enrich with their flags and their help. A command parses what was typed, calls
+// the daemon's API, the service or a package, and hands the result to view. It must never decide anything itself.
+package commands
+
+import (
+	"context"
+	"embed"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"custom-vault/internal/cli"
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/api"
+)
+
+// Run runs the command that the arguments name, and returns its exit code.
+func Run(ctx context.Context, version string, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	return cli.Run(ctx, NewRoot(version), args, stdin, stdout, stderr)
+}
+
+// NewRoot returns the tree of all commands.
+func NewRoot(version string) *cobra.Command {
+	opts := &cli.Options{Version: version}
+	root := &cobra.Command{
+		Use:           "enrich",
+		Short:         "enrich belongs to custom-vault, the Wazuh integration for HashiCorp Vault. It says who is behind an alert, and can seal Vault.",
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		Args:          cobra.NoArgs,
+		RunE:          cli.Help, // so that cobra looks at Args, and an unknown command is an error
+	}
+	root.CompletionOptions.HiddenDefaultCmd = true
+	root.PersistentFlags().StringVarP(&opts.Config, "config", "c", config.DefaultPath, "configuration file")
+	cli.Section(root, "Find out what happened", newIncident(opts), newShow(opts), newLookup(opts), newExplain(opts), newTail(opts), newTexts())
+	cli.Section(root, "Respond", newSeal(opts), newRevoke(opts), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
+		newAnswer(opts, "approve", "Approve a response that waits for people", true),
+		newAnswer(opts, "deny", "Refuse a response that waits for people", false),
+		newHalting(opts, "halt", "Stop all responses until enrich resume", (*api.Client).Halt),
+		newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume))
+	cli.Section(root, "Try before you arm", newRules(), newReplay(opts), newAlert(opts), newDrill(opts))
+	cli.Section(root, "Prove what was done", newLedger(opts), newVerify(opts), newReport(opts))
+	cli.Section(root, "Install and run", newSetup(opts), newCheck(opts), newStatus(opts), newServe(opts), newConfig(opts),
+		newRuleset(opts), newKeys(opts), newNotify(opts), newSupport(opts))
+	root.AddCommand(newVersion(version), newManual(version))
+	root.Version = versionText(version)
+	root.SetVersionTemplate("{{.Version}}\n")
+	cli.Suggest(root)
+	cli.Describe(root, helpTexts)
+	return root
+}
+
+// helpTexts are the long helps: help/rules-test.txt is that of enrich rules test.
+//
+//go:embed help
+var helpTexts embed.FS

@@ -1,0 +1,142 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"custom-vault/internal/cli"
+	"custom-vault/internal/cli/view"
+	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/vaultlookup"
+)
+
+func newSeal(opts *cli.Options) *cobra.Command {
+	order := response.Command{Action: escalation.Seal}
+	var yes, dryRun bool
+	var command *cobra.Command
+	command = cli.Asking(opts, "seal", "Seal a Vault cluster now, and prove it", cobra.NoArgs, func(ctx context.Context, running *api.Client, _ []string) (said view.Result, err error) {
+		err = orStandIn(command, opts, running, func(daemon *api.Client) (err error) {
+			if dryRun {
+				said, err = cli.CheckOrder(ctx, daemon, order)
+				return err
+			}
+			said, err = cli.CarryOut(ctx, command, daemon, order, func(view.Preview) string {
+				if yes {
+					return ""
+				}
+				return "No application gets a secret from this cluster until key holders unseal it. Seal it? [y/N] "
+			})
+			return err
+		})
+		return said, err
+	})
+	command.Flags().StringVar(&order.Why, "reason", "", "`reason`, which the events and the ledger show")
+	command.Flags().StringVar(&order.Cluster, "cluster", "", "`name` of the cluster, where the configuration has several")
+	command.Flags().BoolVar(&yes, "yes", false, "do not ask whether to seal")
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "only show which nodes would be sealed, what holds the seal back, and whether all is there that it needs")
+	_ = command.MarkFlagRequired("reason") // there is such a flag
+	return command
+}
+
+// orStandIn asks the daemon, and where it does not run, does in this process what it would do.
+func orStandIn(command *cobra.Command, opts *cli.Options, running *api.Client, ask func(*api.Client) error) error {
+	err := ask(running)
+	if !errors.Is(err, api.ErrNotRunning) {
+		return err
+	}
+	who, failed := unixhttp.Self() // before this process gives up root's rights
+	if failed != nil {
+		return errors.Join(err, failed)
+	}
+	if _, failed := opts.LoadAsDaemon(); failed != nil {
+		return failed
+	}
+	fmt.Fprintln(command.ErrOrStderr(), "enrich: the daemon does not run, so this command does it alone")
+	return daemon.StandIn(command.Context(), daemonOptions(opts, io.Discard), who, ask)
+}
+
+func newDrill(opts *cli.Options) *cobra.Command {
+	order := response.Command{Action: escalation.Drill}
+	var yes bool
+	var command *cobra.Command
+	command = cli.Asking(opts, "drill", "Try all of a seal but the seal itself", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
+		return cli.CarryOut(ctx, command, daemon, order, func(preview view.Preview) string {
+			if yes || !preview.Drilled.IsZero() {
+				return ""
+			}
+			return "No drill has succeeded with these agents yet. An older package does not answer. If you have changed\n" +
+				"wazuh.api.drill_command, a vault-seal from before December 2026 takes a drill for an order to SEAL.\n" +
+				"Has each of them the present one? [y/N] "
+		})
+	})
+	command.Flags().StringVar(&order.Why, "reason", "to see whether a seal would work", "`reason`, which the events and the ledger show")
+	command.Flags().StringVar(&order.Cluster, "cluster", "", "`name` of the cluster, where the configuration has several")
+	command.Flags().BoolVar(&yes, "yes", false, "do not ask anything")
+	return command
+}
+
+func newRevoke(opts *cli.Options) *cobra.Command {
+	var asked service.Revoking
+	var lasts time.Duration
+	var dryRun bool
+	var command *cobra.Command
+	command = cli.Asking(opts, "revoke ACCESSOR|NAME", "Revoke a token, or disable an entity, and see Vault confirm it", cobra.ExactArgs(1),
+		func(ctx context.Context, daemon *api.Client, args []string) (_ view.Result, err error) {
+			if asked.Whom, err = vaultlookup.ReadKey(args[0], command.InOrStdin()); err != nil {
+				return nil, cli.Usage(err)
+			}
+			if lasts < 0 || lasts%time.Second != 0 {
+				return nil, cli.Usage(errors.New("--for takes whole seconds, minutes or hours, such as 4h"))
+			}
+			asked.ForS = int64(lasts.Seconds())
+			if dryRun {
+				found, err := api.Revocable.Call(ctx, daemon, asked)
+				return view.Said(found), err
+			}
+			ordered, err := api.Revoke.Call(ctx, daemon, asked)
+			if err == nil {
+				ordered, err = daemon.Await(ctx, ordered, cli.Progress(command))
+			}
+			return view.Ordered{Standing: ordered}, err
+		})
+	command.Flags().StringVar(&asked.Why, "reason", "", "`reason`, which events and the ledger show")
+	command.Flags().StringVar(&asked.Cluster, "cluster", "", "`name` of the cluster; needed where several are configured")
+	command.Flags().DurationVar(&lasts, "for", 0, "how long an entity is disabled, such as 4h; by default until enrich undo")
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would be done, and whether something stands against it")
+	_ = command.MarkFlagRequired("reason") // there is such a flag
+	return command
+}
+
+func newUndo(opts *cli.Options) *cobra.Command {
+	return cli.Asking(opts, "undo INCIDENT|NAME", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+		found, err := api.Undo.Call(ctx, daemon, service.Undoing{Of: args[0]})
+		return view.Said(found), err
+	})
+}
+
+func newRelease(opts *cli.Options) *cobra.Command {
+	return cli.Asking(opts, "release INCIDENT|PLAN", "Before you unseal: end the watch, and list what to replace", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+		found, err := api.Release.Call(ctx, daemon, args[0])
+		return view.Checklist(found), err
+	})
+}
+
+func newIncidentRotate(opts *cli.Options) *cobra.Command {
+	var why string
+	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what is left to revoke or replace, and tick it off", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+		found, err := api.Rotate.Call(ctx, daemon, service.Ticks{ID: args[0], Items: args[1:], Why: why})
+		return view.Checklist(found), err
+	})
+	command.Flags().StringVar(&why, "why", "", "`text` that says what you have done about the items")
+	return command
+}

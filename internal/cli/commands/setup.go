@@ -1,0 +1,56 @@
+package commands
+
+import (
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"custom-vault/internal/cli"
+	"custom-vault/internal/cli/setup"
+)
+
+func newSetup(opts *cli.Options) *cobra.Command {
+	s := setup.Setup{Answers: setup.Default()}
+	var answers string
+	var undo bool
+	command := &cobra.Command{Use: "setup", Short: "Prepare this Wazuh manager for custom-vault, or undo that", Args: cobra.NoArgs}
+	flags := command.Flags()
+	flags.StringVar(&s.Home, "home", s.Home, "`folder` of the Wazuh manager")
+	flags.BoolVar(&s.Yes, "yes", false, "carry out the plan, and ask nothing")
+	flags.BoolVar(&s.Diff, "diff", false, "show each changed line and each request in the plan")
+	flags.BoolVar(&s.Restart, "restart", false, "restart the manager and start the daemon at the end")
+	flags.StringArrayVar(&s.Nodes, "node", nil, "`address` of a Vault node, or AGENT=ADDRESS; may be repeated; otherwise VAULT_ADDR")
+	flags.StringVar(&s.VaultCA, "vault-ca", "", "PEM `file` with the CA of the Vault nodes; otherwise VAULT_CACERT")
+	flags.StringVar(&s.VaultToken, "vault-token-file", "", "`file` with an administrator's token of Vault, - for stdin; otherwise VAULT_TOKEN of the environment")
+	flags.StringVar(&s.Cluster, "cluster", s.Cluster, "`name` for the Vault cluster")
+	flags.StringVar(&s.AuditLog, "audit-log", s.AuditLog, "`file` on the Vault nodes, to which the audit device writes")
+	flags.StringVar(&s.Group, "group", s.Group, "`group` whose agent.conf names Vault's logs; otherwise a group of each node's agent")
+	flags.StringArrayVar(&s.ServerLogs, "server-log", s.ServerLogs, "`file` with Vault's server log, or journald; may be repeated")
+	flags.StringVar(&s.VaultUnit, "vault-unit", "", "systemd `unit` that vault-seal may restart if Vault refuses to seal")
+	flags.BoolVar(&s.AppRole, "approle", false, "let the daemon log in by AppRole, not with a token")
+	flags.StringVar(&s.APIAddress, "api-address", "", "`address` of the Wazuh API, if it does not listen on localhost")
+	flags.StringVar(&s.APICA, "api-ca", "", "PEM `file` with its certificate or CA, if it runs on another manager")
+	flags.StringVar(&s.APIUser, "api-user", s.APIUser, "`name` of an administrator of the Wazuh API, who makes the daemon's user there")
+	flags.StringVar(&s.APIPassword, "api-password-file", "", "`file` with that administrator's password")
+	flags.StringVar(&answers, "answers", "", "YAML `file` with values for these flags; a flag that is given counts more")
+	flags.StringVar(&s.Backups, "backups", setup.DefaultBackups, "`folder` for copies of how everything was before")
+	flags.StringVar(&s.Print, "print", "", "`folder` for the new files of each host; change nothing here, nor in Vault, nor at the Wazuh API")
+	flags.BoolVar(&undo, "undo", false, "put everything back as it was before the first enrich setup")
+	command.RunE = func(cmd *cobra.Command, _ []string) error {
+		if answers != "" {
+			if err := s.Read(answers, flags.Changed); err != nil {
+				return cli.Usage(err)
+			}
+		}
+		for _, path := range []*string{&s.Home, &opts.Config} {
+			whole, err := filepath.Abs(*path)
+			if err != nil {
+				return cli.Failed(err)
+			}
+			*path = whole
+		}
+		s.Config, s.In, s.Out = opts.Config, cmd.InOrStdin(), cmd.OutOrStdout()
+		return cli.Coded(s.Run(cmd.Context(), undo, cmd.ErrOrStderr()))
+	}
+	return command
+}
