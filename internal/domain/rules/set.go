@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/smallfile"
@@ -43,14 +44,21 @@ func ReadFile(path string) ([]byte, error) {
 }
 
 // Load reads the sets and files that are named. A rule of a later one takes the place of one of the same name, or puts
-// it out. The error tells all mistakes.
+// it out. The error tells all mistakes. Callers may share the set, and must not change it.
 func Load(read Reader, names ...string) (*Set, error) {
+	if slices.Equal(names, []string{Default}) {
+		return defaultSet()
+	}
 	set, err := load(read, names)
 	if err != nil {
 		return nil, fmt.Errorf("the rules are wrong:\n%w", err)
 	}
 	return set, nil
 }
+
+// defaultSet is compiled once for each process. It is embedded, so no reload changes it, and compiling it is most of
+// what a start or a reload costs.
+var defaultSet = sync.OnceValues(func() (*Set, error) { return load(nil, []string{Default}) })
 
 func load(read Reader, names []string) (*Set, error) {
 	set := new(Set)
