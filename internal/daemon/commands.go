@@ -7,15 +7,16 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/wazuh/source"
 )
 
 // DryRun takes a line through a pipeline whose store discards, so that no daemon acts on it.
 func DryRun(ctx context.Context, cfg config.Config, line []byte, log logrus.FieldLogger) (result pipeline.Result, err error) {
-	cas, wrong := readAuthorities(cfg, func(what string) { log.Warn(what) })
+	cas, wrong := preflight.ReadAuthorities(cfg, func(what string) { log.Warn(what) })
 	if len(wrong) > 0 {
-		return result, &ConfigError{joined(wrong)}
+		return result, &ConfigError{preflight.Join(wrong)}
 	}
 	s, err := newDryRunState(cfg, log)
 	if err != nil {

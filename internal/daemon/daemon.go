@@ -16,7 +16,9 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/listen"
 	"custom-vault/internal/daemon/logs"
+	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
@@ -66,7 +68,7 @@ type Daemon struct {
 	options      Options
 	log          *logrus.Logger
 	closeLog     func() error
-	endpoints    *endpoints
+	endpoints    *listen.Set
 	auth         api.UnixAuth
 	first        *instance       // that Run begins with; nil once it has begun
 	reloads      chan chan error // each takes the answer
@@ -84,15 +86,18 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	}
 	d := &Daemon{options: o, reloads: make(chan chan error), ended: make(chan struct{})}
 	d.log, d.closeLog = logs.New(cfg, o.Stderr)
-	cas, err := readFiles(cfg, d.warn)
-	if err := errors.Join(err, checkHome(cfg)); err != nil {
+	cas, err := preflight.ReadFiles(cfg, d.warn)
+	if err != nil {
 		return nil, errors.Join(&ConfigError{err}, d.closeLog())
 	}
 	if d.sharedState, err = openSharedState(ctx, cfg, o.Since, d.log); err != nil {
 		return nil, errors.Join(err, d.closeLog())
 	}
 	d.seams, d.monitor = o.Seams, newMonitor(o, health.NewMonitor(ctx, d.store, d.log))
-	d.endpoints = newEndpoints(cfg, d)
+	d.endpoints = listen.New(cfg, listen.Handlers{
+		Control: api.Handler(d.service, d.auth.Authenticate), Known: d.auth.Knows,
+		Metrics: d.monitor.Handler(), OnError: d.monitor.setEndpointError,
+	}, d.log)
 	if d.first, err = newInstance(d.sharedState, cfg, cas, d.log); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
@@ -121,7 +126,7 @@ func (d *Daemon) Run(ctx context.Context) error {
 	}
 	watched.Wait()
 	d.monitor.faults.Flush(ctx)
-	d.endpoints.close()
+	d.endpoints.Close()
 	return err
 }
 
@@ -162,7 +167,7 @@ func (d *Daemon) Close() error {
 func (d *Daemon) run(ctx context.Context, inst *instance) (err error) {
 	d.log.WithFields(d.about(inst.cfg)).Info("serve: started")
 	d.auth.SetGrants(inst.people)
-	err = d.endpoints.open(ctx, inst.cfg) // before ready is said: who was told so may ask
+	err = d.endpoints.Open(ctx, inst.cfg) // before ready is said: who was told so may ask
 	for inst != nil && err == nil {
 		inst, err = d.runInstance(ctx, inst)
 	}
@@ -260,14 +265,14 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	}
 	running.Go(func() error { return inst.responder.Run(ctx) })
 	running.Go(func() error { return inst.approvals.Run(ctx) })
-	running.Go(func() error { return inst.lockouts.Run(ctx) })
+	running.Go(func() error { return inst.revoker.Run(ctx) })
 	running.Go(func() error { inst.seals.Run(ctx); return nil })
 	running.Go(func() error { inst.hosts.Run(ctx, inst.api, inst.cfg); return nil })
 	running.Go(func() error { inst.keepLosses(ctx); return nil })
-	running.Go(func() error { inst.runDrills(ctx); return nil })
-	running.Go(func() error { limitMemory(ctx); return nil })
+	running.Go(func() error { inst.drills.Run(ctx); return nil })
+	running.Go(func() error { process.LimitMemory(ctx); return nil })
 	running.Go(func() error { return inst.runPruning(ctx) })
-	running.Go(func() error { return inst.runLedger(ctx) })
+	running.Go(func() error { inst.recorder.Run(ctx, inst.cfg, inst.ruleHash, inst.wakePublishers); return nil })
 	running.Go(func() error { return inst.runStoreMark(ctx) })
 	for _, c := range inst.canaries {
 		running.Go(func() error { c.Run(ctx); return nil })

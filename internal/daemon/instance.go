@@ -3,15 +3,15 @@ package daemon
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/drill"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/daemon/probe"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/daemon/vaults"
@@ -24,7 +24,6 @@ import (
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/secret"
-	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/halt"
 	"custom-vault/internal/respond/response"
@@ -39,7 +38,7 @@ import (
 type instance struct {
 	*sharedState
 	cfg        config.Config
-	cas        authorities
+	cas        preflight.Authorities
 	log        logrus.FieldLogger
 	vaults     *vaults.Set
 	pipeline   *pipeline.Pipeline
@@ -52,26 +51,22 @@ type instance struct {
 	api        *wazuhapi.Client // nil: none is configured
 	people     access.Table     // who may do what
 	approvals  *approval.Desk
+	drills     *drill.Drills
 	service    *service.Service
 	receivers  []*notify.Destination
-	lockouts   *revoke.Desk
+	revoker    *revoke.Desk
 	closers    []func() error
 	inspection probe.Inspection
 	agents     *watch.Agents
-	lastReads  lastReads
 	canaries   watch.Canaries
 
-	ruleHash  string
-	ruleList  []escalation.Rule
-	heads     wait.Signal // that the worker of the ledger is to look
-	headDue   atomic.Bool // the ledger's head is to go out at once
-	halted    bool        // as the ledger has it
-	haltKnown bool
+	ruleHash string
+	ruleList []escalation.Rule
 }
 
 // newInstance puts the parts together on what lasts. It starts nothing.
-func newInstance(s *sharedState, cfg config.Config, cas authorities, log logrus.FieldLogger) (*instance, error) {
-	inst := &instance{sharedState: s, cfg: cfg, cas: cas, log: log, heads: wait.NewSignal(), publishers: make(map[event.Destination]*publish.Publisher)}
+func newInstance(s *sharedState, cfg config.Config, cas preflight.Authorities, log logrus.FieldLogger) (*instance, error) {
+	inst := &instance{sharedState: s, cfg: cfg, cas: cas, log: log, publishers: make(map[event.Destination]*publish.Publisher)}
 	if err := inst.assemble(); err != nil {
 		return nil, errors.Join(err, inst.close())
 	}
@@ -81,14 +76,14 @@ func newInstance(s *sharedState, cfg config.Config, cas authorities, log logrus.
 func (inst *instance) assemble() (err error) {
 	var unknown []config.Problem
 	if inst.people, unknown = inst.cfg.Permissions(); len(unknown) > 0 {
-		return &ConfigError{joined(unknown)}
+		return &ConfigError{preflight.Join(unknown)}
 	}
-	set, err := rulesOf(&inst.cfg)
+	set, err := preflight.LoadRules(&inst.cfg)
 	if err != nil {
 		return &ConfigError{err}
 	}
 	inst.ruleHash, inst.ruleList = set.Hash(), set.RuleSet.Rules()
-	if inst.vaults, err = vaults.New(inst.cfg, inst.cas.vaults, inst.own, inst.log); err != nil {
+	if inst.vaults, err = vaults.New(inst.cfg, inst.cas.Vaults, inst.own, inst.log); err != nil {
 		return &ConfigError{err}
 	}
 	inst.currentVaults.CompareAndSwap(nil, inst.vaults)
@@ -98,7 +93,7 @@ func (inst *instance) assemble() (err error) {
 		Meaning: inst.rules.Meaning, Tuned: inst.rules.Tuned, Directory: inst.vaults.Directory, Unhide: inst.vaults.Unhide,
 		Store: inst.pipelineStore(), Resolver: inst.vaults, Screen: inst.screen, Rules: set.RuleSet, Report: inst.report,
 		RetryLookups: inst.vaults.Retry, Memory: inst.memory,
-		Unable: inst.vaults.Unable, Revocations: inst.revocations.all, HostAt: inst.hosts.At,
+		Unable: inst.vaults.Unable, Revocations: inst.revocations.All, HostAt: inst.hosts.At,
 	}
 	if inst.store != nil {
 		inst.trial = watch.NewTrial(inst.dir, set.Hash())
@@ -130,7 +125,9 @@ func (inst *instance) hooks() pipeline.Hooks {
 			if said := d.Alert.Report; said != nil && d.Trust == config.Declared {
 				inst.responder.Hear(response.Report{Plan: said.Plan, Node: said.Node, Agent: d.Alert.Agent.ID, Level: said.Level, Text: watch.SealerText(said)})
 			}
-			inst.lastReads.note(d)
+			if d.Trust == config.Declared {
+				inst.recorder.NoteRead(d.Cluster, d.Alert)
+			}
 		},
 		Committed: inst.committed, OnRead: inst.progress.setReadUntil, KeepMemory: inst.keepMemory,
 	}
@@ -138,7 +135,7 @@ func (inst *instance) hooks() pipeline.Hooks {
 
 // watchSeals makes what asks the nodes whether they are sealed.
 func (inst *instance) watchSeals() error {
-	nodes, err := vaults.NewProber(inst.cfg, inst.cas.vaults)
+	nodes, err := vaults.NewProber(inst.cfg, inst.cas.Vaults)
 	if err != nil {
 		return &ConfigError{err}
 	}
@@ -174,9 +171,9 @@ func (inst *instance) workers() error {
 		carrier = inst.newCarrier()
 		inst.closers = append(inst.closers, func() error { inst.api.Close(); return nil })
 	}
-	inst.lockouts = inst.newDesk()
+	inst.revoker = inst.newRevoker()
 	inst.responder = response.New(response.Config{
-		Acts:  map[escalation.Action]response.Act{escalation.Revoke: revoke.Revoke{Desk: inst.lockouts}, escalation.Disable: revoke.Disable{Desk: inst.lockouts}},
+		Acts:  map[escalation.Action]response.Act{escalation.Revoke: revoke.Revoke{Desk: inst.revoker}, escalation.Disable: revoke.Disable{Desk: inst.revoker}},
 		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.members.Unlisted,
 		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide), Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
 	})
@@ -187,18 +184,21 @@ func (inst *instance) workers() error {
 		Halted:       func() bool { halted, err := halt.On(inst.cfg.HaltFiles()...); return halted || err != nil },
 		Changed:      func() { inst.stepWritten(); inst.responder.Wake() },
 	})
+	inst.drills = &drill.Drills{
+		Config: inst.cfg, Store: inst.store, Responder: inst.responder, Seals: inst.seals, API: inst.api, Report: inst.report,
+	}
 	inst.service = service.New(inst.serviceDeps())
 	return nil
 }
 
 // newAPI makes the client of the Wazuh API; nil where none is configured.
-func newAPI(cfg config.Config, cas authorities) (*wazuhapi.Client, error) {
+func newAPI(cfg config.Config, cas preflight.Authorities) (*wazuhapi.Client, error) {
 	api := cfg.Wazuh.API
 	if len(api.Addresses) == 0 {
 		return nil, nil
 	}
 	client, err := wazuhapi.New(wazuhapi.Config{
-		Addresses: api.Addresses, CAPEM: cas.api, ServerName: api.ServerName, User: api.User, RequestTimeout: api.Timeout,
+		Addresses: api.Addresses, CAPEM: cas.API, ServerName: api.ServerName, User: api.User, RequestTimeout: api.Timeout,
 		Password: func() ([]byte, error) {
 			password, err := secret.ReadFile(api.PasswordFile)
 			return password.Reveal(), err
@@ -227,6 +227,12 @@ func (inst *instance) wakePublishers() {
 	}
 }
 
+// stepWritten says that a step of a response is stored, with its events.
+func (inst *instance) stepWritten() {
+	inst.wakePublishers()
+	inst.recorder.Flush()
+}
+
 func (inst *instance) committed(events, intents int) {
 	if events > 0 {
 		inst.wakePublishers()
@@ -244,18 +250,4 @@ func (inst *instance) close() error {
 	}
 	inst.closers = nil
 	return errors.Join(errs...)
-}
-
-// checkHome finds out early that the manager is not where the configuration says.
-func checkHome(cfg config.Config) error {
-	for _, dir := range []string{cfg.Wazuh.Home, cfg.Wazuh.JournalDir()} {
-		info, err := os.Stat(dir)
-		if err != nil {
-			return fmt.Errorf("wazuh.home: %w: are a Wazuh manager and custom-vault installed there?", err)
-		}
-		if !info.IsDir() {
-			return fmt.Errorf("wazuh.home: %s is not a folder", dir)
-		}
-	}
-	return nil
 }

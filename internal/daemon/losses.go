@@ -13,9 +13,6 @@ import (
 
 const (
 	settleLossesEvery = time.Second
-	// certifiedLookBack is how long before a seal a loss makes its certificate incomplete, as long as an incident's
-	// list of what to rotate looks back.
-	certifiedLookBack = time.Hour
 )
 
 // restoreLosses takes up the losses that the process before has found.

@@ -124,7 +124,7 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	inst.agents.Report(r)
 	m.sealers.Report(r, cfg)
 	inst.trial.Report(r, cfg.Decide)
-	inst.lockouts.ReportFaults(r)
+	inst.revoker.ReportFaults(r)
 	m.watchdog.Report(r)
 	inst.inspection.Report(r)
 	inst.canaries.Report(r, inst.seals)

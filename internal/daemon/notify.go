@@ -15,7 +15,7 @@ import (
 func (inst *instance) notifyPeople() error {
 	for _, to := range inst.cfg.Destinations() {
 		name := event.Destination(to.Name)
-		receiver, err := notify.New(to, inst.cas.notify[to.Name], inst.store.Outbox(name), inst.report)
+		receiver, err := notify.New(to, inst.cas.Notify[to.Name], inst.store.Outbox(name), inst.report)
 		if err != nil {
 			return err
 		}

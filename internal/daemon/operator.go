@@ -14,9 +14,9 @@ import (
 func (inst *instance) serviceDeps() service.Deps {
 	return service.Deps{
 		Config: inst.cfg, Rules: inst.ruleList, Store: inst.store, Silences: inst.store, Records: inst.store.Reader(),
-		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst, Revoker: inst.lockouts, Vault: operatorVault{inst.vaults, inst},
+		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker, Vault: operatorVault{inst.vaults, inst},
 		Receivers: inst.receivers, Status: inst.status, Begin: func(response.Intent) { inst.responder.Wake() },
-		Committed: inst.stepWritten, HaltLock: &inst.halting, Report: inst.report,
+		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, Report: inst.report,
 	}
 }
 
@@ -42,7 +42,7 @@ func (o operatorVault) Gone(ctx context.Context, cluster, id string, lease bool)
 	case o.inst.seals.Status(cluster).Sealed:
 		return false, errors.New("the cluster is sealed")
 	case lease:
-		return o.inst.lockouts.LeaseGone(ctx, cluster, id)
+		return o.inst.revoker.LeaseGone(ctx, cluster, id)
 	}
 	_, err := v.Lookup(ctx, id)
 	if errors.Is(err, vaultcluster.ErrGone) {

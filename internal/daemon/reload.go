@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/logs"
+	"custom-vault/internal/daemon/preflight"
 )
 
 // tryReload reads the configuration anew, whole or not at all; an error says that the old one goes on. The log is
@@ -16,7 +17,7 @@ func (d *Daemon) tryReload(ctx context.Context, old *instance) (*instance, error
 	d.logNotify(d.options.Manager.Reloading())
 	next, err := d.prepareInstance(ctx, old.cfg)
 	if err == nil {
-		if err = d.endpoints.open(ctx, next.cfg); err != nil {
+		if err = d.endpoints.Open(ctx, next.cfg); err != nil {
 			err = errors.Join(err, next.close())
 		}
 	}
@@ -75,8 +76,8 @@ func (d *Daemon) loadInstance(old config.Config) (*instance, error) {
 	if cfg.Store.Dir != old.Store.Dir {
 		return nil, fmt.Errorf("store.dir changes from %s to %s: that takes a restart", old.Store.Dir, cfg.Store.Dir)
 	}
-	cas, err := readFiles(cfg, d.warn)
-	if err := errors.Join(err, checkHome(cfg)); err != nil {
+	cas, err := preflight.ReadFiles(cfg, d.warn)
+	if err != nil {
 		return nil, err
 	}
 	return newInstance(d.sharedState, cfg, cas, d.log)

@@ -4,20 +4,19 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/recorder"
 	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
-	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
@@ -39,17 +38,15 @@ type sharedState struct {
 	currentVaults atomic.Pointer[vaults.Set] // they know how our own token shows now
 	monitor       *monitor                   // nil in a dry run
 	history       history
-	revocations   revocations
+	revocations   revoke.Recent
+	recorder      *recorder.Recorder // nil in a dry run
 	hosts         watch.Hosts
 	rules         watch.InstalledRules
 
-	dir           string     // that of the store
-	journal       string     // the folder with the store mark
-	markedWrites  int64      // writes of the store that the store mark knows of
-	markFailed    bool       // it cannot be written
-	halting       sync.Mutex // held while responses are halted or resumed, and that is written down
-	ledgerKey     ledger.Key
-	headSize      int64     // of the ledger's head that went out last
+	dir           string    // that of the store
+	journal       string    // the folder with the store mark
+	markedWrites  int64     // writes of the store that the store mark knows of
+	markFailed    bool      // it cannot be written
 	storeReplaced time.Time // when the store was found to be lost or an old copy; zero: not by this process
 }
 
@@ -132,7 +129,7 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	if err != nil {
 		return err
 	}
-	s.revocations.restore(revoke.Remembered(revoked))
+	s.revocations.Restore(revoked)
 	findings, err := s.store.Memories(ctx, pipeline.MemoryOfFindings, now.Add(-observe.Memory))
 	if unread := s.memory.RestoreFindings(findings); unread > 0 {
 		log.WithField("subjects", unread).Error("rules: earlier signals about some actors cannot be read; the rules decide without them")

@@ -53,7 +53,7 @@ func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Cl
 	}
 	err := do(api.Within(service.New(deps), d.auth.Principal(who)))
 	if begun {
-		_ = inst.certify(ctx) // the next daemon tries again; the outcome of the seal matters more
+		_ = inst.recorder.Certify(ctx) // the next daemon tries again; the outcome of the seal matters more
 		inst.awaitSent(ctx)
 	}
 	return err

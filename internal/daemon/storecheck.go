@@ -9,6 +9,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/recorder"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
@@ -58,7 +59,8 @@ func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since t
 			return err
 		}
 	}
-	return s.openLedger(ctx, findingText(finding), log)
+	s.recorder, err = recorder.Open(ctx, s.store, s.dir, findingText(finding), s.memory.Losses, s.reporter(log))
+	return err
 }
 
 // beginningOf says where the store begins. What is older than a first start or a loss, nobody knows to be dealt with.

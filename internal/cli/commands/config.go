@@ -9,7 +9,7 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
-	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/orderkey"
 )
@@ -37,7 +37,7 @@ func newConfigCheck(opts *cli.Options) *cobra.Command {
 }
 
 func checkConfig(cmd *cobra.Command, file config.File) error {
-	cfg, odd, err := daemon.CheckConfig(file)
+	cfg, odd, err := preflight.CheckConfig(file)
 	if err != nil {
 		return cli.Failed(err) // what is only odd would hide it
 	}

@@ -35,7 +35,7 @@ func (c Cluster) find(ctx context.Context, seen, id string) (found entity, failu
 
 func (c Cluster) setDisabled(ctx context.Context, namespace, id string, disabled bool) vaultclient.Failure {
 	defer c.Changed(id)
-	return c.Stops.Submit(ctx, namespace, vaultcluster.EntityByID+"/"+id, map[string]any{"disabled": disabled})
+	return c.Responder.Submit(ctx, namespace, vaultcluster.EntityByID+"/"+id, map[string]any{"disabled": disabled})
 }
 
 // refuses looks whether Vault refuses a token. Of one whose entity is disabled it says that it is invalid, and of one

@@ -69,8 +69,8 @@ type Vault interface {
 
 // Cluster is how a Vault cluster is asked.
 type Cluster struct {
-	Lookups Vault // with the daemon's token, which can change nothing
-	Stops   Vault // with the responder's token, which can see nobody
+	Lookups   Vault // with the daemon's token, which can change nothing
+	Responder Vault // with the responder's token, which can see nobody
 	// Namespaces are those that entities can be in besides the root one, as the audit log has them: team1/.
 	Namespaces []string
 	// Who asks Vault anew whose an accessor, a hashed accessor or an entity is.

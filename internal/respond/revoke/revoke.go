@@ -172,7 +172,7 @@ func (r *revoking) revoke(ctx context.Context, accessor, name string) (why strin
 		return ""
 	}
 	thing.Tried = true
-	failure := r.cluster.Stops.Submit(ctx, "", vaultcluster.RevokeAccessor, map[string]any{"accessor": accessor})
+	failure := r.cluster.Responder.Submit(ctx, "", vaultcluster.RevokeAccessor, map[string]any{"accessor": accessor})
 	if final(failure) {
 		thing.Tried = false
 		return refused(failure)
@@ -254,7 +254,7 @@ func (d *Desk) LeaseGone(ctx context.Context, cluster, lease string) (bool, erro
 	if err != nil {
 		return false, err
 	}
-	_, failure := c.Stops.Write(ctx, vaultcluster.LookupLease, map[string]any{"lease_id": lease})
+	_, failure := c.Responder.Write(ctx, vaultcluster.LookupLease, map[string]any{"lease_id": lease})
 	if failure != vaultclient.None && failure != vaultclient.Rejected {
 		return false, vaultcluster.ErrorOf(failure)
 	}

@@ -83,7 +83,7 @@ func (w *world) desk() *Desk {
 		Again: func(_ context.Context, p response.Plan) error { w.again = append(w.again, p.ID); return nil },
 		Clusters: map[string]Cluster{"prod": {
 			Namespaces: w.namespaces,
-			Lookups:    mortalVault{w, w.looks}, Stops: mortalVault{w, w.stops}, Ready: func() error { return w.ready }, Changed: w.who.ForgetEntity,
+			Lookups:    mortalVault{w, w.looks}, Responder: mortalVault{w, w.stops}, Ready: func() error { return w.ready }, Changed: w.who.ForgetEntity,
 			Who: func(ctx context.Context, key string) (identity.Identity, error) {
 				if !w.lives() {
 					return identity.Identity{}, errDead

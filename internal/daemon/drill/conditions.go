@@ -1,4 +1,4 @@
-package daemon
+package drill
 
 import (
 	"context"
@@ -16,29 +16,29 @@ import (
 	"custom-vault/internal/respond/orderkey"
 )
 
-// conditionsTime bounds how long it is looked whether an order could be carried out: somebody waits for the answer.
-const conditionsTime = 8 * time.Second
+// conditionsTimeout bounds how long it is looked whether an order could be carried out: somebody waits for the answer.
+const conditionsTimeout = 8 * time.Second
 
 // Conditions implements service.Readiness.
-func (inst *instance) Conditions(ctx context.Context, name string) []service.Condition {
-	i := slices.IndexFunc(inst.cfg.Clusters, func(known config.Cluster) bool { return known.Name == name })
-	if i < 0 || inst.api == nil {
+func (d *Drills) Conditions(ctx context.Context, name string) []service.Condition {
+	i := slices.IndexFunc(d.Config.Clusters, func(known config.Cluster) bool { return known.Name == name })
+	if i < 0 || d.API == nil {
 		return nil // the preview says so
 	}
-	ctx, cancel := context.WithTimeout(ctx, conditionsTime)
+	ctx, cancel := context.WithTimeout(ctx, conditionsTimeout)
 	defer cancel()
-	cluster := inst.cfg.Clusters[i]
+	cluster := d.Config.Clusters[i]
 	var looking sync.WaitGroup
 	nodes := make([]service.Condition, len(cluster.Nodes))
 	for i, node := range cluster.Nodes {
 		looking.Go(func() {
-			status, err := inst.seals.Probe(ctx, cluster.Name, node.Name)
+			status, err := d.Seals.Probe(ctx, cluster.Name, node.Name)
 			nodes[i] = answers(node.Name, status.Sealed, err)
 		})
 	}
-	found := watch.CheckReadiness(ctx, inst.api, activeresponse.NewLookout(inst.api, time.Now), []config.Cluster{cluster})
+	found := watch.CheckReadiness(ctx, d.API, activeresponse.NewLookout(d.API, time.Now), []config.Cluster{cluster})
 	looking.Wait()
-	return slices.Concat([]service.Condition{inst.orderKey(), apiCondition(found)}, agentConditions(found, cluster), nodes)
+	return slices.Concat([]service.Condition{d.orderKey(), apiCondition(found)}, agentConditions(found, cluster), nodes)
 }
 
 // answers is whether a node can prove that it is sealed.
@@ -53,8 +53,8 @@ func answers(node string, sealed bool, err error) service.Condition {
 }
 
 // orderKey is whether orders are signed.
-func (inst *instance) orderKey() service.Condition {
-	switch err := orderkey.Check(inst.cfg.Wazuh.API.OrderKeyFile); {
+func (d *Drills) orderKey() service.Condition {
+	switch err := orderkey.Check(d.Config.Wazuh.API.OrderKeyFile); {
 	case errors.Is(err, fs.ErrNotExist):
 		return service.Condition{About: "orders", Met: true, Found: "they are not signed, since there is no key"}
 	case err != nil:

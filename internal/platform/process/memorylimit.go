@@ -1,4 +1,4 @@
-package daemon
+package process
 
 import (
 	"context"
@@ -20,9 +20,9 @@ const (
 // without a pause once the windows of many subjects have grown past it.
 func memoryLimit(alive int64) int64 { return max(leastMemory, alive+alive/4+runtimeMemory) }
 
-// limitMemory has the runtime give memory back to the manager early, until ctx ends. The limit is a soft one: above it
+// LimitMemory has the runtime give memory back to the manager early, until ctx ends. The limit is a soft one: above it
 // collecting costs more, and nothing fails. GOMEMLIMIT has the last word.
-func limitMemory(ctx context.Context) {
+func LimitMemory(ctx context.Context) {
 	if os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}

@@ -1,4 +1,6 @@
-package daemon
+// Package preflight reads and checks the files that a configuration names, before a daemon runs with it: certificates,
+// secrets, rules and the manager's folders. It must never keep a secret, or change a file.
+package preflight
 
 import (
 	"errors"
@@ -13,6 +15,7 @@ import (
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/notify"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
@@ -22,12 +25,12 @@ import (
 	"custom-vault/internal/wazuhapi"
 )
 
-// authorities are the certificates that a configuration names. They are read once, so that what is believed is what was
+// Authorities are the certificates that a configuration names. They are read once, so that what is believed is what was
 // checked.
-type authorities struct {
-	vaults map[string][]byte // by cluster
-	api    []byte            // the Wazuh API's; nil where none is configured
-	notify map[string][]byte // by destination; those without a file are not in it
+type Authorities struct {
+	Vaults map[string][]byte // by cluster
+	API    []byte            // the Wazuh API's; nil where none is configured
+	Notify map[string][]byte // by destination; those without a file are not in it
 }
 
 // CheckConfig checks a configuration and every file that it names, with the rights of the daemon's user: this process
@@ -45,7 +48,7 @@ func CheckConfig(file config.File) (cfg config.Config, odd []string, err error) 
 	}
 	cfg, err = file.Check(func(cfg config.Config) []config.Problem { return checkFiles(cfg, warn) })
 	if err != nil {
-		return cfg, odd, &ConfigError{err}
+		return cfg, odd, exit.With(exit.Usage, err)
 	}
 	return cfg, odd, nil
 }
@@ -66,26 +69,27 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 		warn(clash + "; give the rules of custom-vault other ids: enrich ruleset install --base 110600, then restart the manager")
 	}
 	watch.CheckJobList(cfg, warn)
-	_, found := readAuthorities(cfg, warn)
+	_, found := ReadAuthorities(cfg, warn)
 	if cfg.Decide.Seal == config.ModeApprove && len(cfg.Wazuh.API.Addresses) == 0 {
 		warn("decide.seal is approve, but nobody is asked and nothing is sealed: wazuh.api.addresses is empty, so no agent can be told")
 	}
 	_, unknown := cfg.Permissions()
 	found = slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg), unknown)
-	if _, err := rulesOf(&cfg); err != nil {
+	if _, err := LoadRules(&cfg); err != nil {
 		found = append(found, config.Problem{Path: "$.decide.rules", Text: err.Error()})
 	}
 	return found
 }
 
-// readFiles reads every file that the configuration names. The error tells all that is wrong with them, and warn what
+// ReadFiles reads every file that the configuration names. The error tells all that is wrong with them, and warn what
 // is odd. What the secret files hold is not kept: it is read again at each login.
-func readFiles(cfg config.Config, warn func(string)) (authorities, error) {
-	cas, found := readAuthorities(cfg, warn)
-	return cas, joined(slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg)))
+func ReadFiles(cfg config.Config, warn func(string)) (Authorities, error) {
+	cas, found := ReadAuthorities(cfg, warn)
+	return cas, errors.Join(Join(slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg))), checkHome(cfg))
 }
 
-func joined(found []config.Problem) error {
+// Join makes one error of problems; nil of none.
+func Join(found []config.Problem) error {
 	errs := make([]error, len(found))
 	for i, problem := range found {
 		errs[i] = problem
@@ -93,8 +97,9 @@ func joined(found []config.Problem) error {
 	return errors.Join(errs...)
 }
 
-func readAuthorities(cfg config.Config, warn func(string)) (authorities, []config.Problem) {
-	cas := authorities{vaults: make(map[string][]byte), notify: make(map[string][]byte)}
+// ReadAuthorities reads the certificates alone.
+func ReadAuthorities(cfg config.Config, warn func(string)) (Authorities, []config.Problem) {
+	cas := Authorities{Vaults: make(map[string][]byte), Notify: make(map[string][]byte)}
 	var found []config.Problem
 	read := func(key, path string) []byte {
 		certificates, err := smallfile.ReadCertificates(path)
@@ -107,15 +112,15 @@ func readAuthorities(cfg config.Config, warn func(string)) (authorities, []confi
 		return certificates.PEM
 	}
 	for i, cluster := range cfg.Clusters {
-		cas.vaults[cluster.Name] = read(fmt.Sprintf("$.clusters[%d].ca_file", i), cluster.CAFile)
+		cas.Vaults[cluster.Name] = read(fmt.Sprintf("$.clusters[%d].ca_file", i), cluster.CAFile)
 	}
 	if len(cfg.Wazuh.API.Addresses) > 0 {
-		cas.api = read("$.wazuh.api.ca_file", cfg.Wazuh.API.CAFile)
+		cas.API = read("$.wazuh.api.ca_file", cfg.Wazuh.API.CAFile)
 	}
 	found = append(found, notify.CheckFiles(cfg)...)
 	for i, to := range cfg.Notify {
 		if to.CAFile != "" {
-			cas.notify[to.Name] = read(fmt.Sprintf("$.notify[%d].ca_file", i), to.CAFile)
+			cas.Notify[to.Name] = read(fmt.Sprintf("$.notify[%d].ca_file", i), to.CAFile)
 		}
 	}
 	return cas, found
@@ -161,8 +166,8 @@ func checkSecrets(cfg config.Config) []config.Problem {
 	return found
 }
 
-// rulesOf reads the rules, and takes in when they were changed. Whoever can write them decides what is done.
-func rulesOf(cfg *config.Config) (*rules.Set, error) {
+// LoadRules reads the rules, and takes in when they were changed. Whoever can write them decides what is done.
+func LoadRules(cfg *config.Config) (*rules.Set, error) {
 	set, err := rules.Load(func(path string) ([]byte, error) { return config.ReadGuarded("file of rules", path) }, cfg.Decide.Rules...)
 	if err != nil {
 		return nil, err
@@ -173,4 +178,18 @@ func rulesOf(cfg *config.Config) (*rules.Set, error) {
 		}
 	}
 	return set, nil
+}
+
+// checkHome finds out early that the manager is not where the configuration says.
+func checkHome(cfg config.Config) error {
+	for _, dir := range []string{cfg.Wazuh.Home, cfg.Wazuh.JournalDir()} {
+		info, err := os.Stat(dir)
+		if err != nil {
+			return fmt.Errorf("wazuh.home: %w: are a Wazuh manager and custom-vault installed there?", err)
+		}
+		if !info.IsDir() {
+			return fmt.Errorf("wazuh.home: %s is not a folder", dir)
+		}
+	}
+	return nil
 }

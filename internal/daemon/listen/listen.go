@@ -1,4 +1,6 @@
-package daemon
+// Package listen keeps the control socket and the metrics listener open across reloads. It must never answer a request
+// itself.
+package listen
 
 import (
 	"context"
@@ -32,31 +34,41 @@ type endpoint struct {
 // place is a network and an address on it, as net.Listen takes them.
 type place struct{ network, address string }
 
-// endpoints outlive a configuration that keeps their places: whoever asks during a reload is answered, too.
-type endpoints struct {
+// Set is all endpoints. They outlive a configuration that keeps their places, so whoever asks during a reload is answered.
+// It is not safe for concurrent use.
+type Set struct {
 	all     []*endpoint
-	monitor *monitor
+	onError func(endpoint string, err error)
 	log     logrus.FieldLogger
 }
 
-func newEndpoints(cfg config.Config, d *Daemon) *endpoints {
+// Handlers are what the endpoints serve.
+type Handlers struct {
+	Control http.Handler
+	Known   func(unixhttp.Peer) bool // whose connections to the control socket strangers cannot crowd out
+	Metrics http.Handler
+	OnError func(endpoint string, err error) // an endpoint cannot listen; with nil: that is over
+}
+
+// New returns the endpoints of a configuration. Nothing listens before Open.
+func New(cfg config.Config, h Handlers, log logrus.FieldLogger) *Set {
 	all := []*endpoint{
-		{name: "control socket", place: controlPlace, listen: listenControl, handler: api.Handler(d.service, d.auth.Authenticate), known: d.auth.Knows},
-		{name: "metrics", place: metricsPlace, listen: listenMetrics, handler: metricsOnly(d.monitor.Handler())},
+		{name: "control socket", place: controlPlace, listen: listenControl, handler: h.Control, known: h.Known},
+		{name: "metrics", place: metricsPlace, listen: listenMetrics, handler: metricsOnly(h.Metrics)},
 	}
 	for _, e := range all {
 		e.wanted = e.place(cfg)
 	}
-	return &endpoints{all: all, monitor: d.monitor, log: d.log}
+	return &Set{all: all, onError: h.OnError, log: log}
 }
 
-// open listens where a configuration wants it, and nowhere else, until ctx ends. A new place that cannot be had is an
+// Open listens where a configuration wants it, and nowhere else, until ctx ends. A new place that cannot be had is an
 // error, and then nothing has changed. One that could not be had before either is a fault, and no reason not to guard a
 // Vault.
-func (all *endpoints) open(ctx context.Context, cfg config.Config) error {
+func (s *Set) Open(ctx context.Context, cfg config.Config) error {
 	fresh := make(map[*endpoint]net.Listener)
 	var refused []error
-	for _, e := range all.all {
+	for _, e := range s.all {
 		at := e.place(cfg)
 		if at == (place{}) || at == e.wanted && e.listens() {
 			continue
@@ -66,7 +78,7 @@ func (all *endpoints) open(ctx context.Context, cfg config.Config) error {
 		case err == nil:
 			fresh[e] = listener
 		case at == e.wanted:
-			all.monitor.setEndpointError(e.name, err)
+			s.onError(e.name, err)
 		default:
 			refused = append(refused, fmt.Errorf("%s: %w", e.name, err))
 		}
@@ -77,14 +89,14 @@ func (all *endpoints) open(ctx context.Context, cfg config.Config) error {
 		}
 		return errors.Join(refused...)
 	}
-	for _, e := range all.all {
+	for _, e := range s.all {
 		listener, isFresh := fresh[e]
 		if e.wanted = e.place(cfg); isFresh || e.wanted == (place{}) {
 			e.close()
-			all.monitor.setEndpointError(e.name, nil)
+			s.onError(e.name, nil)
 		}
 		if isFresh {
-			e.serve(ctx, listener, all.log)
+			e.serve(ctx, listener, s.log)
 		}
 	}
 	return nil
@@ -119,8 +131,9 @@ func (e *endpoint) close() {
 	}
 }
 
-func (all *endpoints) close() {
-	for _, e := range all.all {
+// Close ends all listening, and waits for it.
+func (s *Set) Close() {
+	for _, e := range s.all {
 		e.close()
 	}
 }

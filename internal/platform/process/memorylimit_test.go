@@ -1,4 +1,4 @@
-package daemon
+package process
 
 import (
 	"context"
@@ -20,7 +20,7 @@ func TestTheMemoryLimitGrowsWithWhatIsAlive(t *testing.T) {
 	var limiting sync.WaitGroup
 	defer limiting.Wait()
 	defer stop()
-	limiting.Go(func() { limitMemory(ctx) })
+	limiting.Go(func() { LimitMemory(ctx) })
 	testbed.Until(t, "a limit above what is alive", func() bool {
 		limit := debug.SetMemoryLimit(-1)
 		return limit > int64(len(windows)) && limit < math.MaxInt64

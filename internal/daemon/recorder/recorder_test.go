@@ -1,12 +1,10 @@
-package daemon
+package recorder
 
 import (
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/sirupsen/logrus/hooks/test"
 
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store/sqlite"
@@ -24,19 +22,19 @@ func TestALedgerOfAReplacedStoreGetsAnotherKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer kept.Close()
-	log, said := test.NewNullLogger()
+	var said []any
 	// open gives the key, and the newest entry that names one.
 	open := func(replaced string) (string, ledger.Entry) {
 		t.Helper()
-		s := &sharedState{store: kept, dir: dir}
-		if err := s.openLedger(t.Context(), replaced, log); err != nil {
+		r, err := Open(t.Context(), kept, dir, replaced, nil, func(what any) { said = append(said, what) })
+		if err != nil {
 			t.Fatal(err)
 		}
 		last, _, err := kept.LastEntry(t.Context(), ledger.Began)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return s.ledgerKey.Public, last
+		return r.key.Public, last
 	}
 	first, entry := open("")
 	if first == "" || entry.Key != first {
@@ -49,13 +47,13 @@ func TestALedgerOfAReplacedStoreGetsAnotherKey(t *testing.T) {
 	if other == first || entry.Key != other || !strings.Contains(entry.Text, "an old copy") {
 		t.Errorf("after a copy: key %q, entry %+v", other, entry)
 	}
-	if len(said.Entries) > 0 {
-		t.Errorf("the log says %q", said.LastEntry().Message)
+	if len(said) > 0 {
+		t.Errorf("the log says %v", said)
 	}
 	if err := os.Chmod(ledger.KeyFile(dir), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if key, _ := open(""); key != "" || len(said.Entries) != 1 {
+	if key, _ := open(""); key != "" || len(said) != 1 {
 		t.Errorf("a key that others can read is used: %q", key)
 	}
 }
