@@ -144,7 +144,7 @@ func TestWhatAnybodyCanCauseLeadsToNothing(t *testing.T) {
 }
 
 // Thousands of subjects at once do not lead to thousands of acts.
-func TestTenThousandSubjectsAtOnceUseTheBudgetUp(t *testing.T) {
+func TestSlowTenThousandSubjectsAtOnceUseTheBudgetUp(t *testing.T) {
 	t.Parallel()
 	for action, guard := range map[escalation.Action]string{escalation.Revoke: "budget", escalation.Seal: "plan-running"} {
 		t.Run(action.String(), func(t *testing.T) {

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -47,6 +48,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...source.Source) error {
 		})
 	}
 	ticks, polls := time.Tick(tick), time.Tick(pollEvery)
+	var decided []Decided // reused from job to job: a full one has 2 MB
 	p.announceNoSources(ctx)
 	for reading.Err() == nil {
 		p.deps.OnProgress()
@@ -54,7 +56,9 @@ func (p *Pipeline) Run(ctx context.Context, sources ...source.Source) error {
 		case j := <-jobs:
 			admitOthers()
 			behind := p.catchingUp.Load()
+			j.result.Decided = decided
 			p.processWithRetry(ctx, j)
+			decided = slices.Delete(j.result.Decided, 0, len(j.result.Decided))
 			if behind && !p.catchingUp.Load() { // a daemon that crashes again and again may not live until the first tick
 				p.decideLeft(ctx)
 			}

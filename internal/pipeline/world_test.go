@@ -3,6 +3,7 @@ package pipeline
 import (
 	"compress/gzip"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -258,10 +259,41 @@ type world struct {
 	woken [2]int // events and intents that Committed told
 }
 
+// emptyDatabase is migrated once: that takes longer than most tests.
+var emptyDatabase = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "pipeline")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	s, err := sqlite.Open(context.Background(), dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Close(); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(filepath.Join(dir, "state.db"))
+})
+
+var compiledRules sync.Map // names of sets and files → func() (*rules.Set, error)
+
+// loadRules compiles each list of rules once.
+func loadRules(names []string) (*rules.Set, error) {
+	load, _ := compiledRules.LoadOrStore(strings.Join(names, " "), sync.OnceValues(func() (*rules.Set, error) {
+		return rules.Load(os.ReadFile, names...)
+	}))
+	return load.(func() (*rules.Set, error))()
+}
+
 func newWorld(t testing.TB, change ...func(*config.Config)) *world {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "state")
 	if err := os.Mkdir(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	empty, err := emptyDatabase()
+	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "state.db"), empty, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	s, err := sqlite.Open(t.Context(), dir)
@@ -283,7 +315,7 @@ func newWorld(t testing.TB, change ...func(*config.Config)) *world {
 	for _, c := range change {
 		c(&cfg)
 	}
-	set, err := rules.Load(os.ReadFile, cfg.Decide.Rules...)
+	set, err := loadRules(cfg.Decide.Rules)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,9 +1,12 @@
 package grounds
 
 import (
+	"bytes"
 	_ "embed"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/klauspost/compress/s2"
@@ -53,12 +56,23 @@ func Write(in *escalation.Input, rules string) ([]byte, error) {
 	if noted, ok := in.Past.(*Past); ok {
 		doc.Past = noted.written()
 	}
-	text, err := json.Marshal(&doc)
-	if err != nil {
+	b := bufferPool.Get().(*buffers)
+	defer bufferPool.Put(b)
+	b.text.Reset()
+	if err := json.NewEncoder(&b.text).Encode(&doc); err != nil {
 		return nil, fmt.Errorf("write down the grounds of a decision: %w", err)
 	}
-	return append([]byte{formJSON}, withDictionary.Encode(nil, text)...), nil
+	b.packed = withDictionary.Encode(b.packed[:cap(b.packed)], b.text.Bytes())
+	return slices.Concat([]byte{formJSON}, b.packed), nil
 }
+
+// buffers spare Write 4 kB of garbage for each alert.
+type buffers struct {
+	text   bytes.Buffer
+	packed []byte
+}
+
+var bufferPool = sync.Pool{New: func() any { return new(buffers) }}
 
 func readJSON(packed []byte) (Grounds, error) {
 	var w document
