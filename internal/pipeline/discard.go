@@ -14,6 +14,9 @@ import (
 // Discard is the Store of a dry run: it knows nothing, and drops every commit.
 type Discard struct{}
 
+// discards lets the pipeline skip encoding rows that nobody reads, as log.Logger does for io.Discard.
+func (Discard) discards() {}
+
 // Known knows no alert.
 func (Discard) Known(context.Context, []*alert.Alert) (map[alert.Key]bool, error) {
 	return make(map[alert.Key]bool), nil

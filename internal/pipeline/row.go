@@ -29,6 +29,9 @@ func (j *job) addRow(d *Decided, kind rowKind) {
 // encodeRows turns the job's decisions into rows, on all processors: that takes longer than it took to decide. What
 // cannot be encoded is logged and left out, so that the rest of the alert, and all behind it, are stored.
 func (p *Pipeline) encodeRows(j *job) {
+	if _, ok := p.deps.Store.(interface{ discards() }); ok {
+		return
+	}
 	decided := j.result.Decided
 	rows := make([]store.Alert, len(decided))
 	wait.All(len(rows), func(i int) {

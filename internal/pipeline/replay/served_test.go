@@ -234,7 +234,7 @@ func oneCluster() config.Config {
 }
 
 // The same holds for any part of a day, with any modes, batches and kills.
-func TestAReplayDecidesAsTheDaemonInAnyMode(t *testing.T) {
+func TestSlowAReplayDecidesAsTheDaemonInAnyMode(t *testing.T) {
 	t.Parallel()
 	day, set := randomDay(t, rand.New(rand.NewPCG(1, 0)), 600), defaultRules(t)
 	mode := rapid.SampledFrom([]config.Mode{config.ModeArmed, config.ModeApprove, config.ModeObserve})

@@ -91,7 +91,7 @@ func TestTheReportTellsWhoWouldHaveBeenRevokedAndWhen(t *testing.T) {
 
 // Lines may stand in any order within the lateness, in one file or in two that are given the wrong way round, and any
 // number of processors may work.
-func TestTheReportDoesNotDependOnTheOrderOfLinesNorOnProcessors(t *testing.T) {
+func TestSlowTheReportDoesNotDependOnTheOrderOfLinesNorOnProcessors(t *testing.T) {
 	lines := stolen(t)
 	trial := Trial{Config: config.Default(), Rules: []*escalation.RuleSet{defaultRules(t)}}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
