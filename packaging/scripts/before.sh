@@ -9,7 +9,7 @@ if [ ! -e "/var/ossec/bin/$needed" ] || ! getent group wazuh >/dev/null; then
   refuse "there is no Wazuh $role on this machine. Install wazuh-$role (4.4 to 4.14) first"
 fi
 if [ -n "$was" ] && [ "$was" != "$version" ] && [ "$(printf '%s\n' "$was" "$version" | sort -V | tail -n 1)" = "$was" ]; then
-  refuse "$version is older than $was, which is on this machine, and cannot read what that has written. install.md in /usr/share/doc says how to go back"
+  refuse "$version is older than $was, which is on this machine, and cannot read what that has written. upgrade.md in /usr/share/doc says how to go back"
 fi
 if [ "$role" = manager ]; then
   # In group wazuh it may read alerts.json and send events to analysisd. Programs of Wazuh cannot read its secrets.
