@@ -98,9 +98,9 @@ demo-setup: quickstart ## from the packages to a green check, in fresh Debian sy
 
 ##@ Test
 
-# The race detector watches all code but C that a machine has translated into Go (PCRE2, SQLite, libc): it has no
+# The race detector watches all code but C that a machine has translated into Go (SQLite, libc): it has no
 # goroutines of its own, and is up to 25 times slower when it is watched.
-RACE := -race $(foreach c,go.elara.ws/pcre/lib modernc.org/libc/... modernc.org/sqlite/lib,-gcflags=$(c)=-race=false)
+RACE := -race $(foreach c,modernc.org/libc/... modernc.org/sqlite/lib,-gcflags=$(c)=-race=false)
 
 # A test that is slow by nature is named TestSlow...
 SLOW := ^TestSlow
@@ -123,7 +123,7 @@ test: build vaultserver ## run all tests but the slow ones: the product's with t
 .PHONY: test-slow
 test-slow: build vaultserver ## run only the slow tests: the whole fault table, raft elections, kills, older releases
 	$(GO_TEST) -run '$(SLOW)' ./...
-	$(LAB_TEST) -run '$(SLOW)' ./...
+	$(LAB_TEST) -parallel 10 -run '$(SLOW)' ./...
 
 .PHONY: test-all
 test-all: test test-slow test-vault ## run make test, the slow tests, and the lab on a complete Vault from conda-forge
