@@ -110,13 +110,21 @@ GO_TEST := go test -vet=off -timeout 60m
 # module is not in the key of Go's test cache. The programs under test are built without the race detector anyway.
 LAB_TEST := cd lab && $(GO_TEST) -count=1 -parallel 6
 
+# The tests of these packages build programs.
+BUILDING := ./cmd/vault-seal/... ./integrations/... ./test/decidereport/...
+# These start no goroutines, so the race detector would only make them ten times slower.
+SERIAL := ./internal/domain/... ./internal/config/... ./internal/wazuh/ossecconf/... ./ossec-snippets/... ./test/...
+all-but = $$(go list ./... | grep -vxFf <(go list $(1)))
+
 .PHONY: test-fast
 test-fast: ## run the product's own tests, without a real Vault, a built program or the race detector
-	$(GO_TEST) -short -parallel 4 -skip '$(SLOW)' ./...
+	@$(GO_TEST) -parallel 4 -skip '$(SLOW)' $(call all-but,$(BUILDING))
 
 .PHONY: test
 test: build vaultserver ## run all tests but the slow ones: the product's with the race detector, the lab's on a real Vault
-	CGO_ENABLED=1 $(GO_TEST) $(RACE) -parallel 4 -skip '$(SLOW)' ./...
+	$(GO_TEST) -skip '$(SLOW)' $(SERIAL)
+	@# By default a program under the race detector sleeps for a second when it exits.
+	@CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) $(RACE) -parallel 4 -skip '$(SLOW)' $(call all-but,$(SERIAL))
 	cd packaging/packages && $(GO_TEST) -count=1 .
 	$(LAB_TEST) -skip '$(SLOW)' ./...
 
@@ -147,6 +155,11 @@ test-vault: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play d
 .PHONY: test-vaults
 test-vaults: ## the same on each supported version of Vault, from conda-forge
 	for version in $(VAULT_VERSIONS); do $(MAKE) --no-print-directory test-vault VAULT_BIN= VAULT_VERSION=$$version; done
+
+.PHONY: docs
+docs: ## write the generated parts of the manual
+	$(GO_TEST) ./internal/config ./internal/domain/catalog ./internal/domain/rules ./internal/notify -update
+	$(GO_TEST) -run Reference ./internal/cli/commands -update
 
 .PHONY: fmt
 fmt: ## format the Go code and its comments

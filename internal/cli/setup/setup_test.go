@@ -274,7 +274,7 @@ func TestWazuhIsRestartedOnlyWhereSomebodySaysSo(t *testing.T) {
 
 // Wherever the worker itself is killed, all files are old or all are new, and the next run says which. That one does
 // the rest.
-func TestAKilledSetup(t *testing.T) {
+func TestSlowAKilledSetup(t *testing.T) {
 	t.Parallel()
 	whole := testManager(t, stock(t))
 	before := tree(t, whole)
