@@ -132,7 +132,7 @@ func (m *machine) until(what string, holds func(service.Status) bool) {
 	m.t.Helper()
 	var last string
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
-		_, last = m.asks(true)
+		_, last = m.statusSays("--json")
 		var s service.Status
 		if json.Unmarshal([]byte(last), &s) == nil && holds(s) {
 			return

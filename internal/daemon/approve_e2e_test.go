@@ -63,9 +63,7 @@ func TestVaultIsSealedWhenAPersonApproves(t *testing.T) {
 	if code, said := r.quiet("approvals"); code != exit.Done || !strings.Contains(said, id) || !strings.Contains(said, "vault-1: agent 001") || !strings.Contains(said, "enrich approve "+id) {
 		t.Errorf("exit code %d: %s", code, said)
 	}
-	if code, said := r.statusSays(); code != exit.Failed || !strings.Contains(said, "approval-waiting") {
-		t.Errorf("exit code %d: %s", code, said)
-	}
+	r.hasFault("approval-waiting")
 	for args, want := range map[string]int{"approve apr-0": exit.Unknown, "deny " + id: exit.Usage, "approve": exit.Usage} {
 		if code, said := r.quiet(strings.Fields(args)...); code != want {
 			t.Errorf("enrich %s ends with %d, want %d: %s", args, code, want, said)

@@ -14,7 +14,6 @@ import (
 
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/daemon/service"
-	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/test/vaultfake"
 )
@@ -199,9 +198,7 @@ func TestALostOrRestoredStoreIsNoticed(t *testing.T) {
 			}
 			p.untilEvent("about what came meanwhile", aboutAlert("1.4", "before-start"))
 			p.ordered(orders)
-			if code, said := p.asks(false); code != exit.Failed || !strings.Contains(said, "store-replaced") {
-				t.Errorf("status ends with %d: %s", code, said)
-			}
+			p.hasFault("store-replaced")
 			p.ends()
 			p.start() // it is told once
 			p.alerts(strings.ReplaceAll(alertLine("1.5", 12), `"100617"`, `"100605"`))
@@ -298,7 +295,7 @@ func TestAnUpgradeIsNoLoss(t *testing.T) {
 		p.start()
 		p.alerts(alertLine(fmt.Sprintf("1.%d", time.Now().UnixNano()), 12))
 		p.untilEvent("about an alert", func(e gjson.Result) bool { return strings.HasPrefix(e.Get("alert_id").String(), "1.") })
-		if _, said := p.asks(false); strings.Contains(said, "store-replaced") {
+		if _, said := p.statusSays("--json"); strings.Contains(said, "store-replaced") {
 			t.Errorf("status says %s", said)
 		}
 		must(t, p.end())

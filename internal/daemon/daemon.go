@@ -181,7 +181,8 @@ func (d *Daemon) run(ctx context.Context, inst *instance) (err error) {
 
 func (d *Daemon) about(cfg config.Config) logrus.Fields {
 	return logrus.Fields{
-		"version": d.options.Version, "clusters": len(cfg.Clusters), "rules": cfg.Decide.Rules.String(), "seal": cfg.Decide.SealText(), "publish": cfg.Publish.What,
+		"version": d.options.Version, "clusters": len(cfg.Clusters), "rules": cfg.Decide.Rules.String(), "seal": cfg.Decide.SealText(),
+		"publish": cfg.Publish.What,
 	}
 }
 
@@ -258,7 +259,8 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running, ctx := errgroup.WithContext(ctx)
 	running.Go(func() error { inst.agents.Run(ctx); return nil }) // status waits for it, so it does not wait for Vault
 	inst.firstLogin(ctx)
-	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(), "journal": inst.cfg.Wazuh.JournalDir()}).Info("serve: following")
+	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(),
+		"journal": inst.cfg.Wazuh.JournalDir()}).Info("serve: following")
 	running.Go(func() error { return inst.pipeline.Run(ctx, inst.sources...) })
 	for _, publisher := range inst.publishers {
 		running.Go(func() error { return publisher.Run(ctx) })

@@ -3,7 +3,6 @@ package daemon_test
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -22,7 +21,6 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
-	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/unixhttp"
@@ -363,40 +361,25 @@ decide: {rules: article, seal: armed, halt_file: %s/halt}`, vault.URL, m.dir, m.
 	}
 }
 
-func (m *machine) asks(asJSON bool) (code int, answer string) {
-	m.t.Helper()
-	args := []string{"-c", m.path("config.yml"), "status"}
-	if asJSON {
-		args = append(args, "--json")
-	}
-	var out, said bytes.Buffer
-	code = run(m.t.Context(), args, strings.NewReader(""), &out, &said)
-	return code, out.String() + said.String()
-}
-
 func TestStatusSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
-	if code, _ := m.asks(false); code != exit.Unreachable {
+	if code, _ := m.statusSays(); code != exit.Unreachable {
 		t.Errorf("not running: exit code %d", code)
 	}
 	m.start()
-	if code, said := m.asks(false); code != exit.Done || !strings.HasPrefix(said, "healthy") {
+	if code, said := m.statusSays(); code != exit.Done || !strings.HasPrefix(said, "healthy") {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 	must(t, os.WriteFile(m.path("halt"), nil, 0o644))
-	code, said := m.asks(false)
-	if code != exit.Failed || !strings.Contains(said, "the halt file exists") || !strings.Contains(said, "→ run enrich resume") {
-		t.Errorf("exit code %d: %s", code, said)
+	if code, s := m.status(); code != exit.Failed || s.Healthy || codesOf(s.Faults) != "halted" || !s.Halted || s.Seal != "observe" {
+		t.Errorf("exit code %d: %+v", code, s)
 	}
-	code, said = m.asks(true)
-	var s service.Status
-	must(t, json.Unmarshal([]byte(said), &s))
-	if code != exit.Failed || s.Healthy || len(s.Faults) != 1 || s.Faults[0].Code != "halted" || !s.Halted || s.Seal != "observe" {
-		t.Errorf("exit code %d: %s", code, said)
+	if _, said := m.statusSays(); !strings.Contains(said, m.hasFault("halted").Do) {
+		t.Errorf("the text does not say what to do: %s", said)
 	}
 	must(t, os.Remove(m.path("halt")))
-	if code, said := m.asks(false); code != exit.Done {
+	if code, said := m.statusSays(); code != exit.Done {
 		t.Errorf("exit code %d once it is over: %s", code, said)
 	}
 	if !strings.Contains(m.said.String(), "health: the halt file exists") || !strings.Contains(m.said.String(), "health: over: ") {
@@ -406,7 +389,7 @@ func TestStatusSaysWhatIsWrong(t *testing.T) {
 	if err := m.end(); err != nil {
 		t.Error(err)
 	}
-	if code, _ := m.asks(false); code != exit.Unreachable {
+	if code, _ := m.statusSays(); code != exit.Unreachable {
 		t.Errorf("ended: exit code %d", code)
 	}
 }

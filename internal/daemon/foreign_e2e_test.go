@@ -20,7 +20,7 @@ func TestForeignFilesInTheJournalAreToldAndHideNoAlert(t *testing.T) {
 	m.append(folder+"\x1b[2Jx", "")
 	m.journal(alertLine("1.1", 12))
 	m.receives(1)
-	code, said := m.asks(false)
+	code, said := m.statusSays()
 	for _, want := range []string{"journal-foreign", `x1b[2Jx`, "2099010100.jsonl", "58 more", "→ remove the files"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("status does not say %s", want)

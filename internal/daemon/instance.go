@@ -123,7 +123,9 @@ func (inst *instance) hooks() pipeline.Hooks {
 			m.records.Note(d.Alert, d.Origin)
 			m.sealers.Note(d.Alert, d.Origin)
 			if said := d.Alert.Report; said != nil && d.Trust == config.Declared {
-				inst.responder.Hear(response.Report{Plan: said.Plan, Node: said.Node, Agent: d.Alert.Agent.ID, Level: said.Level, Text: watch.SealerText(said)})
+				inst.responder.Hear(response.Report{
+					Plan: said.Plan, Node: said.Node, Agent: d.Alert.Agent.ID, Level: said.Level, Text: watch.SealerText(said),
+				})
 			}
 			if d.Trust == config.Declared {
 				inst.recorder.NoteRead(d.Cluster, d.Alert)
@@ -141,7 +143,9 @@ func (inst *instance) watchSeals() error {
 	}
 	inst.closers = append(inst.closers, func() error { nodes.Close(); return nil })
 	inst.members = vaults.Members{Set: inst.vaults, Prober: nodes, Store: inst.store, Report: inst.report}
-	inst.seals = sealwatch.New(sealwatch.Config{Prober: nodes, Store: inst.store, Nodes: vaults.NodeNames(inst.cfg), Started: inst.started, Report: inst.report})
+	inst.seals = sealwatch.New(sealwatch.Config{
+		Prober: nodes, Store: inst.store, Nodes: vaults.NodeNames(inst.cfg), Started: inst.started, Report: inst.report,
+	})
 	return nil
 }
 
@@ -173,9 +177,12 @@ func (inst *instance) workers() error {
 	}
 	inst.revoker = inst.newRevoker()
 	inst.responder = response.New(response.Config{
-		Acts:  map[escalation.Action]response.Act{escalation.Revoke: revoke.Revoke{Desk: inst.revoker}, escalation.Disable: revoke.Disable{Desk: inst.revoker}},
+		Acts: map[escalation.Action]response.Act{
+			escalation.Revoke: revoke.Revoke{Desk: inst.revoker}, escalation.Disable: revoke.Disable{Desk: inst.revoker},
+		},
 		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.members.Unlisted,
-		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide), Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
+		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide),
+		Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
 	})
 	inst.approvals = approval.NewDesk(approval.Config{
 		Store: inst.store, Targets: pipeline.TargetsOf(inst.cfg), Report: inst.report,

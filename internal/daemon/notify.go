@@ -41,7 +41,8 @@ func (inst *instance) route(ctx context.Context) {
 	case err != nil:
 		inst.log.WithError(err).Error("notify: events that wait for removed destinations stay in the store")
 	case lost > 0:
-		inst.log.WithField("events", lost).Warn("notify: events waited for destinations that the configuration does not name any more; they are given up")
+		inst.log.WithField("events", lost).Warn("notify: events waited for destinations that the configuration does not name any more; " +
+			"they are given up")
 	}
 }
 

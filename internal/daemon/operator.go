@@ -14,7 +14,8 @@ import (
 func (inst *instance) serviceDeps() service.Deps {
 	return service.Deps{
 		Config: inst.cfg, Rules: inst.ruleList, Store: inst.store, Silences: inst.store, Records: inst.store.Reader(),
-		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker, Vault: operatorVault{inst.vaults, inst},
+		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker,
+		Vault:     operatorVault{inst.vaults, inst},
 		Receivers: inst.receivers, Status: inst.status, Begin: func(response.Intent) { inst.responder.Wake() },
 		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, Report: inst.report,
 	}

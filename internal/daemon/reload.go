@@ -56,7 +56,8 @@ func (d *Daemon) prepareInstance(ctx context.Context, old config.Config) (*insta
 	case r := <-prepared:
 		return r.app, r.err
 	case <-late.C:
-		err = fmt.Errorf("the configuration and the files that it names could not be read within %s: look for one on a file system that hangs", readTime)
+		err = fmt.Errorf("the configuration and the files that it names could not be read within %s: look for one on a file system "+
+			"that hangs", readTime)
 	case <-ctx.Done():
 		err = ctx.Err()
 	}

@@ -45,7 +45,8 @@ func (inst *instance) newRevoker() *revoke.Desk {
 			continue
 		}
 		clusters[cluster.Name] = revoke.Cluster{
-			Lookups: v.Nodes, Responder: v.Responder.Nodes, Namespaces: cluster.NamespacePaths(), Who: revoke.Confirming(v.Lookup, inst.cfg.Declared),
+			Lookups: v.Nodes, Responder: v.Responder.Nodes, Namespaces: cluster.NamespacePaths(),
+			Who:   revoke.Confirming(v.Lookup, inst.cfg.Declared),
 			Ready: v.Responder.Ready, Changed: v.ForgetEntity,
 			Ours: func(accessor string) bool {
 				return slices.Contains(inst.vaults.Self(cluster.Name).Accessors, accessor)
@@ -53,7 +54,8 @@ func (inst *instance) newRevoker() *revoke.Desk {
 			Spares: func(who identity.Identity) string {
 				self := inst.vaults.Self(cluster.Name)
 				return revoke.Protection{
-					Accessors: self.Accessors, EntityIDs: self.EntityIDs, Peers: self.Peers, Declared: inst.cfg.Declared.With(inst.vaults.Directory(cluster.Name)),
+					Accessors: self.Accessors, EntityIDs: self.EntityIDs, Peers: self.Peers,
+					Declared: inst.cfg.Declared.With(inst.vaults.Directory(cluster.Name)),
 				}.Spares(who)
 			},
 		}

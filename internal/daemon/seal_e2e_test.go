@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/response"
@@ -115,8 +116,6 @@ func TestAPersonSealsWhileTheDaemonDoesNotRun(t *testing.T) {
 		t.Errorf("orders were sent: %v", orders)
 	}
 	m.start()
-	if code, said := m.asks(false); code != exit.Failed || !strings.Contains(said, "sealed-by-us") {
-		t.Errorf("the next daemon says, with %d: %s", code, said)
-	}
+	m.hasFault(catalog.SealedByUs)
 	must(t, m.end())
 }

@@ -110,7 +110,8 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	for _, k := range kept {
 		a := new(alert.Alert)
 		if err := json.Unmarshal([]byte(k.Alert), a); err != nil || a.Record == nil {
-			log.WithError(err).WithField("alert", k.Key.String()).Error("screen: a suspicious request in the store cannot be read; no event will report it")
+			log.WithError(err).WithField("alert", k.Key.String()).Error("screen: a suspicious request in the store cannot be read; no " +
+				"event will report it")
 			continue
 		}
 		origin := cfg.OriginOf(a.Agent.ID, a.Location, config.SourceAudit)

@@ -30,7 +30,8 @@ func (inst *instance) snapshot(ctx context.Context) metrics.Snapshot {
 		_, s.Clocks[cluster.Name] = inst.seals.WorstClock(cluster.Name)
 		if v, ok := inst.vaults.Clusters[cluster.Name]; ok {
 			s.Clusters = append(s.Clusters, metrics.Cluster{
-				Status: inst.vaults.Status(cluster, inst.seals), Cached: v.Cached(), Indexed: v.Indexed(), Trip: inst.canaries.Took(cluster.Name),
+				Status: inst.vaults.Status(cluster, inst.seals), Cached: v.Cached(), Indexed: v.Indexed(),
+				Trip: inst.canaries.Took(cluster.Name),
 			})
 		}
 	}
@@ -48,7 +49,8 @@ func (inst *instance) status(ctx context.Context) service.Status {
 		Seal:   inst.cfg.Decide.SealState(), Halted: halted, Publish: inst.cfg.Publish.What, Suspects: f.Suspects,
 		Outbox:    outboxStatus(f.Store),
 		Responses: service.Responses{Waiting: f.Store.Waiting, Running: f.Store.Running},
-		Sources:   []service.Source{}, Clusters: []service.Cluster{}, StoreBytes: f.Store.Bytes, StoreMost: int64(inst.cfg.Store.MaxSize) << 20,
+		Sources:   []service.Source{}, Clusters: []service.Cluster{}, StoreBytes: f.Store.Bytes,
+		StoreMost: int64(inst.cfg.Store.MaxSize) << 20,
 		ConfigSum: inst.cfg.Sum, Workers: make(map[string]int64),
 	}
 	for _, source := range f.Sources {
@@ -78,7 +80,9 @@ func outboxStatus(backlog store.Backlog) service.Outbox {
 func clusterStatus(cluster conn.Status, sealed bool) service.Cluster {
 	return service.Cluster{
 		Name: cluster.Name, Nodes: cluster.Nodes, NodesAway: cluster.Stats.Open,
-		NodesSilent: len(cluster.Stats.Silent), Silent: cluster.Stats.SilentBecause(), Sealed: sealed, Asked: cluster.Asked() || len(cluster.Stats.Silent) > 0,
-		TokenTried: cluster.Token.Tried, TokenValid: cluster.Token.Valid && cluster.Token.Tried, TokenExpires: cluster.Token.Expires, Renewable: cluster.Token.Renewable,
+		NodesSilent: len(cluster.Stats.Silent), Silent: cluster.Stats.SilentBecause(), Sealed: sealed,
+		Asked:      cluster.Asked() || len(cluster.Stats.Silent) > 0,
+		TokenTried: cluster.Token.Tried, TokenValid: cluster.Token.Valid && cluster.Token.Tried, TokenExpires: cluster.Token.Expires,
+		Renewable: cluster.Token.Renewable,
 	}
 }

@@ -35,6 +35,27 @@ func (m *machine) statusSays(args ...string) (code int, said string) {
 	return code, out.String()
 }
 
+// status runs enrich status --json.
+func (m *machine) status() (code int, s service.Status) {
+	m.t.Helper()
+	code, said := m.statusSays("--json")
+	if err := json.Unmarshal([]byte(said), &s); err != nil {
+		m.t.Fatalf("exit code %d: %s", code, said)
+	}
+	return code, s
+}
+
+// hasFault fails the test unless status fails and names a fault, which it returns.
+func (m *machine) hasFault(want catalog.Code) health.Fault {
+	m.t.Helper()
+	code, s := m.status()
+	at := slices.IndexFunc(s.Faults, func(f health.Fault) bool { return f.Code == want })
+	if at < 0 || code != exit.Failed || s.Healthy {
+		m.t.Fatalf("exit code %d with the faults %q, want %s", code, codesOf(s.Faults), want)
+	}
+	return s.Faults[at]
+}
+
 func codesOf(faults []health.Fault) string {
 	var codes []string
 	for _, f := range faults {
@@ -68,8 +89,11 @@ func TestAFailedResponseOutlivesARestart(t *testing.T) {
 	m.planned("plan-2", "staging", "closed", now.Add(-time.Hour), `{"name":"vault-9","state":"sealed"}`)
 	for range 2 {
 		daemon := m.startProcess()
+		if f := m.hasFault("response-incomplete"); f.Of != "prod" || f.Since.Sub(now).Round(time.Minute) != -2*time.Hour {
+			t.Errorf("%+v", f)
+		}
 		code, said := m.statusSays()
-		for _, want := range []string{"response-incomplete", "for 2h", "prod", `bob\x1b[2J`, "plan-1", "inc-7", "vault-1: serving"} {
+		for _, want := range []string{`bob\x1b[2J`, "plan-1", "inc-7", "vault-1: serving"} {
 			if !strings.Contains(said, want) {
 				t.Errorf("status does not say %q: %s", want, said)
 			}
@@ -96,9 +120,7 @@ func TestLostAlertsOutliveAKill(t *testing.T) {
 	must(t, daemon.Process.Kill())
 	_ = daemon.Wait()
 	m.startProcess()
-	if code, said := m.statusSays(); code != exit.Failed || !strings.Contains(said, "alerts-lost") {
-		t.Errorf("exit code %d: %s", code, said)
-	}
+	m.hasFault("alerts-lost")
 }
 
 // troubleWords is what no line may say below the word healthy.
@@ -143,15 +165,16 @@ func TestATokenThatNobodyHasTriedIsNotCalledValid(t *testing.T) {
 	r.changes("URL", "https://127.0.0.1:1")
 	r.cmd = r.startProcess()
 	for deadline := time.Now().Add(patience); ; {
-		code, said := r.statusSays()
-		if strings.Contains(said, "token is valid") || strings.Contains(said, "token was valid") {
-			t.Fatalf("Vault was never reached: %s", said)
+		code, s := r.status()
+		if slices.ContainsFunc(s.Clusters, func(c service.Cluster) bool { return c.TokenTried || c.TokenValid }) {
+			t.Fatalf("Vault was never reached: %+v", s.Clusters)
 		}
-		if code == exit.Failed && strings.Contains(said, "Vault cluster prod does not answer") {
+		away := func(f health.Fault) bool { return f.Code == catalog.VaultUnreachable && f.Of == "prod" }
+		if code == exit.Failed && slices.ContainsFunc(s.Faults, away) {
 			break
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("exit code %d: %s", code, said)
+			t.Fatalf("exit code %d: %+v", code, s)
 		}
 	}
 	r.ends()
@@ -169,14 +192,10 @@ func TestTheDaemonIsAskedAlthoughItsConfigurationIsBroken(t *testing.T) {
 	} {
 		change(r)
 		code, said := r.statusSays()
-		if code != exit.Failed || !strings.Contains(said, "configuration-refused") || !strings.Contains(said, "would not start again") || !strings.Contains(said, "daemon ") {
+		if code != exit.Failed || !strings.Contains(said, "daemon ") {
 			t.Errorf("%s: exit code %d: %s", name, code, said)
 		}
-		var s service.Status
-		code, said = r.statusSays("--json")
-		if err := json.Unmarshal([]byte(said), &s); err != nil || code != exit.Failed || s.Healthy || !strings.Contains(codesOf(s.Faults), "configuration-refused") {
-			t.Errorf("%s: exit code %d, %v: %s", name, code, err, said)
-		}
+		r.hasFault(catalog.ConfigRefused)
 	}
 	r.replace("control: {}\nstore: {dir: " + r.path("state") + "}\n") // good, and of another daemon
 	if code, said := r.statusSays(); code != exit.Unreachable || !strings.Contains(said, "the daemon runs") || !strings.Contains(said, "--socket") {

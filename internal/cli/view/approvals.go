@@ -44,7 +44,8 @@ var effects = map[escalation.Action]string{
 func approvalSheet(a approval.Approval, now time.Time) display.Sheet {
 	p := a.Proposal
 	var s display.Sheet
-	s.Say("approval", fmt.Sprintf("%s, until %s (%s left)", a.ID, a.Deadline.UTC().Format("15:04:05 UTC"), max(a.Deadline.Sub(now), 0).Round(time.Second)))
+	s.Say("approval", fmt.Sprintf("%s, until %s (%s left)", a.ID, a.Deadline.UTC().Format("15:04:05 UTC"), max(a.Deadline.Sub(now),
+		0).Round(time.Second)))
 	s.Say("would", fmt.Sprintf("%s: %s", p.Act(), effects[p.Action]))
 	for _, node := range p.Nodes {
 		s.Say("", approval.NodeText(node))
@@ -99,10 +100,12 @@ func (a Answered) Write(w io.Writer, _ time.Time) error {
 func (a Answered) said() string {
 	switch a.State {
 	case approval.Approved:
-		return fmt.Sprintf("approved: custom-vault looks at all guards once more, and then begins to %s. An event says how it ends", a.Proposal.Act())
+		return fmt.Sprintf("approved: custom-vault looks at all guards once more, and then begins to %s. An event says how it ends",
+			a.Proposal.Act())
 	case approval.Denied:
 		return "denied: custom-vault does nothing"
 	default:
-		return fmt.Sprintf("taken: %d of %d people have approved it, and others can answer until %s", len(a.Answers), a.Needed, a.Deadline.UTC().Format("15:04:05 UTC"))
+		return fmt.Sprintf("taken: %d of %d people have approved it, and others can answer until %s", len(a.Answers), a.Needed,
+			a.Deadline.UTC().Format("15:04:05 UTC"))
 	}
 }

@@ -92,7 +92,8 @@ func (p *checkPage) follows(chains []health.Chain, indent string) {
 func (p *checkPage) verdict(r Check) {
 	things := fmt.Sprintf("%s looked at in %.1f s", display.Count(r.Things, "thing"), float64(r.TookMS)/1000)
 	if r.Healthy && len(r.Unseen) > 0 {
-		fmt.Fprintf(p, "%s no fault was found, but not everything could be seen; %s\n", p.colours.Paint(terminal.Yellow, "unsure   "), things)
+		fmt.Fprintf(p, "%s no fault was found, but not everything could be seen; %s\n", p.colours.Paint(terminal.Yellow, "unsure   "),
+			things)
 		return
 	}
 	if r.Healthy {

@@ -21,10 +21,14 @@ func TestNothingIsInstalled(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, "config.yml")
-	if err := os.WriteFile(path, []byte(fmt.Sprintf("wazuh: {home: %[1]s/ossec}\nstore: {dir: %[1]s/state}\ncontrol: {socket: %[1]s/s}\n", dir)), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(fmt.Sprintf("wazuh: {home: %[1]s/ossec}\nstore: {dir: %[1]s/state}\ncontrol: {socket: "+
+		"%[1]s/s}\n", dir)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	i, err := probe.Open(t.Context(), path, "1", func(context.Context, string, config.Config) probe.SetupState { return probe.SetupState{} })
+	i, err := probe.Open(t.Context(), path, "1", func(context.Context, string,
+		config.Config) probe.SetupState {
+		return probe.SetupState{}
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +40,8 @@ func TestNothingIsInstalled(t *testing.T) {
 	if err := report.Write(&out); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"(wazuh-missing)", "  run     find / ", "└ error: the daemon does not run", "/usr/share/doc/custom-vault/faults.md#wazuh-missing"} {
+	for _, want := range []string{"(wazuh-missing)", "  run     find / ", "└ error: the daemon does not run",
+		"/usr/share/doc/custom-vault/faults.md#wazuh-missing"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, &out)
 		}

@@ -69,7 +69,8 @@ func chartOf(moments []casefile.Moment) chart {
 	for i, m := range moments {
 		y := c.lane(m)
 		x := place(i, m.Begin)
-		c.Marks = append(c.Marks, mark{X: x, Y: y, Width: max(9, place(i, m.End)-x), Class: m.Kind + " " + m.Outcome, Text: m.Begin.Format(dayAndTime) + " " + m.Text})
+		c.Marks = append(c.Marks, mark{X: x, Y: y, Width: max(9, place(i, m.End)-x), Class: m.Kind + " " +
+			m.Outcome, Text: m.Begin.Format(dayAndTime) + " " + m.Text})
 	}
 	for i := range ticks {
 		at := i * (len(moments) - 1) / (ticks - 1)
@@ -156,7 +157,8 @@ func treeOf(tokens []casefile.Token) tree {
 		return y
 	}
 	for _, token := range tokens {
-		if known := slices.ContainsFunc(tokens, func(other casefile.Token) bool { return other.Key == token.Parent }); !known && !drawn[token.Key] {
+		if known := slices.ContainsFunc(tokens, func(other casefile.Token) bool { return other.Key == token.Parent }); !known &&
+			!drawn[token.Key] {
 			draw(token, 0)
 			t.Height += nodeStepY
 		}

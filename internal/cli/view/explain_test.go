@@ -15,7 +15,8 @@ import (
 // Where neither a condition nor a guard is the reason, --why-not has to name the one that is.
 func TestWhyNotAlwaysGivesAReason(t *testing.T) {
 	t.Parallel()
-	set, err := escalation.Compile("", []escalation.Rule{{Name: "thief", When: "true", Action: escalation.Revoke}, {Name: "look", When: "true", Action: escalation.Notify}})
+	set, err := escalation.Compile("", []escalation.Rule{{Name: "thief", When: "true", Action: escalation.Revoke}, {Name: "look",
+		When: "true", Action: escalation.Notify}})
 	must(t, err)
 	why := replay.Why(set, escalation.Input{
 		Alert:    &alert.Alert{Kind: alert.KindAudit, Timestamp: time.Unix(1, 0), Record: new(alert.Record)},
@@ -23,10 +24,11 @@ func TestWhyNotAlwaysGivesAReason(t *testing.T) {
 	})
 	why.Decided.Decision.Action = escalation.Disable
 	for action, want := range map[escalation.Action]string{
-		escalation.Seal:    "no rule asks for seal, and none of the set can\n",
-		escalation.Disable: "disable is what was decided\n  thief (disable)\n      a batch token cannot be revoked, so the entity is to be disabled\n",
-		escalation.Revoke:  "  thief (disable)\n      a batch token cannot be revoked",
-		escalation.Notify:  "a rule asks for notify, and a higher action was decided: disable\n",
+		escalation.Seal: "no rule asks for seal, and none of the set can\n",
+		escalation.Disable: "disable is what was decided\n  thief (disable)\n      a batch token cannot be revoked, so the entity is " +
+			"to be disabled\n",
+		escalation.Revoke: "  thief (disable)\n      a batch token cannot be revoked",
+		escalation.Notify: "a rule asks for notify, and a higher action was decided: disable\n",
 	} {
 		var said strings.Builder
 		must(t, Explanation(*why).WriteWhyNot(&said, action))
@@ -45,7 +47,8 @@ func TestForeignPlacesAreShownBoundedAndEscaped(t *testing.T) {
 	var out strings.Builder
 	must(t, report.WriteText(&out))
 	text := out.String()
-	if !strings.Contains(text, "other places: 140 alerts") || strings.Contains(text, "\x1b") || strings.Contains(text, strings.Repeat("x", maxLocation)) {
+	if !strings.Contains(text, "other places: 140 alerts") || strings.Contains(text, "\x1b") ||
+		strings.Contains(text, strings.Repeat("x", maxLocation)) {
 		t.Errorf("%q", text)
 	}
 }

@@ -46,7 +46,8 @@ func TestAPageShowsHostileNamesAsText(t *testing.T) {
 		if found := loads.Find(bytes.ReplaceAll(page, []byte(style), nil)); found != nil {
 			t.Errorf("%q: the page has %q", name, found)
 		}
-		if shown := html.UnescapeString(string(page)); !strings.Contains(shown, display.Visible(name)) || strings.Contains(shown, "\u202e") {
+		if shown := html.UnescapeString(string(page)); !strings.Contains(shown, display.Visible(name)) ||
+			strings.Contains(shown, "\u202e") {
 			t.Errorf("%q is not shown as it is", name)
 		}
 	}
@@ -64,7 +65,8 @@ func TestSlowAPageInABrowser(t *testing.T) {
 	}
 	path, log := filepath.Join(t.TempDir(), "page.html"), filepath.Join(t.TempDir(), "net.json")
 	must(t, os.WriteFile(path, hostilePage(t, strings.Join(hostileNames, " ")), 0o600))
-	cmd := exec.CommandContext(t.Context(), browser, "--headless", "--no-sandbox", "--disable-gpu", "--enable-logging=stderr", "--log-net-log="+log,
+	cmd := exec.CommandContext(t.Context(), browser, "--headless", "--no-sandbox", "--disable-gpu", "--enable-logging=stderr",
+		"--log-net-log="+log,
 		"--user-data-dir="+t.TempDir(), "--dump-dom", "file://"+path)
 	var said bytes.Buffer
 	cmd.Stderr = &said

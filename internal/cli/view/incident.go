@@ -188,7 +188,8 @@ func (n Incident) what() fact {
 		what.List = append(what.List, "and "+display.Count(n.Others, "other request")+", listed below")
 	}
 	if n.Requests.Earlier > 0 {
-		what.After = append(what.After, "not counted here: "+display.Count(n.Requests.Earlier, "other secret")+" that the same actor read within the hour before")
+		what.After = append(what.After, "not counted here: "+display.Count(n.Requests.Earlier,
+			"other secret")+" that the same actor read within the hour before")
 	}
 	return what
 }
@@ -242,7 +243,8 @@ func (n Incident) search() []fact {
 	id := n.Actor.Identity
 	kind, value, _ := strings.Cut(n.Subject, ":")
 	var facts []fact
-	for _, f := range []fact{{Name: "alert", Text: n.Alert}, {Name: "rule", Text: n.Why.Rule}, {Name: "accessor", Text: id.Accessor}, {Name: "hashed", Text: id.AccessorHash}, {Name: kind, Text: value}} {
+	for _, f := range []fact{{Name: "alert", Text: n.Alert}, {Name: "rule", Text: n.Why.Rule}, {Name: "accessor", Text: id.Accessor},
+		{Name: "hashed", Text: id.AccessorHash}, {Name: kind, Text: value}} {
 		if f.Text != "" && !slices.ContainsFunc(facts, func(other fact) bool { return other.Text == f.Text }) {
 			facts = append(facts, f)
 		}
@@ -311,7 +313,8 @@ func (n Incident) writeRest(p *page) {
 	if len(n.Related) > 0 {
 		head("other incidents that have to do with it")
 		for _, r := range n.Related {
-			p.list(0, "", fmt.Sprintf("%s  %s %s: %s%s", r.ID, r.Begin.Format(dayAndTime), casefile.Called(r.Name, r.Subject), r.How, advised(r)))
+			p.list(0, "", fmt.Sprintf("%s  %s %s: %s%s", r.ID, r.Begin.Format(dayAndTime), casefile.Called(r.Name, r.Subject), r.How,
+				advised(r)))
 		}
 	}
 	if len(n.Timeline) > 0 {

@@ -129,7 +129,8 @@ func TestTheMonthsPageShowsHostileNamesAsText(t *testing.T) {
 		if found := loads.Find(bytes.ReplaceAll(page, []byte(style), nil)); found != nil {
 			t.Errorf("%q: the page has %q", name, found)
 		}
-		if shown := html.UnescapeString(string(page)); !strings.Contains(shown, display.Visible(name)) || strings.Contains(shown, "\u202e") || !strings.Contains(shown, "<h1>1 incident in November 2026</h1>") {
+		if shown := html.UnescapeString(string(page)); !strings.Contains(shown, display.Visible(name)) ||
+			strings.Contains(shown, "\u202e") || !strings.Contains(shown, "<h1>1 incident in November 2026</h1>") {
 			t.Errorf("%q is not shown as it is", name)
 		}
 	}

@@ -109,10 +109,12 @@ func (m Month) Facts() []fact {
 		{Name: "verdicts", Text: fmt.Sprintf("%d true (an attack), %d false (false positives), %d benign, %d not closed",
 			v[string(incident.Attack)], v[string(incident.FalseAlarm)], v[string(incident.Benign)], v[casefile.OpenVerdict])},
 		{Name: "acts", Text: fmt.Sprintf("taken in %s, and proved in %d of them; held back in %d; left to people in %d",
-			display.Count(r[casefile.ActTaken]+r[casefile.ActProved], "incident"), r[casefile.ActProved], r[casefile.HeldBack], r[casefile.LeftToPeople])},
+			display.Count(r[casefile.ActTaken]+r[casefile.ActProved], "incident"), r[casefile.ActProved], r[casefile.HeldBack],
+			r[casefile.LeftToPeople])},
 	}
 	if m.Lesser > 0 {
-		facts = append(facts, fact{Name: "left out", Text: display.Count(m.Lesser, "incident") + " about which no rule asked to tell people"})
+		facts = append(facts, fact{Name: "left out", Text: display.Count(m.Lesser, "incident") +
+			" about which no rule asked to tell people"})
 	}
 	return facts
 }
@@ -123,7 +125,8 @@ func (m Month) Legend() []fact {
 	for _, step := range m.Steps {
 		legend = append(legend, fact{Name: step.Step, Text: stepMeanings[step.Step]})
 	}
-	return append(legend, fact{Name: "-", Text: "the step was not taken"}, fact{Name: "unknown", Text: "the step was taken, and its time is not known"})
+	return append(legend, fact{Name: "-", Text: "the step was not taken"}, fact{Name: "unknown",
+		Text: "the step was taken, and its time is not known"})
 }
 
 // spanCell is how long a step took, for a person.
@@ -142,7 +145,8 @@ func spanCell(s *casefile.Span, happened bool) string {
 // paceCells are the columns of a step.
 func paceCells(p casefile.Pace) []string {
 	had := p.Taken > 0
-	return []string{p.Step, fmt.Sprintf("%d of %d", p.Known, p.Taken), spanCell(p.Median, had), spanCell(p.P95, had), spanCell(p.Worst, had)}
+	return []string{p.Step, fmt.Sprintf("%d of %d", p.Known, p.Taken), spanCell(p.Median, had), spanCell(p.P95, had), spanCell(p.Worst,
+		had)}
 }
 
 // Cells are how long each step took.

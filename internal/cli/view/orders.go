@@ -110,7 +110,8 @@ func (o Ordered) drilled(took string) string {
 			ready++
 		}
 	}
-	return fmt.Sprintf("%d of %s of Vault cluster %s would have sealed, %s (plan %s)", ready, display.Count(len(o.Nodes), "node"), o.Cluster, took, o.Plan)
+	return fmt.Sprintf("%d of %s of Vault cluster %s would have sealed, %s (plan %s)", ready, display.Count(len(o.Nodes), "node"),
+		o.Cluster, took, o.Plan)
 }
 
 // ExitCode tells scripts how it ended.

@@ -28,7 +28,8 @@ func (l Incidents) Write(w io.Writer, _ time.Time) error {
 		if closed == "" {
 			closed = "-"
 		}
-		fmt.Fprintf(&p, "%-17s%-18s%-8s%6d  %-9s%s\n", n.End.Format("2006-01-02 15:04"), display.Visible(n.ID), n.Asked, n.Alerts, closed, name)
+		fmt.Fprintf(&p, "%-17s%-18s%-8s%6d  %-9s%s\n", n.End.Format("2006-01-02 15:04"), display.Visible(n.ID), n.Asked, n.Alerts,
+			closed, name)
 		if n.Found != "" {
 			p.list(17, "", n.Found)
 		}
@@ -87,7 +88,8 @@ func (c Checklist) Write(w io.Writer, _ time.Time) error {
 		s.Say("released", c.Released)
 	}
 	if c.Incident != "" {
-		s.Say("incident", fmt.Sprintf("%s at Vault cluster %s: %d of %s open", c.Incident, c.Cluster, c.open(), display.Count(len(c.Items), "item")))
+		s.Say("incident", fmt.Sprintf("%s at Vault cluster %s: %d of %s open", c.Incident, c.Cluster, c.open(),
+			display.Count(len(c.Items), "item")))
 	}
 	for _, item := range c.Items {
 		line := "[ ] " + item.Do

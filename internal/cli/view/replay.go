@@ -28,7 +28,8 @@ func (r Replay) WriteText(w io.Writer) error {
 			armed = "armed as configured"
 		}
 		p.line("%s from %s to %s, %s", display.Count(r.Alerts, "alert"), stamp(r.From), stamp(r.To), armed)
-		p.line("who acted: the daemon's store says it for %s, and the audit record for %d, which counts as confirmed", display.Count(r.Known, "alert"), r.Alerts-r.Known)
+		p.line("who acted: the daemon's store says it for %s, and the audit record for %d, which counts as confirmed",
+			display.Count(r.Known, "alert"), r.Alerts-r.Known)
 	}
 	p.foreign(r)
 	p.faults(r)

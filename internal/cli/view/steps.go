@@ -76,7 +76,8 @@ func deeds(s observe.Span) string {
 	for _, part := range []struct {
 		number int
 		thing  string
-	}{{s.Reads, "read"}, {s.Lists, "list"}, {s.Writes, "write"}, {s.Deletes, "delete"}, {s.Denied, "refusal"}, {s.FailedLogins, "failed login"}, {s.Paths, "path"}, {s.Addresses, "address"}} {
+	}{{s.Reads, "read"}, {s.Lists, "list"}, {s.Writes, "write"}, {s.Deletes, "delete"}, {s.Denied, "refusal"}, {s.FailedLogins,
+		"failed login"}, {s.Paths, "path"}, {s.Addresses, "address"}} {
 		if part.number > 0 {
 			words = append(words, display.Count(part.number, part.thing))
 		}

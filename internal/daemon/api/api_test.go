@@ -87,7 +87,8 @@ func serve(t *testing.T, handler http.Handler) *Client {
 func TestTheStatusArrivesAsItWasSaid(t *testing.T) {
 	t.Parallel()
 	want := service.Status{
-		Healthy: true, Version: "a <b> & c", PID: 7, Started: time.Unix(1795500000, 0).UTC(), Sources: []service.Source{{Name: "alerts", Unread: 9}},
+		Healthy: true, Version: "a <b> & c", PID: 7, Started: time.Unix(1795500000, 0).UTC(), Sources: []service.Source{{Name: "alerts",
+			Unread: 9}},
 		Clusters: []service.Cluster{{Name: "prod", Nodes: 3, Silent: []string{"timeout"}}}, Workers: map[string]int64{"publisher": 5},
 	}
 	svc := service.New(service.Deps{Status: func(context.Context) service.Status { return want }})
@@ -190,10 +191,12 @@ func TestARefusalArrivesWithItsKindAndItsText(t *testing.T) {
 		{approval.ErrUnknown, service.ErrUnknown}, {approval.ErrOver, service.ErrHeld}, {approval.ErrReplaced, service.ErrHeld},
 		{approval.ErrHalted, service.ErrHeld}, {approval.ErrOwn, ErrNotPermitted}, {approval.ErrAnswered, ErrNotPermitted},
 		{approval.ErrNameless, ErrNotPermitted}, {&access.Refused{Right: access.Approving(escalation.Seal)}, ErrNotPermitted},
-		{fmt.Errorf("%w: no such token", service.ErrUnknown), service.ErrUnknown}, {fmt.Errorf("%w: say why", service.ErrHeld), service.ErrHeld},
+		{fmt.Errorf("%w: no such token", service.ErrUnknown), service.ErrUnknown}, {fmt.Errorf("%w: say why", service.ErrHeld),
+			service.ErrHeld},
 	} {
 		_, err := Answer.Call(t.Context(), serve(t, handler(echo{err: c.err}.service())), service.Answer{ID: "apr-1", Yes: true})
-		if !errors.Is(err, c.want) || !strings.HasSuffix(err.Error(), c.err.Error()) || strings.Count(err.Error(), c.want.Error()+":") != 1 {
+		if !errors.Is(err, c.want) || !strings.HasSuffix(err.Error(), c.err.Error()) ||
+			strings.Count(err.Error(), c.want.Error()+":") != 1 {
 			t.Errorf("%v arrives as %v", c.err, err)
 		}
 	}

@@ -58,11 +58,14 @@ func (c *Client) whyNobodyListens(err error) error {
 	}
 	switch {
 	case sqlite.InUse(dir):
-		return fmt.Errorf("the daemon runs (%s is in use), but %w: reload it with systemctl reload custom-vault, or name its socket with --socket", dir, err)
+		return fmt.Errorf("the daemon runs (%s is in use), but %w: reload it with systemctl reload custom-vault, or name its socket "+
+			"with --socket", dir, err)
 	case c.broken != nil:
-		return fmt.Errorf("the daemon does not run, or has another socket: %w. If it runs, name its socket with --socket. Before it can start, correct its configuration: %w", err, c.broken)
+		return fmt.Errorf("the daemon does not run, or has another socket: %w. If it runs, name its socket with --socket. Before it "+
+			"can start, correct its configuration: %w", err, c.broken)
 	}
-	return fmt.Errorf("%w: %w. Start it with systemctl start custom-vault; journalctl -u custom-vault says why it ended", ErrNotRunning, err)
+	return fmt.Errorf("%w: %w. Start it with systemctl start custom-vault; journalctl -u custom-vault says why it ended",
+		ErrNotRunning, err)
 }
 
 // addConfigFault adds that the daemon could not start again with its configuration file, unless the daemon has said so itself.

@@ -11,7 +11,8 @@ import (
 )
 
 // ErrConfig says that the configuration cannot be read, and so not where the halt file is.
-var ErrConfig = errors.New("to halt all responses without the configuration, make the file that decide.halt_file names: touch /etc/custom-vault/halt")
+var ErrConfig = errors.New("to halt all responses without the configuration, make the file that decide.halt_file names: touch " +
+	"/etc/custom-vault/halt")
 
 // Halt stops all responses, and says what was done. Where the daemon does not answer, the halt file does it.
 func (c *Client) Halt(ctx context.Context, why string) (said service.Said, err error) {

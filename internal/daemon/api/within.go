@@ -26,7 +26,8 @@ func (w within) RoundTrip(r *http.Request) (*http.Response, error) {
 	answer := recorder{header: make(http.Header), status: http.StatusOK}
 	w.handler.ServeHTTP(&answer, r)
 	return &http.Response{
-		Status: http.StatusText(answer.status), StatusCode: answer.status, Header: answer.header, Body: io.NopCloser(&answer.Buffer), Request: r,
+		Status: http.StatusText(answer.status), StatusCode: answer.status, Header: answer.header, Body: io.NopCloser(&answer.Buffer),
+		Request: r,
 	}, r.Context().Err()
 }
 

@@ -87,9 +87,13 @@ func agentConditions(r watch.Readiness, cluster config.Cluster) (all []service.C
 			all = append(all, service.Condition{About: node.Name, Found: "it has no agent in the configuration"})
 		case i >= 0:
 			why := r.Unready[i]
-			all = append(all, service.Condition{About: node.Name, Met: why.Obstacle == activeresponse.Unseen, Found: fmt.Sprintf("its agent %s %s", why.Agent, why.Why)})
+			all = append(all, service.Condition{
+				About: node.Name, Met: why.Obstacle == activeresponse.Unseen, Found: fmt.Sprintf("its agent %s %s", why.Agent, why.Why),
+			})
 		default:
-			all = append(all, service.Condition{About: node.Name, Met: true, Found: fmt.Sprintf("its agent %s is connected, and runs active responses", node.Agent)})
+			all = append(all, service.Condition{
+				About: node.Name, Met: true, Found: fmt.Sprintf("its agent %s is connected, and runs active responses", node.Agent),
+			})
 		}
 	}
 	return all

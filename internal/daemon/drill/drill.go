@@ -53,7 +53,8 @@ func (d *Drills) Run(ctx context.Context) {
 			var last rollCall
 			wait.Every(ctx, min(pollEvery, d.Config.Decide.DrillEvery, d.Config.Wazuh.API.CheckEvery), func(time.Time) {
 				if err := d.repeat(ctx, cluster, &last); err != nil && ctx.Err() == nil {
-					d.Report(report.Failure("response: a drill could not begin; the daemon tries again", err, report.Fields{"cluster": cluster.Name}))
+					d.Report(report.Failure("response: a drill could not begin; the daemon tries again", err,
+						report.Fields{"cluster": cluster.Name}))
 				}
 			})
 		})
@@ -98,7 +99,9 @@ func (d *Drills) repeat(ctx context.Context, cluster config.Cluster, last *rollC
 	if err != nil || lately.Running || lately.Waiting {
 		return err
 	}
-	c := response.Command{Action: escalation.Drill, Cluster: cluster.Name, By: "custom-vault", Why: "it repeats drills (decide.drill_every)"}
+	c := response.Command{
+		Action: escalation.Drill, Cluster: cluster.Name, By: "custom-vault", Why: "it repeats drills (decide.drill_every)",
+	}
 	if preview, err := d.Responder.Preview(ctx, c); err != nil || preview.Held != "" {
 		return err
 	}

@@ -34,8 +34,12 @@ func (r *Recorder) recordConfiguration(ctx context.Context, cfg config.Config, r
 		return err
 	}
 	entries := []ledger.Entry{now}
-	if before := cmp.Or(last.Outcome, "nothing was armed"); last.Outcome != modes && (ok || strings.Contains(modes, string(config.ModeArmed))) {
-		entries = append(entries, ledger.Entry{Kind: ledger.Armed, At: now.At, Outcome: modes, Text: fmt.Sprintf("Somebody has changed the modes. Now: %s. Before: %s", modes, before)})
+	if last.Outcome != modes && (ok || strings.Contains(modes, string(config.ModeArmed))) {
+		before := cmp.Or(last.Outcome, "nothing was armed")
+		entries = append(entries, ledger.Entry{
+			Kind: ledger.Armed, At: now.At, Outcome: modes,
+			Text: fmt.Sprintf("Somebody has changed the modes. Now: %s. Before: %s", modes, before),
+		})
 	}
 	return r.store.Record(ctx, entries...)
 }
@@ -54,7 +58,9 @@ func (r *Recorder) recordHalt(ctx context.Context, cfg config.Config) error {
 		return err
 	}
 	if was := ok && last.Kind == ledger.Halted; was != halted {
-		e := ledger.Entry{Kind: ledger.Resumed, At: time.Now(), Text: "custom-vault carries out responses again: the halt file " + path + " is gone"}
+		e := ledger.Entry{
+			Kind: ledger.Resumed, At: time.Now(), Text: "custom-vault carries out responses again: the halt file " + path + " is gone",
+		}
 		if halted {
 			for _, file := range cfg.HaltFiles() { // either may be there
 				if there, _ := halt.On(file); there {
@@ -63,7 +69,8 @@ func (r *Recorder) recordHalt(ctx context.Context, cfg config.Config) error {
 			}
 			why, _ := smallfile.Read(path, smallfile.Want{What: "halt file", Most: 1000}) // that there is one is enough
 			e.Kind, e.By = ledger.Halted, ownerOf(path)
-			e.Text = "custom-vault carries out no responses from now on: the halt file " + path + " exists. It says: " + display.Word(strings.TrimSpace(string(why)), 500)
+			e.Text = "custom-vault carries out no responses from now on: the halt file " + path + " exists. It says: " +
+				display.Word(strings.TrimSpace(string(why)), 500)
 		}
 		if err := r.store.Record(ctx, e); err != nil {
 			return err

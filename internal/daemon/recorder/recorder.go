@@ -51,12 +51,12 @@ type Recorder struct {
 	lastReads map[string]ledger.CertifiedRead // by cluster
 }
 
-// Open returns a recorder. It takes up the key that the ledger's heads are signed with, or makes one. replaced says that the store is
+// Open reads the key that the ledger's heads are signed with, or makes one. replaced says that the store is
 // another one than before, if it is: what the key has signed may contradict this ledger, so that it gets another one.
 // Without a key the daemon goes on, and no head goes out.
-func Open(ctx context.Context, s Store, dir, replaced string, losses *loss.Tracker, report report.Func) (*Recorder, error) {
+func Open(ctx context.Context, s Store, dir, replaced string, losses *loss.Tracker, to report.Func) (*Recorder, error) {
 	r := &Recorder{
-		store: s, losses: losses, report: report, started: time.Now(), wake: wait.NewSignal(), lastReads: make(map[string]ledger.CertifiedRead),
+		store: s, losses: losses, report: to, started: time.Now(), wake: wait.NewSignal(), lastReads: make(map[string]ledger.CertifiedRead),
 	}
 	return r, r.loadKey(ctx, dir, replaced)
 }
@@ -93,9 +93,8 @@ const (
 	headEvery     = time.Minute
 )
 
-// Run records the configuration, and until ctx ends when acting is halted and resumed, and lets the ledger's head go out when it has grown: a
-// minute later at most, and at once with each step of a response.
-// It calls published when a head is in the outbox.
+// Run records the configuration, and then each halt and resume, until ctx ends. When the ledger has grown it publishes the
+// head: within a minute, or at once after Flush. It calls published when a head is in the outbox.
 func (r *Recorder) Run(ctx context.Context, cfg config.Config, ruleHash string, published func()) {
 	r.haltKnown = false
 	if err := r.recordConfiguration(ctx, cfg, ruleHash); err != nil && ctx.Err() == nil {
@@ -132,7 +131,9 @@ func (r *Recorder) publishHead(ctx context.Context, published func()) error {
 	if err != nil || head.Size == r.headSize {
 		return err
 	}
-	message, err := event.MessageFor(event.Analysisd, event.LedgerHead(event.Ledger{Name: head.Name, Size: head.Size, Root: head.Root.String(), Signature: head.Signature}))
+	message, err := event.MessageFor(event.Analysisd, event.LedgerHead(event.Ledger{
+		Name: head.Name, Size: head.Size, Root: head.Root.String(), Signature: head.Signature,
+	}))
 	if err != nil {
 		return err
 	}

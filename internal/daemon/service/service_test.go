@@ -39,7 +39,8 @@ func newWorld(t *testing.T) (w *world, approvalID string) {
 		AlertID:  "1.2", Subject: "entity:e", Name: "mallory", Evidence: response.Evidence{Alerted: now},
 	}, terms, now)
 	w = &world{store: &memoryStore{
-		incidents: []incident.Incident{{ID: "inc-1", Cluster: "prod", Subject: "entity:e", Name: "mallory", Opened: now, Last: now, Alerts: 1}},
+		incidents: []incident.Incident{{ID: "inc-1", Cluster: "prod", Subject: "entity:e", Name: "mallory", Opened: now, Last: now,
+			Alerts: 1}},
 		approvals: map[string]approval.Approval{asked.ID: asked},
 	}}
 	cfg := config.Config{Clusters: []config.Cluster{{Name: "prod"}}}
@@ -135,7 +136,8 @@ func TestAConsoleUserActsOnASecondStore(t *testing.T) {
 	must(t, err)
 	shown, err := w.Incident(ctx, ann, "inc-1")
 	must(t, err)
-	if len(list.Incidents) != 1 || list.Incidents[0].Verdict != string(incident.Benign) || shown.Verdict == nil || shown.Verdict.By != "ann" {
+	if len(list.Incidents) != 1 || list.Incidents[0].Verdict != string(incident.Benign) || shown.Verdict == nil ||
+		shown.Verdict.By != "ann" {
 		t.Errorf("listed %+v, shown %+v", list, shown.Verdict)
 	}
 }

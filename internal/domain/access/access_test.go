@@ -29,9 +29,11 @@ func TestWhoMayDoWhat(t *testing.T) {
 		may []Right
 		not []Right
 	}{
-		"root":                 {user(0), append(Rights(), Look, approve(escalation.Seal)), nil},
-		"a user":               {user(alice), []Right{Halt, Resume, Look, approve(escalation.Revoke), approve(escalation.Disable), approve(escalation.Seal)}, []Right{Close, Silence, Seal, Revoke, Drill}},
-		"a group":              {user(bob, 7, oncall), []Right{Close, Look, approve(escalation.Revoke)}, []Right{Halt, approve(escalation.Disable), approve(escalation.Seal)}},
+		"root": {user(0), append(Rights(), Look, approve(escalation.Seal)), nil},
+		"a user": {user(alice), []Right{Halt, Resume, Look, approve(escalation.Revoke), approve(escalation.Disable),
+			approve(escalation.Seal)}, []Right{Close, Silence, Seal, Revoke, Drill}},
+		"a group": {user(bob, 7, oncall), []Right{Close, Look, approve(escalation.Revoke)}, []Right{Halt,
+			approve(escalation.Disable), approve(escalation.Seal)}},
 		"another group":        {user(bob, developers), nil, []Right{Look, Close, Halt, approve(escalation.Revoke)}},
 		"a user of its number": {user(oncall), nil, []Right{Look, Close}},
 		"a group of a user's":  {user(carol, alice), nil, []Right{Look, Halt}},

@@ -44,7 +44,8 @@ type Refused struct {
 
 func (r *Refused) Error() string {
 	if r.Right == Look && r.Method == ByUnixPeer {
-		return fmt.Sprintf("the daemon answers only root, and those whom access.people in its configuration names: use sudo (you are %s)", r.ID)
+		return fmt.Sprintf("the daemon answers only root, and those whom access.people in its configuration names: use sudo (you are "+
+			"%s)", r.ID)
 	}
 	return fmt.Sprintf("you (%s) may not %s: access.people in the daemon's configuration says who may", r.ID, r.Right)
 }

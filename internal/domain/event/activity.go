@@ -34,27 +34,72 @@ const maxPath = 160
 
 // activityKinds are in the order of their gravity, the worst first.
 var activityKinds = []activityKind{
-	{did: "replaced all data in Vault by that of", do: "replace all data in Vault by that of", one: "a snapshot", fits: writes("sys/storage/raft/snapshot"), stays: remedy("Find out which data Vault has lost, and restore it from a backup")},
-	{did: "downloaded", do: "download", one: "a copy of all of Vault", fits: does("read", "sys/storage/raft/snapshot"), stays: copied},
-	{did: "switched off", do: "switch off", one: "an audit log", thing: "audit log", fits: does("delete", "sys/audit/"), stays: remedy("Switch the audit log on again", "vault audit enable -help")},
-	{did: "made", do: "make", one: "a root token", thing: "root token", each: true, fits: makesRoot},
-	{did: "sent unseal keys for", do: "make", one: "a new root token", refused: "no root token was made", fits: func(r *Call) bool { return r.Below("sys/generate-root/") }, stays: remedy("Find out whether there is a new root token now: look for requests by root tokens that nobody knows", "enrich incident search root")},
-	{did: "registered", do: "register", one: "a plugin", thing: "plugin", tail: " (a program that runs on the Vault server)", fits: writes("sys/plugins/catalog/"), stays: removed("Remove the plugin, which stays when the token is revoked", "Vault starts a plugin to register it, so the program has run. Look for what it did on the Vault servers")},
-	{did: "destroyed", do: "destroy", thing: "secret", tail: " for good", fits: onSecrets("destroyed"), stays: counted("Restore %s from a backup of Vault, or make them anew: they are destroyed for good")},
-	{did: "removed", do: "remove", one: "a secrets engine with all its secrets", thing: "secrets engine", fits: does("delete", "sys/mounts/"), stays: remedy("Restore the secrets engine from a backup of Vault")},
-	{did: "set all secrets in", do: "set all secrets in", thing: "secrets engine", tail: " to be deleted after a time", fits: byRule("100835"), stays: takenBack("Switch off the deletion of all secrets")},
 	{
-		did: "changed the settings of", do: "change the settings of", thing: "secrets engine", tail: ", perhaps to delete its secrets after a time",
+		did: "replaced all data in Vault by that of", do: "replace all data in Vault by that of", one: "a snapshot",
+		fits: writes("sys/storage/raft/snapshot"), stays: remedy("Find out which data Vault has lost, and restore it from a backup"),
+	},
+	{did: "downloaded", do: "download", one: "a copy of all of Vault", fits: does("read", "sys/storage/raft/snapshot"), stays: copied},
+	{
+		did: "switched off", do: "switch off", one: "an audit log", thing: "audit log", fits: does("delete", "sys/audit/"),
+		stays: remedy("Switch the audit log on again", "vault audit enable -help"),
+	},
+	{did: "made", do: "make", one: "a root token", thing: "root token", each: true, fits: makesRoot},
+	{
+		did: "sent unseal keys for", do: "make", one: "a new root token", refused: "no root token was made",
+		fits: func(r *Call) bool { return r.Below("sys/generate-root/") },
+		stays: remedy("Find out whether there is a new root token now: look for requests by root tokens that nobody knows",
+			"enrich incident search root"),
+	},
+	{
+		did: "registered", do: "register", one: "a plugin", thing: "plugin", tail: " (a program that runs on the Vault server)",
+		fits: writes("sys/plugins/catalog/"),
+		stays: removed("Remove the plugin, which stays when the token is revoked",
+			"Vault starts a plugin to register it, so the program has run. Look for what it did on the Vault servers"),
+	},
+	{
+		did: "destroyed", do: "destroy", thing: "secret", tail: " for good", fits: onSecrets("destroyed"),
+		stays: counted("Restore %s from a backup of Vault, or make them anew: they are destroyed for good"),
+	},
+	{
+		did: "removed", do: "remove", one: "a secrets engine with all its secrets", thing: "secrets engine",
+		fits: does("delete", "sys/mounts/"), stays: remedy("Restore the secrets engine from a backup of Vault"),
+	},
+	{
+		did: "set all secrets in", do: "set all secrets in", thing: "secrets engine", tail: " to be deleted after a time",
+		fits: byRule("100835"), stays: takenBack("Switch off the deletion of all secrets"),
+	},
+	{
+		did: "changed the settings of", do: "change the settings of", thing: "secrets engine",
+		tail: ", perhaps to delete its secrets after a time",
 		fits: byRule("100841"), stays: takenBack("Switch off the deletion of all secrets"),
 	},
-	{did: "set", do: "set", thing: "secret", tail: " to be deleted after a time", fits: byRule("100837"), stays: takenBack("Switch off the deletion of these secrets")},
-	{did: "deleted", do: "delete", thing: "secret", fits: onSecrets("deleted"), stays: counted("Restore %s that were deleted. This shows how", "vault kv undelete -help")},
-	{did: "added", do: "add", one: "an audit device", thing: "audit device", fits: writes("sys/audit/"), stays: removed("Remove the audit device if it is not yours, as it stays when the token is revoked", "")},
+	{
+		did: "set", do: "set", thing: "secret", tail: " to be deleted after a time", fits: byRule("100837"),
+		stays: takenBack("Switch off the deletion of these secrets"),
+	},
+	{
+		did: "deleted", do: "delete", thing: "secret", fits: onSecrets("deleted"),
+		stays: counted("Restore %s that were deleted. This shows how", "vault kv undelete -help"),
+	},
+	{
+		did: "added", do: "add", one: "an audit device", thing: "audit device", fits: writes("sys/audit/"),
+		stays: removed("Remove the audit device if it is not yours, as it stays when the token is revoked", ""),
+	},
 	{did: "enabled", do: "enable", one: "a secrets engine", thing: "secrets engine", fits: writes("sys/mounts/")},
 	{did: "read", do: "read", thing: "secret", fits: (*Call).ReadsSecret},
-	{did: "changed", do: "change", one: "a policy", thing: "policy", fits: writes("sys/policies/acl/", "sys/policy/"), stays: remedy("Check the policies that were changed", "vault policy list")},
-	{did: "changed", do: "change", one: "a way to log in", thing: "login method", fits: writes("sys/auth/"), stays: remedy("Check the ways to log in", "vault auth list -detailed")},
-	{did: "changed", do: "change", thing: "secret", fits: writesSecret, stays: counted("See whether %s that were changed have to be put back to an earlier version. This shows how", "vault kv rollback -help")},
+	{
+		did: "changed", do: "change", one: "a policy", thing: "policy", fits: writes("sys/policies/acl/", "sys/policy/"),
+		stays: remedy("Check the policies that were changed", "vault policy list"),
+	},
+	{
+		did: "changed", do: "change", one: "a way to log in", thing: "login method", fits: writes("sys/auth/"),
+		stays: remedy("Check the ways to log in", "vault auth list -detailed"),
+	},
+	{
+		did: "changed", do: "change", thing: "secret", fits: writesSecret,
+		stays: counted("See whether %s that were changed have to be put back to an earlier version. This shows how",
+			"vault kv rollback -help"),
+	},
 }
 
 func does(operation string, paths ...string) func(*Call) bool {
@@ -108,7 +153,8 @@ func Activities(requests []Call) (all []Activity, others int) {
 			others++
 			continue
 		}
-		happened := r.Ended == CallAllowed && (!r.Below("sys/generate-root/") || r.Writes() && r.Below("sys/generate-root/update")) // the others only begin it, or end it
+		// the others only begin it, or end it
+		happened := r.Ended == CallAllowed && (!r.Below("sys/generate-root/") || r.Writes() && r.Below("sys/generate-root/update"))
 		at := slices.IndexFunc(all, func(g Activity) bool { return g.kind == kind && g.happened == happened })
 		if at < 0 {
 			at = len(all)
@@ -138,7 +184,8 @@ func Activities(requests []Call) (all []Activity, others int) {
 
 // covers says whether requests did what others tried.
 func (g *Activity) covers(other *Activity) bool {
-	return g.kind == other.kind && (activityKinds[g.kind].thing == "" || !slices.ContainsFunc(other.things, func(thing string) bool { return !slices.Contains(g.things, thing) }))
+	return g.kind == other.kind && (activityKinds[g.kind].thing == "" ||
+		!slices.ContainsFunc(other.things, func(thing string) bool { return !slices.Contains(g.things, thing) }))
 }
 
 // text says what was done, and to how many.
