@@ -77,7 +77,8 @@ func Mail(n Notice, known bool) Letter {
 	if next := s.whatNext(); next != nil {
 		text = append(text, form.write(4000, next...))
 	}
-	letter := Letter{Subject: "Vault: " + plain.write(150, words(s.title)), Text: strings.Join(append(text, form.write(1000, s.facts()...)), "\n\n") + "\n", ID: n.Thread()}
+	letter := Letter{Subject: "Vault: " + plain.write(150, words(s.title)), Text: strings.Join(append(text, form.write(1000,
+		s.facts()...)), "\n\n") + "\n", ID: n.Thread()}
 	if known {
 		letter.ID, letter.Thread = n.Key(), n.Thread()
 	}
@@ -174,13 +175,15 @@ func (d *Destination) mailClient(ctx context.Context) (*mail.Client, *Failure) {
 	if address.Port() != "" {
 		port, _ = strconv.Atoi(address.Port()) // the configuration was checked
 	}
-	options := []mail.Option{mail.WithPort(port), mail.WithTLSPolicy(policy), mail.WithTLSConfig(trusted), mail.WithTimeout(2 * d.cfg.Timeout), mail.WithDialContextFunc(dial), mail.WithoutNoop()}
+	options := []mail.Option{mail.WithPort(port), mail.WithTLSPolicy(policy), mail.WithTLSConfig(trusted),
+		mail.WithTimeout(2 * d.cfg.Timeout), mail.WithDialContextFunc(dial), mail.WithoutNoop()}
 	if d.cfg.Text("user") != "" {
 		password, f := d.token()
 		if f != nil {
 			return nil, f
 		}
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(d.cfg.Text("user")), mail.WithPassword(password))
+		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(d.cfg.Text("user")),
+			mail.WithPassword(password))
 	}
 	client, err := mail.NewClient(address.Hostname(), options...)
 	if err != nil {

@@ -54,7 +54,8 @@ func Opsgenie(n Notice, known bool) ([]Request, error) {
 	if s.step == calls || s.step == goesOn && !known {
 		m, err := jsonMessage(opsgenieAlert{
 			Message: plain.write(130, words(s.title)), Alias: n.Thread(), Description: text,
-			Entity: plain.write(200, words(s.cluster)), Source: source, Priority: grade(s.level, "P1", "P2", "P3", "P5"), Tags: []string{source, string(n[0].Kind)},
+			Entity: plain.write(200, words(s.cluster)), Source: source, Priority: grade(s.level, "P1", "P2", "P3", "P5"), Tags: []string{source,
+				string(n[0].Kind)},
 			Details: map[string]string{"incident": s.incident, "level": fmt.Sprint(s.level), "belongs to": plain.write(1000, s.facts()...)},
 		})
 		if requests = append(requests, Request{Message: m}); err != nil || !known {

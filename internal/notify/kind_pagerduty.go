@@ -85,9 +85,11 @@ func PagerDuty(n Notice, key string) (Message, error) {
 		}
 		m.Action, m.Client = "trigger", source
 		m.Payload = &pagerPayload{
-			Summary: plain.write(1024, words(s.text)), Source: plain.write(200, words(from)), Severity: grade(s.level, "critical", "error", "warning", "info"), Component: "vault",
+			Summary: plain.write(1024, words(s.text)), Source: plain.write(200, words(from)), Severity: grade(s.level, "critical", "error",
+				"warning", "info"), Component: "vault",
 			Group: plain.write(200, words(s.cluster)), Class: string(e.Kind),
-			Details: map[string]string{"what happened": plain.write(4000, words(s.text)), "what to do": plain.write(4000, s.next...), "belongs to": plain.write(1000, s.facts()...)},
+			Details: map[string]string{"what happened": plain.write(4000, words(s.text)), "what to do": plain.write(4000, s.next...),
+				"belongs to": plain.write(1000, s.facts()...)},
 		}
 		if !e.At.IsZero() {
 			m.Payload.Timestamp = e.At.UTC().Format(time.RFC3339)

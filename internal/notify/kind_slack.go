@@ -30,10 +30,13 @@ func slackKind() kind {
 // is not here passes by itself.
 var slackErrors = map[string]Outcome{
 	"ratelimited": RateLimited, "rate_limited": RateLimited,
-	"not_authed": Unauthorized, "invalid_auth": Unauthorized, "access_denied": Unauthorized, "account_inactive": Unauthorized, "token_expired": Unauthorized, "token_revoked": Unauthorized,
-	"no_permission": Unauthorized, "missing_scope": Unauthorized, "not_allowed_token_type": Unauthorized, "restricted_action": Unauthorized, "restricted_action_read_only_channel": Unauthorized,
+	"not_authed": Unauthorized, "invalid_auth": Unauthorized, "access_denied": Unauthorized, "account_inactive": Unauthorized,
+	"token_expired": Unauthorized, "token_revoked": Unauthorized,
+	"no_permission": Unauthorized, "missing_scope": Unauthorized, "not_allowed_token_type": Unauthorized,
+	"restricted_action": Unauthorized, "restricted_action_read_only_channel": Unauthorized,
 	"channel_not_found": NotFound, "not_in_channel": NotFound, "is_archived": NotFound,
-	"no_text": Rejected, "msg_too_long": Rejected, "invalid_blocks": Rejected, "invalid_blocks_format": Rejected, "cannot_reply_to_message": Rejected,
+	"no_text": Rejected, "msg_too_long": Rejected, "invalid_blocks": Rejected, "invalid_blocks_format": Rejected,
+	"cannot_reply_to_message": Rejected,
 }
 
 // sendSlack posts to a channel, where one is named: later messages about the same incident become replies. An incoming
@@ -105,7 +108,8 @@ func Slack(n Notice, to Place) (Message, error) {
 	s := n.story()
 	text := func(most int, all ...piece) slackWords { return slackWords{"mrkdwn", mrkdwn.write(most, all...), true} }
 	said := text(maxSlack, words(s.text))
-	m := slackMessage{Channel: to.Channel, Thread: to.Thread, Text: mrkdwn.write(300, words(s.title)), Blocks: []slackBlock{{Type: "section", Text: &said}}}
+	m := slackMessage{Channel: to.Channel, Thread: to.Thread, Text: mrkdwn.write(300, words(s.title)),
+		Blocks: []slackBlock{{Type: "section", Text: &said}}}
 	m.Broadcast = to.Thread != "" && n.Calls() && (n[0].Approval != nil || n[0].Response != nil)
 	if next := s.whatNext(); next != nil {
 		do := text(maxSlack, next...)

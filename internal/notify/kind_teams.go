@@ -92,7 +92,8 @@ func Teams(n Notice) (Message, error) {
 	if s.title != s.text {
 		title, rest = s.title, s.text[len(s.title):]
 	}
-	card := teamsCard{Schema: "http://adaptivecards.io/schemas/adaptive-card.json", Type: "AdaptiveCard", Version: "1.4", Teams: teamsWidth{"Full"}}
+	card := teamsCard{Schema: "http://adaptivecards.io/schemas/adaptive-card.json", Type: "AdaptiveCard", Version: "1.4",
+		Teams: teamsWidth{"Full"}}
 	card.Body = append(card.Body, block(teamsRun{Weight: "Bolder"}, words(title)))
 	if rest != "" {
 		card.Body = append(card.Body, block(teamsRun{}, words(strings.TrimSpace(rest))))
@@ -101,5 +102,6 @@ func Teams(n Notice) (Message, error) {
 		card.Body = append(card.Body, block(teamsRun{}, next[:min(len(next), 12)]...))
 	}
 	card.Body = append(card.Body, block(teamsRun{Subtle: true}, s.facts()...))
-	return jsonMessage(teamsMessage{Type: "message", Attachments: []teamsAttachment{{ContentType: "application/vnd.microsoft.card.adaptive", Content: card}}})
+	return jsonMessage(teamsMessage{Type: "message",
+		Attachments: []teamsAttachment{{ContentType: "application/vnd.microsoft.card.adaptive", Content: card}}})
 }

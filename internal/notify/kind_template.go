@@ -125,7 +125,8 @@ func escapeIn(list *parse.ListNode) {
 		switch node := node.(type) {
 		case *parse.ActionNode:
 			if len(node.Pipe.Decl) == 0 {
-				last := &parse.CommandNode{NodeType: parse.NodeCommand, Pos: node.Pos, Args: []parse.Node{parse.NewIdentifier("inString").SetPos(node.Pos)}}
+				last := &parse.CommandNode{NodeType: parse.NodeCommand, Pos: node.Pos,
+					Args: []parse.Node{parse.NewIdentifier("inString").SetPos(node.Pos)}}
 				node.Pipe.Cmds = append(node.Pipe.Cmds, last)
 			}
 		case *parse.IfNode:
@@ -146,7 +147,8 @@ func samples() []Notice {
 	now := time.Now()
 	full := event.Event{
 		V: event.Version, Kind: event.KindEnriched, ID: "0123456789abcdef", AlertID: "1.1", Cluster: "production", Incident: "inc-0123456789ab", Level: 12, Sentence: "\"},{`\\\n bob read x.",
-		Do: "nothing", Why: "this is a try", Agent: event.Agent{ID: "001", Name: "vault-1"}, Rule: &event.Rule{ID: "100617", Level: 12}, Actor: &event.Actor{Name: "bob\"}", Entity: &event.Entity{ID: "e"}},
+		Do: "nothing", Why: "this is a try", Agent: event.Agent{ID: "001", Name: "vault-1"}, Rule: &event.Rule{ID: "100617", Level: 12},
+		Actor:   &event.Actor{Name: "bob\"}", Entity: &event.Entity{ID: "e"}},
 		Request: &event.Request{Path: "secret/x"}, Decision: &event.Decision{Action: "notify"},
 	}
 	var all []Notice
@@ -171,7 +173,8 @@ func (t *Template) Write(n Notice) (Message, error) {
 	to := templateData{
 		Title: safe(plain.write(300, words(s.title))), Text: safe(plain.write(4000, words(s.text))), Next: safe(plain.write(4000, s.next...)),
 		Kind: string(e.Kind), Cluster: safe(s.cluster), Incident: s.incident,
-		Key: n.Key(), Thread: n.Thread(), Severity: grade(s.level, "critical", "error", "warning", "info"), Level: s.level, Count: len(n), Time: e.At.UTC().Format(time.RFC3339),
+		Key: n.Key(), Thread: n.Thread(), Severity: grade(s.level, "critical", "error", "warning", "info"), Level: s.level, Count: len(n),
+		Time: e.At.UTC().Format(time.RFC3339),
 	}
 	decoder := json.NewDecoder(bytes.NewReader(e.Body))
 	decoder.UseNumber() // as it is written

@@ -77,8 +77,9 @@ func (s story) hiveText() string {
 func TheHiveAlert(n Notice) (Request, error) {
 	s, e := n.story(), n[0]
 	alert := hiveAlert{
-		Type: "vault", Source: source, SourceRef: n.Thread(), Title: plain.write(500, words(s.title)), Description: s.hiveText(), Severity: grade(s.level, 4, 3, 2, 1),
-		Tags: []string{source, string(e.Kind)},
+		Type: "vault", Source: source, SourceRef: n.Thread(), Title: plain.write(500, words(s.title)), Description: s.hiveText(),
+		Severity: grade(s.level, 4, 3, 2, 1),
+		Tags:     []string{source, string(e.Kind)},
 	}
 	if !e.At.IsZero() {
 		alert.Date = e.At.UnixMilli()

@@ -38,7 +38,8 @@ type cloudEvent struct {
 // CloudEvent tells of one event as Wazuh gets it, in a CloudEvents envelope.
 func CloudEvent(t Item) (Message, error) {
 	e := cloudEvent{
-		SpecVersion: "1.0", ID: t.ID, Source: "/custom-vault", Type: "custom-vault." + string(t.Kind), Subject: t.Incident, ContentType: "application/json", Data: t.Body,
+		SpecVersion: "1.0", ID: t.ID, Source: "/custom-vault", Type: "custom-vault." + string(t.Kind), Subject: t.Incident,
+		ContentType: "application/json", Data: t.Body,
 	}
 	if !t.At.IsZero() {
 		e.Time = t.At.UTC().Format(time.RFC3339Nano)

@@ -31,12 +31,14 @@ func ReportNames(r *catalog.Report, names []declared.Name, clusters map[string]R
 		for _, cluster := range sorted {
 			switch matches, answered := name.Matches(clusters[cluster].Directory); {
 			case len(matches) > 1:
-				r.Add(catalog.DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s fits %d identities of cluster %s: %s", name.Key, typed, len(matches), cluster, Forms(matches))
+				r.Add(catalog.DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s fits %d identities of cluster %s: %s", name.Key, typed,
+					len(matches), cluster, Forms(matches))
 			case answered && len(matches) == 0:
 				empty++
 			case clusters[cluster].NoToken && name.Protected && !name.Who.IsID():
-				r.Add(catalog.DeclaredUnknown, cluster+" "+name.Key, "%s: cluster %s has no token_file or approle, so Vault cannot say who %s is, and any entity could be meant. "+
-					"Write the id of the entity", name.Key, cluster, typed)
+				r.Add(catalog.DeclaredUnknown, cluster+" "+name.Key,
+					"%s: cluster %s has no token_file or approle, so Vault cannot say who %s is, and any entity could be meant. "+
+						"Write the id of the entity", name.Key, cluster, typed)
 			}
 		}
 		switch {
@@ -49,7 +51,8 @@ func ReportNames(r *catalog.Report, names []declared.Name, clusters map[string]R
 	}
 	for _, cluster := range sorted {
 		if clusters[cluster].NotPermitted {
-			r.Add(catalog.DeclaredUnchecked, cluster, "the daemon's token for cluster %s may not read auth methods, roles and aliases, so declared names are not checked", cluster)
+			r.Add(catalog.DeclaredUnchecked, cluster,
+				"the daemon's token for cluster %s may not read auth methods, roles and aliases, so declared names are not checked", cluster)
 		}
 	}
 }

@@ -14,19 +14,23 @@ func (t Trip) Report(r *catalog.Report, cluster string) {
 		guess := "not known: enrich check --canary also tests the manager"
 		switch {
 		case t.Event.Back():
-			guess = "between Vault's audit file and the rules for it: the manager works, so Vault does not write the file, the agent does not send it, or a local decoder or rule takes its lines"
+			guess = "between Vault's audit file and the rules for it: the manager works, so Vault does not write the file, the agent does " +
+				"not send it, or a local decoder or rule takes its lines"
 		case t.Event.Tried:
 			guess = manager
 		}
-		r.Add(catalog.SilentLog, cluster, "the audit log of cluster %s does not arrive: the record of a request of %s is missing. The first dead link is %s",
+		r.Add(catalog.SilentLog, cluster, "the audit log of cluster %s does not arrive: the record of a request of %s is missing. The "+
+			"first dead link is %s",
 			cluster, catalog.Stamp(lost), cmp.Or(t.Dead, catalog.DeadLink(cluster, r.Found), guess)).Since = lost
 		return
 	}
 	if lost := t.Event.Lost; !lost.IsZero() {
-		r.Add(catalog.EventsSilent, cluster, "a test event of %s is not in alerts.json. The first dead link is %s", catalog.Stamp(lost), manager).Since = lost
+		r.Add(catalog.EventsSilent, cluster, "a test event of %s is not in alerts.json. The first dead link is %s", catalog.Stamp(lost),
+			manager).Since = lost
 	}
 	if len(t.HoneyLost) > 0 {
-		r.Add(catalog.HoneySilent, cluster, "requests for these honey paths of cluster %s raise no alert, and other requests do: %s", cluster, display.Words(t.HoneyLost, 100))
+		r.Add(catalog.HoneySilent, cluster, "requests for these honey paths of cluster %s raise no alert, and other requests do: %s",
+			cluster, display.Words(t.HoneyLost, 100))
 	}
 }
 

@@ -33,7 +33,8 @@ func Chains(faults []Fault) []Chain {
 	}
 	chains := below(-1)
 	slices.SortStableFunc(chains, func(a, b Chain) int {
-		return cmp.Or(cmp.Compare(a.gravest(), b.gravest()), cmp.Compare(min(len(b.Follows), 1), min(len(a.Follows), 1)), cmp.Compare(rank(a.Code), rank(b.Code)), cmp.Compare(a.Of, b.Of))
+		return cmp.Or(cmp.Compare(a.gravest(), b.gravest()), cmp.Compare(min(len(b.Follows), 1), min(len(a.Follows), 1)),
+			cmp.Compare(rank(a.Code), rank(b.Code)), cmp.Compare(a.Of, b.Of))
 	})
 	return chains
 }

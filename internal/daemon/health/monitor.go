@@ -170,7 +170,8 @@ func (m *Monitor) refresh(ctx context.Context) (*catalog.Report, []Fault) {
 	changes := m.board.Update(r.Now, r.Found, func(code catalog.Code, of string) bool { kept, _ := r.Keeps(code, of); return kept })
 	levels := map[catalog.Severity]logrus.Level{catalog.Error: logrus.ErrorLevel, catalog.Warning: logrus.WarnLevel}
 	for _, f := range changes.Raised {
-		m.log.WithFields(logrus.Fields{"fault": f.Code, "do": f.Do, "run": f.Run}).Log(cmp.Or(levels[f.Severity], logrus.InfoLevel), "health: "+f.Text)
+		m.log.WithFields(logrus.Fields{"fault": f.Code, "do": f.Do, "run": f.Run}).Log(cmp.Or(levels[f.Severity], logrus.InfoLevel),
+			"health: "+f.Text)
 	}
 	for _, f := range changes.Cleared {
 		m.log.WithField("fault", f.Code).Info("health: over: " + f.Text)

@@ -29,7 +29,8 @@ func (p Place) Fill(found []catalog.Finding) []catalog.Finding {
 // installation.
 func (p Place) of(name string) catalog.With {
 	with := catalog.With{
-		"config": p.File, "user": p.User, "group": p.Group, "home": p.Config.Wazuh.Home, "store": p.Config.Store.Dir, "halt": p.Config.Decide.HaltFile,
+		"config": p.File, "user": p.User, "group": p.Group, "home": p.Config.Wazuh.Home, "store": p.Config.Store.Dir,
+		"halt":     p.Config.Decide.HaltFile,
 		"password": p.Config.Wazuh.API.PasswordFile, "key": p.Config.Wazuh.API.OrderKeyFile,
 	}
 	for _, c := range p.Config.Clusters {

@@ -94,7 +94,8 @@ func (coded) Fire(entry *logrus.Entry) error {
 	return nil
 }
 
-var logLevels = map[report.Level]logrus.Level{report.Info: logrus.InfoLevel, report.Warning: logrus.WarnLevel, report.Error: logrus.ErrorLevel}
+var logLevels = map[report.Level]logrus.Level{report.Info: logrus.InfoLevel, report.Warning: logrus.WarnLevel,
+	report.Error: logrus.ErrorLevel}
 
 // Write writes a line about what happened, where it is worth one.
 func Write(log logrus.FieldLogger, what any) {

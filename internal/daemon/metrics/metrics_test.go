@@ -188,3 +188,14 @@ func TestFactsAreGauges(t *testing.T) {
 		}
 	}
 }
+
+// A guard's row in the table is all that its metric needs.
+func TestEachGuardIsCountedFromZero(t *testing.T) {
+	t.Parallel()
+	got := scrape(t, New("", nil))
+	for _, guard := range escalation.Guards() {
+		if series := fmt.Sprintf("held_total{guard=%q}", guard.Name); got[series] != "0" {
+			t.Errorf("%s is %q", series, got[series])
+		}
+	}
+}

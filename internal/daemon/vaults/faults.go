@@ -63,7 +63,8 @@ func (s *Set) reportCluster(r *catalog.Report, cluster config.Cluster, seals *se
 	}
 	status.Report(r)
 	if ownUnknown && r.Lasted(r.Started) {
-		r.Add(catalog.OwnUnknown, name, "cluster %s will not be sealed: Vault has not said yet how the daemon's own token appears in its audit log", name)
+		r.Add(catalog.OwnUnknown, name, "cluster %s will not be sealed: Vault has not said yet how the daemon's own token appears in "+
+			"its audit log", name)
 	}
 	if v != nil {
 		v.Responder.report(r, name, s.cfg.Decide)

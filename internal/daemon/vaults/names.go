@@ -134,11 +134,13 @@ func (v *Cluster) keyOf(ctx context.Context, cfg config.Config, cluster, typed s
 	case len(matches) == 1 && matches[0].Entity != "":
 		return matches[0].Entity, nil
 	case len(matches) == 1:
-		return "", fmt.Errorf("%w: %s is %s, and no entity is known to have logged in by it. Name a token by its accessor", vaultcluster.ErrUnknown, name, vaultlookup.Forms(matches))
+		return "", fmt.Errorf("%w: %s is %s, and no entity is known to have logged in by it. Name a token by its accessor",
+			vaultcluster.ErrUnknown, name, vaultlookup.Forms(matches))
 	case unanswered != nil:
 		return "", fmt.Errorf("find out who %s is: %w", name, unanswered)
 	default:
-		return "", fmt.Errorf("%w: %s is no login name, role or entity in Vault. If it is an accessor, the token is gone", vaultcluster.ErrUnknown, name)
+		return "", fmt.Errorf("%w: %s is no login name, role or entity in Vault. If it is an accessor, the token is gone",
+			vaultcluster.ErrUnknown, name)
 	}
 }
 

@@ -37,7 +37,8 @@ func New(cfg config.Config, cas map[string][]byte, own conn.Own, log logrus.Fiel
 	if err != nil {
 		return nil, err
 	}
-	s := &Set{Clusters: make(map[string]*Cluster), Retry: wait.NewSignal(), cfg: cfg, own: own, record: record, peers: make(map[string][]string)}
+	s := &Set{Clusters: make(map[string]*Cluster), Retry: wait.NewSignal(), cfg: cfg, own: own, record: record,
+		peers: make(map[string][]string)}
 	for _, cluster := range cfg.Clusters {
 		for _, peer := range cluster.Peers {
 			s.peers[cluster.Name] = append(s.peers[cluster.Name], peer.Accessor+peer.Entity) // one of them is empty
@@ -98,7 +99,10 @@ func (s *Set) KnowsOwn(cluster string) bool {
 		return true
 	}
 	self := s.Self(cluster)
-	return len(self.EntityIDs) > 0 || slices.ContainsFunc(self.Accessors, func(accessor string) bool { return !v.hashed || alert.Hashed(accessor) })
+	return len(self.EntityIDs) > 0 || slices.ContainsFunc(self.Accessors, func(accessor string) bool {
+		return !v.hashed ||
+			alert.Hashed(accessor)
+	})
 }
 
 // Begin gets the daemon's tokens, and learns how they show. A cluster that hangs keeps no other one waiting.

@@ -90,7 +90,10 @@ func (s survey) members(before []string) []string {
 }
 
 func (s survey) has(address string) bool {
-	return slices.ContainsFunc(s.configured, func(known string) bool { return strings.TrimSuffix(known, "/") == strings.TrimSuffix(address, "/") })
+	return slices.ContainsFunc(s.configured, func(known string) bool {
+		return strings.TrimSuffix(known,
+			"/") == strings.TrimSuffix(address, "/")
+	})
 }
 
 // surplus names the members beyond the configured ones, with their addresses where these tell them apart.

@@ -52,7 +52,8 @@ func WhoIs(ctx context.Context, cfg config.Config, cluster config.Cluster, key s
 	case at.IsZero():
 		return who, "the daemon has learned nothing about this one before", err
 	}
-	return before, fmt.Sprintf("Vault cannot be asked now. This is what was known %s ago, at %s:", display.Age(time.Since(at)), at.UTC().Format(time.RFC3339)), err
+	return before, fmt.Sprintf("Vault cannot be asked now. This is what was known %s ago, at %s:", display.Age(time.Since(at)),
+		at.UTC().Format(time.RFC3339)), err
 }
 
 // configError says that the configuration is wrong, or a file that it names.

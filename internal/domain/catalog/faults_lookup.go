@@ -101,7 +101,8 @@ var (
 		Code: "audit-records-lost", Severity: Warning,
 		What: "within the last 24 hours an agent lost lines of Vault's audit log",
 		Why:  "an attack in them was not seen. Counts, lists of what to rotate and certificates of that time are marked as incomplete",
-		Do: "read Vault's own audit file for that time; enlarge the agent's two queues, which enrich check and enrich drill look at; limit the rate of requests " +
+		Do: "read Vault's own audit file for that time; enlarge the agent's two queues, which enrich check and enrich drill look at; " +
+			"limit the rate of requests " +
 			"with a quota in Vault. A local rule that drops the records of requests has the same effect",
 		Run: "ssh root@{node} grep -E 'queue is full|buffer is full' /var/ossec/logs/ossec.log",
 	})

@@ -139,7 +139,8 @@ var (
 		What: "ossec.conf has no <integration> block for custom-vault",
 		Why:  "there is no second copy of alerts",
 		Do:   "add the block, and restart the manager",
-		Run: "echo '<ossec_config><integration><name>custom-vault</name><group>vault</group><alert_format>json</alert_format></integration></ossec_config>' >> {file}" +
+		Run: "echo " +
+			"'<ossec_config><integration><name>custom-vault</name><group>vault</group><alert_format>json</alert_format></integration></ossec_config>' >> {file}" +
 			" && systemctl restart wazuh-manager",
 	})
 	HookFiltered = manager.fault(Fault{

@@ -41,7 +41,8 @@ var (
 		What: "the agent of a Vault node does not run active responses",
 		Why:  "this node cannot be told to seal",
 		Do:   "write <disabled>no</disabled> into the block <active-response> of the agent's ossec.conf, and restart the agent",
-		Run:  "ssh root@{node} \"sed -i '/<active-response>/,/<.active-response>/s|<disabled>yes<|<disabled>no<|' /var/ossec/etc/ossec.conf && systemctl restart wazuh-agent\"",
+		Run: "ssh root@{node} \"sed -i '/<active-response>/,/<.active-response>/s|<disabled>yes<|<disabled>no<|' " +
+			"/var/ossec/etc/ossec.conf && systemctl restart wazuh-agent\"",
 	})
 	AgentTooOld = orders.fault(Fault{
 		Code: "agent-too-old", Severity: Error,

@@ -4,8 +4,10 @@ import "time"
 
 // beforeUnsealing stands in docs/respond.md, too.
 var beforeUnsealing = []string{
-	"Read the incident that enrich status names: enrich incident show ID. It has the actor, the accessors, the addresses, and the secrets that were read.",
-	"Stop the attacker outside Vault: disable the account at its source (LDAP, OIDC, the machine that has the AppRole), and isolate the machine from which the requests came.",
+	"Read the incident that enrich status names: enrich incident show ID. It has the actor, the accessors, the addresses, and the " +
+		"secrets that were read.",
+	"Stop the attacker outside Vault: disable the account at its source (LDAP, OIDC, the machine that has the AppRole), and isolate " +
+		"the machine from which the requests came.",
 	"Let nobody but the administrators reach Vault's port: at the firewall, or at the load balancer.",
 	"End the watch over the seal: enrich release ID. Then unseal with the key holders: vault operator unseal.",
 	"At once, before anybody else is let in, disable the actor's entity: vault write identity/entity/id/ID disabled=true",

@@ -8,7 +8,7 @@ import (
 func beforeStartGuard() Guard {
 	return Guard{
 		Name: "before-start", Holds: holdBeforeStart, When: ordering,
-		What: "the alert is older than what the daemon remembers",
+		What: "the alert is older than the daemon's first start, or than the loss of its store",
 		Do:   "find out whether somebody has dealt with it; " + ByHand,
 	}
 }

@@ -18,7 +18,7 @@ const (
 func corroborationGuard() Guard {
 	return Guard{
 		Name: "corroboration", Holds: holdCorroboration, When: deciding,
-		What: "one sign of an attack is not enough to seal Vault: it takes two grave ones of different kinds",
+		What: "there is only one signal; a seal needs two of level 12 or more, from different families",
 		Do:   ByHand,
 	}
 }

@@ -8,8 +8,8 @@ import (
 func drillGuard() Guard {
 	return Guard{
 		Name: "drill", Holds: holdDrill, When: ordering,
-		What: "the configuration demands a drill that has succeeded lately (decide.drilled_within), and there is none",
-		Do:   "run enrich drill, and mend what it names; " + ByHand,
+		What: "no drill has succeeded within decide.drilled_within",
+		Do:   "run enrich drill, and fix what it names; " + ByHand,
 	}
 }
 

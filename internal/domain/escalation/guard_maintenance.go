@@ -3,7 +3,7 @@ package escalation
 func maintenanceGuard() Guard {
 	return Guard{
 		Name: "maintenance", Holds: holdMaintenance, When: ordering,
-		What: "the alert came during a time of maintenance (declared.windows)",
+		What: "the alert came during a maintenance window (declared.windows)",
 		Do:   "ask the people at work; " + ByHand,
 	}
 }

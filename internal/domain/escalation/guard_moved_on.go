@@ -37,7 +37,7 @@ func (s State) UnreadAfter(seen time.Time) bool {
 func movedOnGuard() Guard {
 	return Guard{
 		Name: MovedOn, Holds: holdMovedOn, When: ordering,
-		What: "Vault was sealed after what the alert reports",
+		What: "the cluster was sealed after the request that the alert reports",
 		Do:   "ask whoever unsealed Vault whether the attacker was stopped; " + ByHand,
 	}
 }

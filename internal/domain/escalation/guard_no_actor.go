@@ -5,7 +5,7 @@ import "custom-vault/internal/domain/identity"
 func noActorGuard() Guard {
 	return Guard{
 		Name: "no-actor", Holds: holdNoActor, When: deciding,
-		What: "nobody with a valid token did it",
+		What: "the request carried no valid token",
 		Do:   "block the address at the firewall",
 	}
 }

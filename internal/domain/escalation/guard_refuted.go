@@ -3,7 +3,7 @@ package escalation
 func refutedGuard() Guard {
 	return Guard{
 		Name: "refuted", Holds: holdRefuted, When: deciding,
-		What: "less happened than Wazuh's rule reports",
+		What: "the audit records disprove what Wazuh's rule reports: a false positive",
 		Do:   "nothing",
 	}
 }

@@ -9,7 +9,7 @@ import (
 func unsureGuard() Guard {
 	return Guard{
 		Name: "unsure", Holds: holdUnsure, When: deciding,
-		What: "Vault has not confirmed whose token it is, or which entity",
+		What: "Vault has not confirmed the token to revoke, or the entity to disable",
 		Do:   "ask Vault: enrich lookup ACCESSOR; " + ByHand,
 	}
 }

@@ -1,10 +1,13 @@
 package revoke
 
 import (
+	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/respond/response"
 	"custom-vault/test/vaultfake"
 )
@@ -141,6 +144,15 @@ func TestATimerWithoutAToken(t *testing.T) {
 	if err := desk.enableDue(t.Context()); err == nil {
 		t.Error("it is not told that the entity stays disabled")
 	}
+	synctest.Test(t, func(t *testing.T) {
+		ctx, end := context.WithTimeout(t.Context(), time.Second)
+		defer end()
+		r := new(catalog.Report)
+		_ = desk.Run(ctx) // it asks no cluster
+		if desk.ReportFaults(r); !r.Has(catalog.EntityOverdue, "") {
+			t.Errorf("faults: %+v", r.Found)
+		}
+	})
 	w.now = w.now.Add(givenUpAfter)
 	if err := desk.enableDue(t.Context()); err != nil || w.kept["plan-2"].How != endLost || len(w.events) != 1 || !strings.Contains(w.events[0], `"state":"left"`) {
 		t.Errorf("%+v, %v, events %q", w.kept["plan-2"], err, w.events)

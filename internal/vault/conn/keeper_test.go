@@ -159,26 +159,26 @@ func TestPeriodicTokenLivesOnByRenewal(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "token")
 	write(t, file, "hvs.one")
 	synctest.Test(t, func(t *testing.T) {
-		vault := &memory{tokens: map[string]*leased{"hvs.one": periodic(24 * time.Hour)}}
+		vault := &memory{tokens: map[string]*leased{"hvs.one": periodic(time.Hour)}}
 		k, notes := keep(t, vault, Source{File: file}, "file")
 		synctest.Wait()
 		own := k.State()
-		if !own.Valid || own.Period != 24*time.Hour || !own.Renewable || !slices.Equal(own.Accessors, []string{alert.HashPrefix + "acc", "acc"}) {
+		if !own.Valid || own.Period != time.Hour || !own.Renewable || !slices.Equal(own.Accessors, []string{alert.HashPrefix + "acc", "acc"}) {
 			t.Errorf("State = %+v", own)
 		}
-		if all := notes(); len(all) != 1 || !strings.Contains(all[0].Text, "good for 24h0m0s, renewed in") {
+		if all := notes(); len(all) != 1 || !strings.Contains(all[0].Text, "good for 1h0m0s, renewed in") {
 			t.Errorf("notes at start: %+v", all)
 		}
-		time.Sleep(4 * 24 * time.Hour)
+		time.Sleep(4 * time.Hour)
 		synctest.Wait()
-		// 4 days at 8 h each, give or take a tenth.
+		// 4 hours at 20 minutes each, give or take a tenth.
 		if n := vault.count("auth/token/renew-self"); n < 10 || n > 14 {
-			t.Errorf("%d renewals in 4 days of a period of 24 h", n)
+			t.Errorf("%d renewals in 4 periods", n)
 		}
 		if n := vault.count("auth/token/lookup-self"); n != 1 {
 			t.Errorf("%d lookups of itself", n)
 		}
-		if own := k.State(); !own.Valid || time.Until(own.Expires) < 15*time.Hour || own.Problem != "" {
+		if own := k.State(); !own.Valid || time.Until(own.Expires) < 15*time.Hour/24 || own.Problem != "" {
 			t.Errorf("State = %+v", own)
 		}
 	})
@@ -362,7 +362,7 @@ func TestTokenThatCannotBeRenewedSaysSo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		vault := &memory{tokens: map[string]*leased{"hvs.root": {accessor: "root"}}}
 		_, notes := keep(t, vault, Source{File: file})
-		time.Sleep(100 * time.Hour)
+		time.Sleep(25 * time.Hour)
 		if n := vault.count("auth/token/renew-self"); n != 0 {
 			t.Errorf("%d renewals of root", n)
 		}
