@@ -82,7 +82,8 @@ func (p *Pipeline) decided(j *job, d *Decided, row rowKind) {
 }
 
 func encodeFailure(d *Decided, err error) report.Entry {
-	return report.Failure("keep: an alert is stored without its decision, which could not be encoded", err, report.Fields{"alert": d.Alert.ID})
+	return report.Failure("keep: an alert is stored without its decision, which could not be encoded",
+		err, report.Fields{"alert": d.Alert.ID})
 }
 
 // addIntent gathers the response that was decided on.
@@ -90,7 +91,8 @@ func (p *Pipeline) addIntent(j *job, d *Decided, snap *snapshot) {
 	p.recordHeld(j, d, snap.now)
 	switch intent, ok, err := d.intent(snap.now); {
 	case err != nil:
-		p.report(report.Failure("keep: a response was decided and could not be stored; it will not be carried out", err, report.Fields{"alert": d.Alert.ID}))
+		p.report(report.Failure("keep: a response was decided and could not be stored; it will not be carried out",
+			err, report.Fields{"alert": d.Alert.ID}))
 	case ok:
 		j.commit.Intents = append(j.commit.Intents, intent)
 		if intent.Action == escalation.Seal {

@@ -64,7 +64,8 @@ func (p *Pipeline) addNewcomer(d *Decided, snap *snapshot) {
 	}
 	key := newcomersOf(d.Cluster)
 	snap.addSighting(incident.Sighting{
-		Key: d.Alert.Key.String(), Cluster: key.cluster, Subject: key.subject, Name: "tokens and addresses without an entity", At: d.Alert.Timestamp,
+		Key: d.Alert.Key.String(), Cluster: key.cluster, Subject: key.subject,
+		Name: "tokens and addresses without an entity", At: d.Alert.Timestamp,
 		Decision: escalation.Decision{Wanted: escalation.Watch, Rule: "newcomers"},
 	})
 	p.newcomersAt(d.Cluster).last = d.Alert

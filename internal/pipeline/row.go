@@ -44,7 +44,8 @@ func (p *Pipeline) encodeRows(j *job) {
 		switch j.rows[i] {
 		case lateRow:
 			j.commit.Late = append(j.commit.Late, store.LateDecision{
-				Key: row.Key, Subject: row.Subject, Incident: row.Incident, Decision: row.Decision, Identity: row.Identity, Grounds: row.Grounds,
+				Key: row.Key, Subject: row.Subject, Incident: row.Incident,
+				Decision: row.Decision, Identity: row.Identity, Grounds: row.Grounds,
 			})
 			continue
 		case foreignRow:

@@ -37,10 +37,13 @@ func (p *Pipeline) addSuspect(j *job, d *Decided, snap *snapshot) {
 	}
 	text, err := json.Marshal(d.Alert)
 	if err != nil {
-		p.report(report.Failure("keep: a suspicious request could not be stored; a restart within 30 seconds forgets it", err, report.Fields{"alert": d.Alert.ID}))
+		p.report(report.Failure("keep: a suspicious request could not be stored; a restart within 30 seconds forgets it",
+			err, report.Fields{"alert": d.Alert.ID}))
 		return
 	}
-	j.commit.Suspects = append(j.commit.Suspects, store.Suspect{Key: d.Alert.Key, Until: snap.now.Add(screen.SuspectTimeout), Alert: string(text)})
+	j.commit.Suspects = append(j.commit.Suspects, store.Suspect{
+		Key: d.Alert.Key, Until: snap.now.Add(screen.SuspectTimeout), Alert: string(text),
+	})
 }
 
 // screenSeal hands on a seal with the sealer's token that no plan of ours asked for. The rules take it for ours.
@@ -70,7 +73,8 @@ func (p *Pipeline) addIntruders(j *job, snap *snapshot) {
 			}
 			if last, due := p.intruders.Announce(n, token, snap.now); due {
 				e := event.Misuse(n, token, last)
-				p.report(report.Failure("screen: "+e.Sentence, nil, report.Fields{"cluster": n.Cluster, "requests": n.Alerts, "alert": e.AlertID}))
+				p.report(report.Failure("screen: "+e.Sentence, nil,
+					report.Fields{"cluster": n.Cluster, "requests": n.Alerts, "alert": e.AlertID}))
 				p.publish(j, e, last)
 			}
 		}
@@ -115,7 +119,8 @@ func (p *Pipeline) addForeignLines(j *job, now time.Time) {
 	for _, sighting := range p.foreign.Due(now) {
 		d := p.decideForeign(sighting, now)
 		j.addRow(&d, foreignRow)
-		p.report(report.Entry{Level: report.Warning, Text: "accept: lines that look like Vault's came from a place that is not in clusters[].sources", Fields: report.Fields{
+		const text = "accept: lines that look like Vault's came from a place that is not in clusters[].sources"
+		p.report(report.Entry{Level: report.Warning, Text: text, Fields: report.Fields{
 			"alert": d.Alert.ID, "agent": d.Alert.Agent.ID, "location": d.Alert.Location, "lines": sighting.Lines,
 		}})
 		p.publish(j, *d.Event, d.Alert)

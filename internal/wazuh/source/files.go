@@ -85,7 +85,9 @@ func (f *file) Open(from Start) (Cursor, error) {
 	if err != nil {
 		return "", err
 	}
-	options := follow.Options{Keep: alert.MayConcern, MaxLine: alert.MaxLine, Quiet: time.Second, Report: f.cfg.Report, OnStatus: f.cfg.OnStatus}
+	options := follow.Options{
+		Keep: alert.MayConcern, MaxLine: alert.MaxLine, Quiet: time.Second, Report: f.cfg.Report, OnStatus: f.cfg.OnStatus,
+	}
 	if at, ok := f.caughtUp.Load(f.name); ok {
 		options.CaughtUp = at.(time.Time)
 	}
