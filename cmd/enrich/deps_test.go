@@ -32,13 +32,13 @@ func dependencies(t *testing.T, packages ...string) map[string]dependency {
 // The four libraries that the daemon is built on are used by its own packages, not just linked.
 func TestEnrichUsesWhatItIsBuiltOn(t *testing.T) {
 	t.Parallel()
+	all := dependencies(t, ".")
 	for library, user := range map[string]string{
 		"github.com/go-resty/resty/v2":   "custom-vault/internal/wazuhapi",
 		"github.com/tidwall/gjson":       "custom-vault/internal/domain/alert",
 		"github.com/hashicorp/vault/api": "custom-vault/internal/vault/vaultclient",
 		"github.com/sirupsen/logrus":     "custom-vault/internal/daemon",
 	} {
-		all := dependencies(t, ".")
 		if _, built := all[library]; !built || !slices.Contains(all[user].imports, library) {
 			t.Errorf("%s is not imported by %s", library, user)
 		}
