@@ -50,7 +50,7 @@ linters:
         - pattern: ^vaultclient\.NewSealer$
           msg: "only package sealer asks a node to seal itself"
         - pattern: ^vaultclient\.NewResponder$
-          msg: "only package daemon makes clients that can revoke and disable, and only for package revoke"
+          msg: "only package vaults makes clients that can revoke and disable, and only for package revoke"
         - pattern: ^vaultclient\.NewInstaller$
           msg: "only package setup has an administrator's token"
         - pattern: ^wazuhapi\.Order$
@@ -61,7 +61,7 @@ linters:
     rules:
       - {path: 'main\.go', text: 'only main', linters: [forbidigo]}
       - {path: 'internal/respond/sealer/', text: 'only package sealer', linters: [forbidigo]}
-      - {path: 'internal/daemon/[^/]+\.go', text: 'only package daemon makes', linters: [forbidigo]}
+      - {path: 'internal/daemon/vaults/', text: 'only package vaults makes', linters: [forbidigo]}
       - {path: 'internal/cli/setup/', text: 'only package setup has', linters: [forbidigo]}
       - {path: 'internal/(respond/activeresponse|wazuhapi)/', text: 'only package activeresponse', linters: [forbidigo]}
       # The hook is told errno values by the kernel itself, which nothing wraps, and is without package errors to be quick.

@@ -31,8 +31,8 @@ func ntfyKind() kind {
 	}
 }
 
-// Its row.
-func init() { maps.Copy(kinds, register(ntfyKind())) }
+// Its row, added before any test runs.
+var _ = func() bool { maps.Copy(kinds, register(ntfyKind())); return true }()
 
 func TestANewKindIsOneFileAndOneRow(t *testing.T) {
 	t.Parallel()
@@ -67,7 +67,7 @@ func TestANewKindIsOneFileAndOneRow(t *testing.T) {
 	if err != nil || got.Outcome != Delivered || len(counted) != 1 || d.PerSecond() != 0.1 {
 		t.Fatalf("%+v, %v; counted %v", got, err, counted)
 	}
-	if body, want := string(s.requests()[0].body), `{"id":"`+sample.ID+`","topic":"vault"}`; body != want {
+	if body, want := s.requests()[0].body, `{"id":"`+sample.ID+`","topic":"vault"}`; body != want {
 		t.Errorf("sent %s, want %s", body, want)
 	}
 }

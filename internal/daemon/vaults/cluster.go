@@ -57,7 +57,8 @@ func open(cfg config.Config, cluster config.Cluster, ca []byte, own conn.Own, lo
 	if file := cfg.ResponderToken(cluster); file != "" {
 		to := cluster.Conn(vaultclient.Config{CAPEM: ca, Timeout: cfg.Lookup.Timeout})
 		to.Source, v.Responder = conn.Source{File: file}, &Responder{file: file}
-		if v.Responder.Conn, err = conn.Open(to, own, conn.Options{Report: logAs("response", log), ResponderOf: v.Conn}); err != nil {
+		o := conn.Options{Report: logAs("response", log), NewClient: vaultclient.NewResponder, ResponderOf: v.Conn}
+		if v.Responder.Conn, err = conn.Open(to, own, o); err != nil {
 			return nil, err
 		}
 	}

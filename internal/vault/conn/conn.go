@@ -40,7 +40,9 @@ type Options struct {
 	Report     report.Func // told when a node or the token changes its state
 	OnRecovery func()      // called when Vault can be asked again: a node is back, or there is a new token
 
-	// ResponderOf makes it a connection that revokes and disables. Its token may not ask for hashes, so this one does.
+	// NewClient makes the client of a node, and so decides what it may send; nil: one that only looks.
+	NewClient func(vaultclient.Config) (*vaultclient.Client, error)
+	// ResponderOf says that this is the responder's connection. Its token may not ask for hashes, so the given one does.
 	ResponderOf *Conn
 }
 
@@ -53,8 +55,11 @@ type Conn struct {
 // Open makes a connection whose every request goes into the request log. It sends nothing: Token.Begin or Token.Login does.
 func Open(cluster Cluster, own Own, o Options) (*Conn, error) {
 	newClient, nodeReport := vaultclient.New, o.Report
+	if o.NewClient != nil {
+		newClient = o.NewClient
+	}
 	if o.ResponderOf != nil {
-		newClient, nodeReport = vaultclient.NewResponder, report.Nobody // the other connection reports the same nodes
+		nodeReport = report.Nobody // the other connection reports the same nodes
 	}
 	clients := make([]*vaultclient.Client, len(cluster.Nodes))
 	for i, node := range cluster.Nodes {

@@ -62,8 +62,8 @@ func pathOf(request *http.Request) string { return strings.TrimRight(request.URL
 func seals(path string) bool { return strings.HasSuffix(path, "/sys/seal") }
 
 // NewResponder makes a client that can revoke tokens, disable entities and enable them again, and can ask for nothing
-// but that, whether the leases of a token are gone, and what its own token is. The linter lets only package daemon call
-// it: package lockout uses these clients.
+// but that, whether the leases of a token are gone, and what its own token is. The linter lets only package vaults call
+// it: package revoke uses these clients.
 func NewResponder(cfg Config) (*Client, error) { return newClient(cfg, onlyStopping) }
 
 // ours are the requests of a client that NewInstaller has made: what custom-vault needs in Vault, and what shows how
