@@ -12,8 +12,8 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// wings is the table of arrows. A package may import packages of its own wing and of the rows below. Wings in one row do
-// not import each other.
+// wings is the table of arrows. A package may import packages of its own wing and of the rows below. Wings in one row
+// do not import each other.
 var wings = [][]wing{
 	{{"cmd", "integrations"}},
 	{{"cli"}},
@@ -54,7 +54,8 @@ var pure = in("bufio", "bytes", "cmp", "container", "crypto/sha256", "encoding",
 
 const stdlib = "$stdlib"
 
-// paths are import paths, ours without the module and "internal/". Each includes what is below it, unless it ends in "$".
+// paths are import paths, ours without the module and "internal/". Each includes what is below it, unless it ends in
+// "$".
 type paths []string
 
 type wing = paths

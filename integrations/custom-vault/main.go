@@ -2,8 +2,8 @@
 // alert's line to this hour's journal file and exits: 0 when the line is on the disk, 1 when it is not, with one line
 // on stderr that says why and what to do.
 //
-// It may import internal/wazuh/journal and the standard library, as little of it as possible, since integratord starts it
-// anew for each alert and waits for it, one alert after the other, without any time limit of its own
+// It may import internal/wazuh/journal and the standard library, as little of it as possible, since integratord starts
+// it anew for each alert and waits for it, one alert after the other, without any time limit of its own
 // (os_integrator/integrator.c:447-453). For the same reason it must never open a socket, start a process, or wait for
 // the daemon. It knows no configuration: the journal is found from where the program itself lies, <Wazuh's
 // folder>/integrations/custom-vault.

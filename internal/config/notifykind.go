@@ -11,7 +11,8 @@ import (
 type NotifyKind struct {
 	Name string
 	Keys []NotifyKey // that it adds to those of Notify; kinds may share one
-	// Needs and Takes name its required and its optional keys, among Keys, token_file and sign_key_files. It is refused the others.
+	// Needs and Takes name its required and its optional keys, among Keys, token_file and sign_key_files. It is refused
+	// the others.
 	Needs, Takes []string
 
 	DefaultURL func(Notify) string        // nil or empty: url or url_file is required

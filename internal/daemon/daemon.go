@@ -44,7 +44,8 @@ type Options struct {
 	Seams  Seams
 }
 
-// Seams let a program that embeds the daemon wrap or replace its parts, at the start and at each reload. enrich sets none.
+// Seams let a program that embeds the daemon wrap or replace its parts, at the start and at each reload. enrich sets
+// none.
 type Seams struct {
 	// Sources takes the manager's sources, and returns those that the daemon reads.
 	Sources func([]source.Source) []source.Source

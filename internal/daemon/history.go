@@ -32,8 +32,8 @@ func (h *history) Began(now time.Time) time.Time {
 	return h.began
 }
 
-// Forgot says whether an alert of this time may have been handled by a daemon of whose store nothing is left.
-func (h *history) Forgot(at time.Time) bool {
+// PredatesReset implements pipeline.History.
+func (h *history) PredatesReset(at time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return at.Before(h.forgotten)

@@ -182,7 +182,7 @@ func (inst *instance) workers() error {
 		},
 		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.members.Unlisted,
 		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide),
-		Report: inst.report, EventsWritten: inst.stepWritten, Forgot: inst.history.Forgot,
+		Report: inst.report, EventsWritten: inst.stepWritten, PredatesReset: inst.history.PredatesReset,
 	})
 	inst.approvals = approval.NewDesk(approval.Config{
 		Store: inst.store, Targets: pipeline.TargetsOf(inst.cfg), Report: inst.report,

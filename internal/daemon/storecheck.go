@@ -51,7 +51,7 @@ func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since t
 		}
 	}
 	s.history.begin(b.History)
-	if b.Instead {
+	if b.ResetCursors {
 		s.storeReplaced = now
 	}
 	if b.History != h {
@@ -72,9 +72,9 @@ func beginningOf(finding sqlite.Finding, h store.History, mark sqlite.Mark, now 
 	if finding != sqlite.Known && finding != sqlite.First {
 		b.Forgotten = now
 	}
-	b.Doubt = finding == sqlite.Unsure
+	b.MaybePublished = finding == sqlite.Unsure
 	if finding == sqlite.Lost || finding == sqlite.Copied {
-		b.Instead, b.Store, b.Writes = true, mark.Store, max(h.Writes, mark.Writes)+1
+		b.ResetCursors, b.Store, b.Writes = true, mark.Store, max(h.Writes, mark.Writes)+1
 		if source.IsCursor(source.Alerts, mark.Place) {
 			b.Place = mark.Place
 		}

@@ -1,8 +1,9 @@
-// Package notify takes events to the destinations that the configuration names besides Wazuh. Each kind of destination is one
-// file kind_NAME.go, with its keys, their checks, its payload and its request; kind.go has the table.
+// Package notify takes events to the destinations that the configuration names besides Wazuh. Each kind of destination
+// is one file kind_NAME.go, with its keys, their checks, its payload and its request; kind.go has the table.
 //
-// It must never follow a redirect, never go to a link-local address or a metadata service, and never put an address, a key or a
-// token into an error or a report. Nothing that a stranger wrote may change the form of a message, call anybody, or become a link.
+// It must never follow a redirect, never go to a link-local address or a metadata service, and never put an address, a
+// key or a token into an error or a report. Nothing that a stranger wrote may change the form of a message, call
+// anybody, or become a link.
 package notify
 
 import (

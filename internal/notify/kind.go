@@ -8,8 +8,8 @@ import (
 	"custom-vault/internal/config"
 )
 
-// kinds is the table of the kinds of destinations. A kind is a file kind_NAME.go and a row here: the configuration and its
-// reference, enrich check, enrich notify test and the metrics follow from it.
+// kinds is the table of the kinds of destinations. A kind is a file kind_NAME.go and a row here: the configuration and
+// its reference, enrich check, enrich notify test and the metrics follow from it.
 var kinds = register(
 	webhookKind(),
 	ocsfKind(),
@@ -33,11 +33,12 @@ type kind struct {
 	open func(config.Notify) (sendFunc, *config.Problem)
 }
 
-// sendFunc sends a notice. thread is what an earlier message about the same incident has left, and left that of this one, if it
-// is to be kept.
+// sendFunc sends a notice. thread is what an earlier message about the same incident has left, and left that of this
+// one, if it is to be kept.
 type sendFunc func(d *Destination, ctx context.Context, n Notice, thread string) (a answer, left string, f *Failure)
 
-// register tells package config of the kinds, as a driver tells database/sql: config lies below notify, and cannot import it.
+// register tells package config of the kinds, as a driver tells database/sql: config lies below notify, and cannot
+// import it.
 func register(rows ...kind) map[string]kind {
 	byName := make(map[string]kind)
 	for _, row := range rows {

@@ -22,8 +22,8 @@ func Routes(cfg config.Config) []event.Route {
 	return routes
 }
 
-// Publisher makes the destination's own publisher, so that no destination waits for another. announce tells Wazuh, and so
-// all other destinations, of events that do not arrive.
+// Publisher makes the destination's own publisher, so that no destination waits for another. announce tells Wazuh, and
+// so all other destinations, of events that do not arrive.
 func (d *Destination) Publisher(outbox publish.Outbox, announce func(context.Context, event.Event)) (*publish.Publisher, error) {
 	return publish.NewAcknowledged(publish.Config{
 		To: event.Destination(d.cfg.Name), PerSecond: d.PerSecond(), Burst: 5, SeenWithin: 30 * time.Second, MaxSends: 1000,

@@ -17,8 +17,8 @@ import (
 	"custom-vault/internal/wazuh/source"
 )
 
-// BenchmarkAcceptToCommit takes alerts from the text of their lines to a durable commit, with the default rules. It is for
-// profiles. Alerts come one by one in ordinary hours, and in full batches after an outage.
+// BenchmarkAcceptToCommit takes alerts from the text of their lines to a durable commit, with the default rules. It is
+// for profiles. Alerts come one by one in ordinary hours, and in full batches after an outage.
 func BenchmarkAcceptToCommit(b *testing.B) {
 	away := new(remote)
 	away.away.Store(true)

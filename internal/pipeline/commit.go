@@ -113,7 +113,7 @@ func (p *Pipeline) publish(j *job, e event.Event, about *alert.Alert) {
 	var alerted time.Time
 	if about != nil {
 		message.Alert, alerted = about.Key, about.Timestamp
-		if p.deps.History.Forgot(alerted) {
+		if p.deps.History.PredatesReset(alerted) {
 			message.Await = j.commit.At
 		}
 	}

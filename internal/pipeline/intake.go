@@ -8,8 +8,8 @@ import (
 )
 
 // read reads a source ahead of the stages. It joins what the pipeline has not taken yet into one job, up to the limits
-// of a batch, so that an alert that a rule could act on is seen while the pipeline still waits for Vault. When the source
-// fails, read hands on what it has before it returns the error.
+// of a batch, so that an alert that a rule could act on is seen while the pipeline still waits for Vault. When the
+// source fails, read hands on what it has before it returns the error.
 func (p *Pipeline) read(ctx context.Context, from source.Source, primary bool, jobs chan<- *job) error {
 	parsed, failed := make(chan *job), make(chan error, 1)
 	go func() { failed <- p.readAhead(ctx, from, primary, parsed) }() // ended when its error is taken

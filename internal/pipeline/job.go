@@ -12,8 +12,8 @@ import (
 )
 
 // job is a batch on its way through the stages. Each step either fails without a trace or is done for good, so that a
-// job can be retried from where it failed: to count an alert twice, or to take a suspect from the screen and then forget
-// it, would change what is decided.
+// job can be retried from where it failed: to count an alert twice, or to take a suspect from the screen and then
+// forget it, would change what is decided.
 type job struct {
 	source string
 	cursor source.Cursor
@@ -88,12 +88,13 @@ func (p *Pipeline) runStages(ctx context.Context, j *job) error {
 	return nil
 }
 
-// decideBatch observes and decides each alert, and gathers the commit. It cannot fail: what it needs is in the snapshot.
+// decideBatch observes and decides each alert, and gathers the commit. It cannot fail: what it needs is in the
+// snapshot.
 func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	j.commit.At, j.commit.Alerts = snap.now, make([]store.Alert, 0, len(j.identified))
 	j.result.Decided = slices.Grow(j.result.Decided, len(j.identified))
 	for _, a := range j.foreign {
-		escalation.Disown(p.windows, a.Alert)
+		escalation.MarkUntrusted(p.windows, a.Alert)
 	}
 	d := new(Decided) // reused: it has 4 kB
 	for _, in := range j.identified {

@@ -61,8 +61,8 @@ func NewMemory() *Memory {
 // keepEvery is how often the memory is written down. A crash costs what was counted since.
 const keepEvery = 5 * time.Minute
 
-// keepMemory has the memory written down now and then. That goes on beside the stages, which are asked for one part after
-// the other: no alert waits for more than one.
+// keepMemory has the memory written down now and then. That goes on beside the stages, which are asked for one part
+// after the other: no alert waits for more than one.
 func (p *Pipeline) keepMemory(ctx context.Context, copying chan<- func()) error {
 	ticks := time.NewTicker(keepEvery)
 	defer ticks.Stop()

@@ -63,8 +63,9 @@ type Resolver interface {
 type History interface {
 	// Began is since when it remembers what was done; zero: for longer than alerts are acted on.
 	Began(now time.Time) time.Time
-	// Forgot says whether an alert of this time may have been handled by a daemon of whose store nothing is left.
-	Forgot(at time.Time) bool
+	// PredatesReset reports whether at is before the store was last lost or restored. Such an alert may have been
+	// published already, so callers must not act on it.
+	PredatesReset(at time.Time) bool
 	// KnowsOwn says whether it knows how its own token shows in the audit log of a cluster.
 	KnowsOwn(cluster string) bool
 }
@@ -72,9 +73,9 @@ type History interface {
 // fullHistory has forgotten nothing.
 type fullHistory struct{}
 
-func (fullHistory) Began(time.Time) time.Time { return time.Time{} }
-func (fullHistory) Forgot(time.Time) bool     { return false }
-func (fullHistory) KnowsOwn(string) bool      { return true }
+func (fullHistory) Began(time.Time) time.Time    { return time.Time{} }
+func (fullHistory) PredatesReset(time.Time) bool { return false }
+func (fullHistory) KnowsOwn(string) bool         { return true }
 
 // Deps is what the pipeline works with. Store, Resolver, Screen and Rules are required.
 type Deps struct {
@@ -191,7 +192,8 @@ func (d *Deps) setDefaults() {
 	}
 }
 
-// Pipeline takes alerts through the stages, one after the other. Only State and ClusterState are safe for concurrent use.
+// Pipeline takes alerts through the stages, one after the other. Only State and ClusterState are safe for concurrent
+// use.
 type Pipeline struct {
 	*Memory
 	cfg       config.Config

@@ -9,8 +9,8 @@ import (
 	"custom-vault/internal/platform/report"
 )
 
-// What the pipeline reports to the log and the metrics, from several goroutines; whoever must act uses Hooks. Each alert
-// and event is reported once, however often its commit is retried. Besides these there are *Decided, Dated,
+// What the pipeline reports to the log and the metrics, from several goroutines; whoever must act uses Hooks. Each
+// alert and event is reported once, however often its commit is retried. Besides these there are *Decided, Dated,
 // source.Rejected and source.Gap.
 type (
 	// Unrelated is a line that is in none of our groups.

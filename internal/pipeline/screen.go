@@ -92,7 +92,7 @@ func (p *Pipeline) findForeignPlan(ctx context.Context, j *job) (*screen.Foreign
 		alerts = append(alerts, j.identified[i].Alert)
 	}
 	return p.otherManager.Find(alerts, func(plan string, began time.Time) (bool, error) {
-		if p.deps.History.Forgot(began) {
+		if p.deps.History.PredatesReset(began) {
 			return true, nil
 		}
 		return p.deps.Store.Issued(ctx, plan)

@@ -18,7 +18,8 @@ import (
 // The suite covers all that the pipeline asks of a store.
 var _ Store = storetest.PipelineStore(nil)
 
-// topic is a source that is no file: a log of messages with numbered offsets, as a broker has. It delivers three at a time.
+// topic is a source that is no file: a log of messages with numbered offsets, as a broker has. It delivers three at a
+// time.
 type topic struct {
 	mu       sync.Mutex
 	messages []string

@@ -49,7 +49,7 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 		incidents: make(map[subjectKey]*incident.Incident), changed: make(map[string]*incident.Incident),
 		triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]subjectKey),
 	}
-	p.windows.Know(p.deps.Revocations())
+	p.windows.SetRevocations(p.deps.Revocations())
 	var err error
 	if snap.silences, err = p.deps.Store.Silences(ctx, snap.now); err != nil {
 		return nil, err

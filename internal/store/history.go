@@ -38,11 +38,11 @@ func (s *Store) History(ctx context.Context) (History, error) {
 
 // Beginning is where a store begins that is new, or that does not know what was done lately.
 type Beginning struct {
-	At      time.Time
-	History                 // its Place is taken only where Instead is set
-	Instead bool            // the places of this store are too old; those of alerts.json are replaced by Place
-	Doubt   bool            // events that wait may have been published
-	Events  []event.Message // that tell it
+	At             time.Time
+	History                        // its Place is taken only where ResetCursors is set
+	ResetCursors   bool            // the places of this store are too old; those of alerts.json are replaced by Place
+	MaybePublished bool            // events that wait may have been published
+	Events         []event.Message // that tell it
 }
 
 // Begin writes down that the store begins anew. Events that an old copy has still to publish were published by the
@@ -64,12 +64,12 @@ func (s *Store) Begin(ctx context.Context, b Beginning) error {
 }
 
 func (w *transaction) beginPlaces(b Beginning) error {
-	if b.Doubt {
+	if b.MaybePublished {
 		if err := w.exec(`UPDATE outbox SET state='sent', due=$1 WHERE state='pending'`, millis(b.At)); err != nil {
 			return err
 		}
 	}
-	if !b.Instead {
+	if !b.ResetCursors {
 		return nil
 	}
 	if err := w.exec(`DELETE FROM bookmarks`); err != nil {

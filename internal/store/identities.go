@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// EachIdentity calls each with the identities of a cluster's alerts whose JSON contains key, the newest first, until each
-// returns true or has had most of them.
+// EachIdentity calls each with the identities of a cluster's alerts whose JSON contains key, the newest first, until
+// each returns true or has had most of them.
 func (r *Reader) EachIdentity(ctx context.Context, cluster, key string, most int,
 	each func(text string, kept time.Time) (enough bool)) error {
 	rows, err := r.db.QueryContext(ctx, `SELECT identity, kept FROM alerts WHERE cluster=$1 AND identity LIKE $2 ESCAPE '!'

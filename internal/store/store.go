@@ -1,8 +1,8 @@
-// Package store is the daemon's state, in SQL that SQLite and PostgreSQL both understand. What differs between databases
-// is behind Engine; package sqlite opens a store, and package storetest is the suite for every engine.
+// Package store is the daemon's state, in SQL that SQLite and PostgreSQL both understand. What differs between
+// databases is behind Engine; package sqlite opens a store, and package storetest is the suite for every engine.
 //
-// The store caches no data, so every answer is the database's. It never decides anything: each consumer declares the few
-// methods that it needs, and knows what a row means.
+// The store caches no data, so every answer is the database's. It never decides anything: each consumer declares the
+// few methods that it needs, and knows what a row means.
 package store
 
 import (

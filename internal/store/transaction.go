@@ -103,8 +103,8 @@ func (w *transaction) rows(query string, args ...any) (*sql.Rows, error) {
 	return rows, err
 }
 
-// nextSeq returns the next position in the outbox: the number of the transaction, then 20 bits that count its events. It
-// depends neither on the clock nor on the process. An error fails the statement that uses the result.
+// nextSeq returns the next position in the outbox: the number of the transaction, then 20 bits that count its events.
+// It depends neither on the clock nor on the process. An error fails the statement that uses the result.
 func (w *transaction) nextSeq() int64 {
 	if w.seq == 0 {
 		var writes int64

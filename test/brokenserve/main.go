@@ -2,7 +2,8 @@
 //
 //	brokenserve dedupe|bookmark|torn serve --config FILE
 //
-// It runs the product's daemon on a wrapped store or source. With the way alone it only checks that there is such a one.
+// It runs the product's daemon on a wrapped store or source. With the way alone it only checks that there is such a
+// one.
 package main
 
 import (

@@ -150,7 +150,8 @@ func (s *stage) take(ctx context.Context, line []byte, ours []string) (step, err
 	return next, err
 }
 
-// reportIntruder counts the event about a stranger with our token as a notification. In a dry run nobody reads that event.
+// reportIntruder counts the event about a stranger with our token as a notification. In a dry run nobody reads that
+// event.
 func (s *stage) reportIntruder(decided []pipeline.Decided) {
 	if intruders, _ := s.screen.Due(s.now.Add(screen.SuspectTimeout)); len(intruders) > 0 && len(decided) > 0 {
 		d := &decided[0].Decision

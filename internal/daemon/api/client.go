@@ -48,7 +48,8 @@ type Client struct {
 	within  *http.Client // calls a service in this process; nil: the daemon is another process
 }
 
-// Call sends a request, and returns the daemon's response. An error that is no refusal by the daemon is ErrNoAnswer, too.
+// Call sends a request, and returns the daemon's response. An error that is no refusal by the daemon is ErrNoAnswer,
+// too.
 func (r Route[Req, Resp]) Call(ctx context.Context, c *Client, req Req) (resp Resp, err error) {
 	path := r.path
 	if strings.Contains(path, "{id}") {

@@ -14,9 +14,8 @@ import (
 	"custom-vault/internal/store/sqlite"
 )
 
-// Find returns a client of the running daemon, also where the configuration file is broken. It looks
-// at a socket that is named, else where its configuration file says, as far as
-// it can be read, and where it listens by default.
+// Find returns a client of the running daemon, also where the configuration file is broken. It looks at a socket that
+// is named, else where its configuration file says, as far as it can be read, and where it listens by default.
 func Find(configPath, socket string) *Client {
 	c := new(Client)
 	c.cfg, c.broken = config.Load(configPath)
@@ -68,7 +67,8 @@ func (c *Client) whyNobodyListens(err error) error {
 		ErrNotRunning, err)
 }
 
-// addConfigFault adds that the daemon could not start again with its configuration file, unless the daemon has said so itself.
+// addConfigFault adds that the daemon could not start again with its configuration file, unless the daemon has said so
+// itself.
 func addConfigFault(s *service.Status, broken error) {
 	s.Healthy = false
 	for _, fault := range s.Faults {

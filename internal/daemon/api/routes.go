@@ -36,8 +36,8 @@ var (
 	SendSample    = route("POST", "/v1/notify/{id}/test", access.Drill, (*service.Service).SendSample)
 )
 
-// Route is one row of the table. Req is None, a string that fills {id} in the path, or a struct that travels as the JSON
-// body; a struct's field ID fills {id}.
+// Route is one row of the table. Req is None, a string that fills {id} in the path, or a struct that travels as the
+// JSON body; a struct's field ID fills {id}.
 type Route[Req, Resp any] struct{ endpoint }
 
 // None is the request of a route that takes none.

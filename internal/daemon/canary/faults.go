@@ -7,7 +7,8 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// Report adds what a test of a cluster's alarm chain has found. The faults that r has already help to name the first dead link.
+// Report adds what a test of a cluster's alarm chain has found. The faults that r has already help to name the first
+// dead link.
 func (t Trip) Report(r *catalog.Report, cluster string) {
 	const manager = "the manager: wazuh-analysisd does not write the events of custom-vault to alerts.json"
 	if lost := t.Request.Lost; !lost.IsZero() {

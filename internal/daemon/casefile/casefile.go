@@ -1,7 +1,7 @@
 // Package casefile puts together all that is kept of an incident, for a person or a program: who it was, what was done,
 // since when, from where, why it was decided so, what custom-vault did about it, and what is left to do. It also says
-// how long the incidents of a month took. It returns data, which cli/view prints, and must never decide anything
-// or write into the store.
+// how long the incidents of a month took. It returns data, which cli/view prints, and must never decide anything or
+// write into the store.
 package casefile
 
 import (

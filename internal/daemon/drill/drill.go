@@ -39,8 +39,8 @@ type Drills struct {
 // pollEvery is how often the daemon checks whether a drill is due.
 const pollEvery = time.Minute
 
-// Run repeats drills while sealing is armed, so that a node that could not be sealed is noticed before it has to
-// be: a program that is gone, a key or a token that does not fit.
+// Run repeats drills while sealing is armed, so that a node that could not be sealed is noticed before it has to be: a
+// program that is gone, a key or a token that does not fit.
 func (d *Drills) Run(ctx context.Context) {
 	state := d.Config.Decide.SealState()
 	if d.Config.Decide.DrillEvery <= 0 || d.API == nil || state != "armed" && state != "approve" {

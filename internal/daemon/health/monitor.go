@@ -1,6 +1,6 @@
-// Package health collects the faults that the daemon's components report: since when each is there, which follows from which,
-// and what goes to the log, the store and Wazuh. It judges no component; their entries are in package catalog. The text of a
-// fault must never hold a token, an accessor or unquoted words of an attacker.
+// Package health collects the faults that the daemon's components report: since when each is there, which follows from
+// which, and what goes to the log, the store and Wazuh. It judges no component; their entries are in package catalog.
+// The text of a fault must never hold a token, an accessor or unquoted words of an attacker.
 package health
 
 import (
@@ -47,8 +47,8 @@ const (
 	lastRefresh      = time.Second // people and systemd wait for the daemon to end
 )
 
-// Monitor collects the faults that components report, logs what changes, stores them, and publishes those that last. It is
-// safe for concurrent use.
+// Monitor collects the faults that components report, logs what changes, stores them, and publishes those that last. It
+// is safe for concurrent use.
 type Monitor struct {
 	Started time.Time
 
@@ -83,8 +83,8 @@ func (m *Monitor) Use(scope Scope) {
 	m.scope, m.loaded = &scope, time.Now()
 }
 
-// Set raises a fault with the text "what: err" until it is called with a nil error. It serves a caller that knows at once
-// when a fault begins and ends.
+// Set raises a fault with the text "what: err" until it is called with a nil error. It serves a caller that knows at
+// once when a fault begins and ends.
 func (m *Monitor) Set(code catalog.Code, of, what string, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -96,7 +96,8 @@ func (m *Monitor) Set(code catalog.Code, of, what string, err error) {
 // Faults lists what was logged and is not over, the gravest first.
 func (m *Monitor) Faults() []Fault { return m.board.Faults() }
 
-// Current asks the components now. Right after a start or a reload it waits for checks that are about to change the answer.
+// Current asks the components now. Right after a start or a reload it waits for checks that are about to change the
+// answer.
 func (m *Monitor) Current(ctx context.Context) []Fault {
 	m.inspect(ctx, inspectForPeople)
 	for asked := time.Now(); ; {

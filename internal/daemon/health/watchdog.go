@@ -28,7 +28,8 @@ type Watchdog struct {
 	polled  func() []Worker
 }
 
-// Watch replaces the workers, each with a heartbeat of now. polled gives those that keep their own times; it may be nil.
+// Watch replaces the workers, each with a heartbeat of now. polled gives those that keep their own times; it may be
+// nil.
 func (w *Watchdog) Watch(workers []Worker, polled func() []Worker) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -67,8 +68,8 @@ func (w *Watchdog) Report(r *catalog.Report) {
 	}
 }
 
-// Feed calls alive once a period until ctx ends, unless a worker is stuck: systemd then restarts the daemon. It does not
-// depend on the monitor, whose refresh may take long.
+// Feed calls alive once a period until ctx ends, unless a worker is stuck: systemd then restarts the daemon. It does
+// not depend on the monitor, whose refresh may take long.
 func (w *Watchdog) Feed(ctx context.Context, period time.Duration, alive func() error, log logrus.FieldLogger) {
 	wait.Every(ctx, period, func(now time.Time) {
 		workers := w.Workers()

@@ -34,8 +34,8 @@ type endpoint struct {
 // place is a network and an address on it, as net.Listen takes them.
 type place struct{ network, address string }
 
-// Set is all endpoints. They outlive a configuration that keeps their places, so whoever asks during a reload is answered.
-// It is not safe for concurrent use.
+// Set is all endpoints. They outlive a configuration that keeps their places, so whoever asks during a reload is
+// answered. It is not safe for concurrent use.
 type Set struct {
 	all     []*endpoint
 	onError func(endpoint string, err error)

@@ -17,8 +17,8 @@ import (
 	"custom-vault/internal/platform/report"
 )
 
-// New returns the log of the daemon: to stderr, and to the file of the configuration. A file that cannot be written
-// is no reason not to guard a Vault: it is said, and stderr remains. Close ends the file.
+// New returns the log of the daemon: to stderr, and to the file of the configuration. A file that cannot be written is
+// no reason not to guard a Vault: it is said, and stderr remains. Close ends the file.
 func New(cfg config.Config, stderr io.Writer) (log *logrus.Logger, closeLog func() error) {
 	log = Warnings(stderr)
 	log.AddHook(coded{})

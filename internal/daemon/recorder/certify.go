@@ -12,7 +12,8 @@ import (
 	"custom-vault/internal/respond/response"
 )
 
-// lossLookBack is how long before a seal lost alerts make its certificate incomplete: as long as an incident looks back.
+// lossLookBack is how long before a seal lost alerts make its certificate incomplete: as long as an incident looks
+// back.
 const lossLookBack = time.Hour
 
 // certifyWithin is how long after a seal it is certified: the daemon may have been stopped meanwhile.
@@ -54,8 +55,8 @@ func (r *Recorder) Certify(ctx context.Context) error {
 	return nil
 }
 
-// NoteRead remembers the newest read of a secret at each cluster, for its certificate. The alert must come from a source
-// of that cluster.
+// NoteRead remembers the newest read of a secret at each cluster, for its certificate. The alert must come from a
+// source of that cluster.
 func (r *Recorder) NoteRead(cluster string, a *alert.Alert) {
 	if a.Record == nil || !event.GivesSecret(a.Record) {
 		return

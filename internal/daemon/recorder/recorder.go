@@ -30,9 +30,11 @@ type Store interface {
 	KeepCertificate(ctx context.Context, plan response.Plan, text string, at time.Time) error
 }
 
-// Recorder lives as long as the process. Run and Certify must not overlap; its other methods are safe for concurrent use.
+// Recorder lives as long as the process. Run and Certify must not overlap; its other methods are safe for concurrent
+// use.
 type Recorder struct {
-	// HaltLock is for whoever changes the halt files and records that: the recorder then does not record it a second time.
+	// HaltLock is for whoever changes the halt files and records that: the recorder then does not record it a second
+	// time.
 	HaltLock sync.Mutex
 
 	store   Store
@@ -51,9 +53,9 @@ type Recorder struct {
 	lastReads map[string]ledger.CertifiedRead // by cluster
 }
 
-// Open reads the key that the ledger's heads are signed with, or makes one. replaced says that the store is
-// another one than before, if it is: what the key has signed may contradict this ledger, so that it gets another one.
-// Without a key the daemon goes on, and no head goes out.
+// Open reads the key that the ledger's heads are signed with, or makes one. replaced says that the store is another one
+// than before, if it is: what the key has signed may contradict this ledger, so that it gets another one. Without a key
+// the daemon goes on, and no head goes out.
 func Open(ctx context.Context, s Store, dir, replaced string, losses *loss.Tracker, to report.Func) (*Recorder, error) {
 	r := &Recorder{
 		store: s, losses: losses, report: to, started: time.Now(), wake: wait.NewSignal(), lastReads: make(map[string]ledger.CertifiedRead),
@@ -93,8 +95,8 @@ const (
 	headEvery     = time.Minute
 )
 
-// Run records the configuration, and then each halt and resume, until ctx ends. When the ledger has grown it publishes the
-// head: within a minute, or at once after Flush. It calls published when a head is in the outbox.
+// Run records the configuration, and then each halt and resume, until ctx ends. When the ledger has grown it publishes
+// the head: within a minute, or at once after Flush. It calls published when a head is in the outbox.
 func (r *Recorder) Run(ctx context.Context, cfg config.Config, ruleHash string, published func()) {
 	r.haltKnown = false
 	if err := r.recordConfiguration(ctx, cfg, ruleHash); err != nil && ctx.Err() == nil {

@@ -17,8 +17,8 @@ type Records interface {
 	replay.Decisions
 }
 
-// History is the part of the service that only reads. It needs no running daemon, so commands use it on a store or on
-// a copy of one. Every method needs the right access.Read.
+// History is the part of the service that only reads. It needs no running daemon, so commands use it on a store or on a
+// copy of one. Every method needs the right access.Read.
 type History struct{ records Records }
 
 // NewHistory returns the history in a store.

@@ -9,7 +9,8 @@ import (
 	"custom-vault/internal/vaultlookup"
 )
 
-// Status is what a cluster has answered so far. Where nobody acts nothing is looked up, and only seals notices that Vault is gone.
+// Status is what a cluster has answered so far. Where nobody acts nothing is looked up, and only seals notices that
+// Vault is gone.
 func (s *Set) Status(cluster config.Cluster, seals *sealwatch.Watch) conn.Status {
 	status := conn.Status{Name: cluster.Name, Nodes: len(cluster.Nodes)}
 	if v, ok := s.Clusters[cluster.Name]; ok {
@@ -24,7 +25,8 @@ func (s *Set) Status(cluster config.Cluster, seals *sealwatch.Watch) conn.Status
 	return status
 }
 
-// Report adds the faults of the clusters, of our tokens there, and of the declared names. r has to have the seals of ours already.
+// Report adds the faults of the clusters, of our tokens there, and of the declared names. r has to have the seals of
+// ours already.
 func (s *Set) Report(r *catalog.Report, seals *sealwatch.Watch) {
 	names, resolved := s.cfg.Declared.Names(r.Now), make(map[string]vaultlookup.Resolution)
 	for _, cluster := range s.cfg.Clusters {

@@ -16,7 +16,8 @@ import (
 	"custom-vault/internal/vault/conn"
 )
 
-// Responder is a cluster's connection with the token that revokes and disables. It asks nothing until somebody has made one.
+// Responder is a cluster's connection with the token that revokes and disables. It asks nothing until somebody has made
+// one.
 type Responder struct {
 	*conn.Conn
 	file string

@@ -1,5 +1,5 @@
-// Package vaults is the Vault clusters of one configuration, as the daemon and its commands ask them: who acted, whom a name
-// fits, which nodes there are, and what is wrong with the way there. Every request goes through package conn.
+// Package vaults is the Vault clusters of one configuration, as the daemon and its commands ask them: who acted, whom a
+// name fits, which nodes there are, and what is wrong with the way there. Every request goes through package conn.
 package vaults
 
 import (
@@ -91,8 +91,8 @@ func (s *Set) Self(cluster string) screen.Self {
 	return screen.Self{Accessors: all.Accessors, EntityIDs: all.EntityIDs, Peers: s.peers[cluster]}
 }
 
-// KnowsOwn reports whether a cluster has ever told how our own token shows there, on devices that hash accessors too. One that
-// is never asked need not.
+// KnowsOwn reports whether a cluster has ever told how our own token shows there, on devices that hash accessors too.
+// One that is never asked need not.
 func (s *Set) KnowsOwn(cluster string) bool {
 	v, asked := s.Clusters[cluster]
 	if !asked {

@@ -21,8 +21,8 @@ import (
 // Canaries test the alarm chain of each cluster whose audit log has to arrive here.
 type Canaries map[string]*canary.Canary
 
-// NewCanaries starts nothing. client may be nil. readUntil says until when alerts.json was read; failed says that the last test
-// before a restart or a reload failed.
+// NewCanaries starts nothing. client may be nil. readUntil says until when alerts.json was read; failed says that the
+// last test before a restart or a reload failed.
 func NewCanaries(cfg config.Config, set *vaults.Set, client *wazuhapi.Client, readUntil func() time.Time, failed bool) Canaries {
 	all, every := make(Canaries), cfg.Lookup.CanaryEvery
 	for _, cluster := range cfg.Clusters {
@@ -67,8 +67,8 @@ func deadLink(ctx context.Context, cluster config.Cluster, v *vaults.Cluster, cl
 	return ""
 }
 
-// RequestCame says that the record of a request with our token is in alerts.json. The record of a refusal is suspect if it
-// arrives before the refusal itself.
+// RequestCame says that the record of a request with our token is in alerts.json. The record of a refusal is suspect if
+// it arrives before the refusal itself.
 func (all Canaries) RequestCame(s pipeline.Screened) {
 	if c := all[s.Cluster]; c != nil && (s.Verdict == screen.Lookup || s.Verdict == screen.Suspect) {
 		c.Came(s.RequestID, s.Path)
@@ -82,7 +82,8 @@ func (all Canaries) EventCame(id string) {
 	}
 }
 
-// Report adds the tests that failed. It comes last: the other faults name the dead link. A sealed cluster is not tested.
+// Report adds the tests that failed. It comes last: the other faults name the dead link. A sealed cluster is not
+// tested.
 func (all Canaries) Report(r *catalog.Report, seals *sealwatch.Watch) {
 	for cluster, c := range all {
 		trip := c.Trip()

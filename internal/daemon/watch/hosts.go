@@ -63,8 +63,8 @@ func (h *Hosts) set(machines []wazuhapi.Machine, cfg config.Config) {
 	h.byAddress.Store(&found)
 }
 
-// Run asks the manager from time to time where its agents run, until ctx ends. What it may not ask stays
-// unknown: that takes a right that nothing else needs.
+// Run asks the manager from time to time where its agents run, until ctx ends. What it may not ask stays unknown: that
+// takes a right that nothing else needs.
 func (h *Hosts) Run(ctx context.Context, client *wazuhapi.Client, cfg config.Config) {
 	for client != nil && ctx.Err() == nil {
 		asking, cancel := context.WithTimeout(ctx, hostsTime)

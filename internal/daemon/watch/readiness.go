@@ -126,8 +126,8 @@ func (s Readiness) again(every time.Duration) time.Duration {
 	return every*9/10 + rand.N(every/5)
 }
 
-// Agents checks the readiness again and again. Otherwise nobody would learn that a password was changed, or an agent stopped,
-// before Vault has to be sealed.
+// Agents checks the readiness again and again. Otherwise nobody would learn that a password was changed, or an agent
+// stopped, before Vault has to be sealed.
 type Agents struct {
 	Config config.Config
 	API    *wazuhapi.Client // nil: none is configured

@@ -14,8 +14,8 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// Records follows the audit records that are dated ahead, have no time, or are not understood. Its keys are clusters and agents
-// of the configuration. It is safe for concurrent use.
+// Records follows the audit records that are dated ahead, have no time, or are not understood. Its keys are clusters
+// and agents of the configuration. It is safe for concurrent use.
 type Records struct {
 	mu      sync.Mutex
 	ahead   map[sender]aheadRecord
@@ -70,7 +70,8 @@ func (w *Records) Note(a *alert.Alert, from config.Origin) {
 	}
 }
 
-// Report adds the faults of the records. What came before a restart is not known, so its faults stay for their full time.
+// Report adds the faults of the records. What came before a restart is not known, so its faults stay for their full
+// time.
 func (w *Records) Report(r *catalog.Report, clusters []config.Cluster) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -18,8 +18,8 @@ import (
 	"custom-vault/internal/vault/sealwatch"
 )
 
-// ReportArming adds what keeps a seal from leaving although it is decided: a cluster without sources, and the halt file.
-// The daemon and enrich check both call it.
+// ReportArming adds what keeps a seal from leaving although it is decided: a cluster without sources, and the halt
+// file. The daemon and enrich check both call it.
 func ReportArming(r *catalog.Report, cfg config.Config) {
 	for _, cluster := range cfg.Clusters {
 		if len(cluster.Sources) == 0 {
@@ -44,7 +44,8 @@ func ReportOrderKey(r *catalog.Report, cfg config.Config) {
 	}
 }
 
-// armedElsewhere reports whether another manager seals, so that this one needs no way to the agents. ReportPlans finds that out.
+// armedElsewhere reports whether another manager seals, so that this one needs no way to the agents. ReportPlans finds
+// that out.
 func armedElsewhere(r *catalog.Report) bool { return r.Has(catalog.NotArmedNode, "") }
 
 // Plans is the part of the store that knows how seals and drills ended.
@@ -55,9 +56,9 @@ type Plans interface {
 	Reopened(ctx context.Context, plan string, at time.Time) error
 }
 
-// ReportPlans adds the faults of the last seal and the last drill of each cluster, and whether another manager is the armed one.
-// It comes before the watchers of Vault and of the agents, which look at what it found. It marks a plan as reopened once its
-// cluster serves again.
+// ReportPlans adds the faults of the last seal and the last drill of each cluster, and whether another manager is the
+// armed one. It comes before the watchers of Vault and of the agents, which look at what it found. It marks a plan as
+// reopened once its cluster serves again.
 func ReportPlans(ctx context.Context, r *catalog.Report, cfg config.Config, plans Plans, seals *sealwatch.Watch) error {
 	node, err := plans.ManagerNode(ctx)
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package watch has the daemon's watchers. Each follows one thing around the daemon (the sources, the audit records, the
-// manager's rules, the agents, the tokens of vault-seal) and reports its own faults. None changes anything in Vault or Wazuh.
+// Package watch has the daemon's watchers. Each follows one thing around the daemon (the sources, the audit records,
+// the manager's rules, the agents, the tokens of vault-seal) and reports its own faults. None changes anything in Vault
+// or Wazuh.
 package watch
 
 import (

@@ -1,6 +1,6 @@
-// Package catalog has one entry for each fault, event, guard and log code: what happened, why it matters, and what to do.
-// enrich status, check and texts, the metrics, the log and the reference pages all read it. It is pure, and never holds
-// the text of an alert.
+// Package catalog has one entry for each fault, event, guard and log code: what happened, why it matters, and what to
+// do. enrich status, check and texts, the metrics, the log and the reference pages all read it. It is pure, and never
+// holds the text of an alert.
 //
 // To add a fault, write its entry into the faults_*.go of its area, and call Report.Add in the component that sees it.
 package catalog

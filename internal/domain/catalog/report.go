@@ -45,8 +45,8 @@ type openFault struct {
 // Any stands for every cluster, source or agent.
 const Any = "*"
 
-// Add reports a fault of a cluster, source or the like; of is empty where there is but one. The caller may set Since in the
-// result, before the next Add.
+// Add reports a fault of a cluster, source or the like; of is empty where there is but one. The caller may set Since in
+// the result, before the next Add.
 func (r *Report) Add(code Code, of, format string, args ...any) *Finding {
 	r.Found = append(r.Found, Finding{Code: code, Of: of, Text: fmt.Sprintf(format, args...)})
 	return &r.Found[len(r.Found)-1]
@@ -77,10 +77,12 @@ func (r *Report) Keeps(code Code, of string) (kept, soon bool) {
 	return kept, soon
 }
 
-// Early reports whether a worker may not have tried its work yet under this configuration: it may wait for a Vault that hangs.
+// Early reports whether a worker may not have tried its work yet under this configuration: it may wait for a Vault that
+// hangs.
 func (r *Report) Early() bool { return r.Now.Sub(r.Loaded) < 15*time.Second }
 
-// Lasted reports whether trouble is older than what passes by itself: a file that is being rotated, a socket that is full.
+// Lasted reports whether trouble is older than what passes by itself: a file that is being rotated, a socket that is
+// full.
 func (r *Report) Lasted(since time.Time) bool { return r.Now.Sub(since) >= 5*time.Second }
 
 // Recent reports whether something happened within the last 24 hours. The zero time never did.

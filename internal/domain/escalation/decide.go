@@ -89,7 +89,7 @@ func (l *review) act(in Input) (taken *asking, held []Rung, asks Action) {
 		var rung *Rung
 		for _, a := range l.by(action) {
 			in.Asking = l.asking(a, in)
-			guards := holdOn(heldBy(in, action, deciding), in.Again.heldOn(action))
+			guards := carryOverHolds(heldBy(in, action, deciding), in.Again.heldOn(action))
 			if len(guards) == 0 {
 				return a, held, asks
 			}

@@ -72,14 +72,14 @@ func Note(windows *observe.Windows, cluster string, a *alert.Alert, accepted obs
 	return common
 }
 
-// Disown remembers the alert's record as one that did not come from Vault's logs. Frequency rules count it all the
-// same: they look at the agent, and not at the file.
-func Disown(windows *observe.Windows, a *alert.Alert) {
+// MarkUntrusted remembers the alert's record as one that did not come from Vault's logs. Frequency rules count it all
+// the same: they look at the agent, and not at the file.
+func MarkUntrusted(windows *observe.Windows, a *alert.Alert) {
 	if a.Record == nil {
 		return
 	}
 	if request, ok := a.Record.Counted(); ok {
-		windows.Disown(request)
+		windows.MarkUntrusted(request)
 	}
 }
 

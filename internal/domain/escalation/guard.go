@@ -29,8 +29,8 @@ const (
 	ordering
 )
 
-// Guards is the table of guards, in the order in which events list them. A guard is a file guard_NAME.go and a row here:
-// decisions, explanations, rule tests, the metric held_total, enrich texts and docs/guards.md follow from it.
+// Guards is the table of guards, in the order in which events list them. A guard is a file guard_NAME.go and a row
+// here: decisions, explanations, rule tests, the metric held_total, enrich texts and docs/guards.md follow from it.
 func Guards() []Guard {
 	return []Guard{
 		observeOnlyGuard(),
@@ -95,11 +95,11 @@ func heldBy(in Input, action Action, from When) []Held {
 // atFirst begins the reason of a guard that has held only when the alert was first decided.
 const atFirst = "when this was first decided: "
 
-// holdOn adds the guards that held an act back before, though they would not now. Somebody may have lifted the halt
-// file, or armed the action, because he knows what has happened. To learn later who it was is no reason to act after
-// all. That goes for what is asked again before an order; the other guards look at what is found out about the alert.
-// What a response had taken of the budget was given back if it failed.
-func holdOn(held, before []Held) []Held {
+// carryOverHolds adds the guards that held an act back before, though they would not now. Somebody may have lifted the
+// halt file, or armed the action, because he knows what has happened. To learn later who it was is no reason to act
+// after all. That goes for what is asked again before an order; the other guards look at what is found out about the
+// alert. What a response had taken of the budget was given back if it failed.
+func carryOverHolds(held, before []Held) []Held {
 	underWay := slices.ContainsFunc(before, func(h Held) bool { return h.Guard == planRunning })
 	for _, guard := range Guards() {
 		if underWay && guard.Name == budget {

@@ -9,8 +9,8 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// activityKind is a kind of act that people have to know of. Where it is counted, thing is its noun; where one has no words of
-// its own, its path is shown.
+// activityKind is a kind of act that people have to know of. Where it is counted, thing is its noun; where one has no
+// words of its own, its path is shown.
 type activityKind struct {
 	did, do string
 	one     string

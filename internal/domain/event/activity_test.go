@@ -8,8 +8,7 @@ import (
 	"custom-vault/internal/domain/alert"
 )
 
-// requestsLike are requests such as "read secret/data/a", and with a "!" in front, one that
-// failed.
+// requestsLike are requests such as "read secret/data/a", and with a "!" in front, one that failed.
 func requestsLike(texts []string) []Call {
 	var all []Call
 	for _, text := range texts {

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// flatten adds one line for each exported field below v: those are what gob stores. Zero values count, too, and so
-// does the element type of an empty map or slice.
+// flatten adds one line for each exported field below v: those are what gob stores. Zero values count, too, and so does
+// the element type of an empty map or slice.
 func flatten(lines map[string]bool, path string, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:

@@ -41,9 +41,9 @@ func (w *Windows) Note(common string, record alert.Counted, accepted Times) {
 	}
 }
 
-// Disown remembers requests that a line has told of which did not come from Vault's logs. A frequency rule may have
-// counted them beside true ones.
-func (w *Windows) Disown(record alert.Counted) {
+// MarkUntrusted remembers requests that a line has told of which did not come from Vault's logs. A frequency rule may
+// have counted them beside true ones.
+func (w *Windows) MarkUntrusted(record alert.Counted) {
 	w.foreign.add(request{id: sumOf(record.RequestID), at: record.Time.UnixMicro()})
 }
 

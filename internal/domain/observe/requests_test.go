@@ -116,7 +116,7 @@ func TestForgedRequestsCountOnlyIfTheyAreTrue(t *testing.T) {
 		w.Note("bob", c, always)
 	}
 	for _, c := range claimed[1:] {
-		w.Disown(c)
+		w.MarkUntrusted(c)
 	}
 	if together, known := w.Together("bob", claimed, "read", time.Minute); together != 3 || known != 3 {
 		t.Errorf("%d of %d together, want the 3 that were noted", together, known)

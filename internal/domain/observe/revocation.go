@@ -38,8 +38,8 @@ func Revocations(all []Revocation, next Revocation) []Revocation {
 	return append(kept[max(0, len(kept)+1-maxRevocations):], next)
 }
 
-// Know tells the windows which tokens custom-vault has revoked lately. The list must not change any more.
-func (w *Windows) Know(revocations []Revocation) { w.revocations = revocations }
+// SetRevocations tells the windows which tokens custom-vault has revoked lately. The list must not change any more.
+func (w *Windows) SetRevocations(revocations []Revocation) { w.revocations = revocations }
 
 // taken finds the revocation of a record's token, and one after which its actor got the token.
 func (w *Windows) taken(d Doing) (revoked, reminted, survived bool) {

@@ -28,7 +28,7 @@ func TestWhoeverWasRevokedIsKnownAgain(t *testing.T) {
 	list := Revocations(nil, Revocation{Cluster: "prod", Subject: "entity:bob", Accessors: []string{"t1", "child"}, From: "198.51.100.7", At: revoked})
 	list = Revocations(list, Revocation{Cluster: "prod", Subject: "accessor:root-1", Accessors: []string{"root-1"}, From: "198.51.100.9", At: revoked})
 	list = Revocations(list, Revocation{Cluster: "prod", Subject: "entity:eve", Accessors: []string{"t9"}, At: revoked, Failed: true})
-	s.w.Know(list)
+	s.w.SetRevocations(list)
 	soon, late := revoked.Add(time.Minute), revoked.Add(11*time.Minute)
 	for name, c := range map[string]struct {
 		subject string
@@ -65,7 +65,7 @@ func TestWhoeverWasRevokedIsKnownAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.w = loaded
-	s.w.Know(list)
+	s.w.SetRevocations(list)
 	if got := s.does(time.Second, "address:198.51.100.7", "", dead).Pattern; !got.Revoked {
 		t.Errorf("after a restart: %+v", got)
 	}

@@ -23,9 +23,9 @@ func (c TestCounts) String() string {
 	return fmt.Sprintf("%s, %s, %s, %s", display.Count(c.Rules, "rule"), display.Count(c.Examples, "example"), display.Count(c.Tests, "test"), display.Count(c.Failures, "failure"))
 }
 
-// RunTests tests sets, files of rules and files of tests, or the default set where none is named; of them only what has a
-// name that matches. It writes each failure, and each part of a condition that no example looks at. The error is about
-// a file that cannot be tested.
+// RunTests tests sets, files of rules and files of tests, or the default set where none is named; of them only what has
+// a name that matches. It writes each failure, and each part of a condition that no example looks at. The error is
+// about a file that cannot be tested.
 func RunTests(ctx context.Context, out io.Writer, only *regexp.Regexp, names []string) (TestCounts, error) {
 	t := &tester{out: out, only: only}
 	var sets []string
@@ -51,8 +51,8 @@ func RunTests(ctx context.Context, out io.Writer, only *regexp.Regexp, names []s
 	return t.TestCounts, nil
 }
 
-// LintRules reads a set, a file of rules or a file of tests, and says how much is in it. Doubts are what is odd, and may be
-// meant so.
+// LintRules reads a set, a file of rules or a file of tests, and says how much is in it. Doubts are what is odd, and
+// may be meant so.
 func LintRules(name string) (holds string, doubts []string, err error) {
 	text, isTests := testsIn(name)
 	if isTests {

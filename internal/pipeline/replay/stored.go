@@ -37,8 +37,8 @@ type StoredAlert struct {
 	Why *Explanation `json:"-"` // nil: the decision is of an earlier release, which did not keep what it went by
 }
 
-// ExplainStored reads what the store has kept of an alert, by its id or its key: who acted, what was counted, and the rules
-// and the configuration of then. The daemon may run.
+// ExplainStored reads what the store has kept of an alert, by its id or its key: who acted, what was counted, and the
+// rules and the configuration of then. The daemon may run.
 func ExplainStored(ctx context.Context, reader Decisions, cfg config.Config, id string) (kept StoredAlert, err error) {
 	row, ok, err := reader.Find(ctx, id)
 	if err != nil {

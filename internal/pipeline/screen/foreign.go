@@ -10,9 +10,9 @@ import (
 	"custom-vault/internal/domain/wazuh"
 )
 
-// ForeignQuiet is how long nothing more is told of a place after it was told of. It doubles each time, up to longest: what
-// never ends is rather a configuration that lacks a source, and who hears of it four times an hour hears of nothing
-// else.
+// ForeignQuiet is how long nothing more is told of a place after it was told of. It doubles each time, up to longest:
+// what never ends is rather a configuration that lacks a source, and who hears of it four times an hour hears of
+// nothing else.
 const (
 	ForeignQuiet = 15 * time.Minute
 	longest      = 24 * time.Hour

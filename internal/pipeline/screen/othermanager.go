@@ -28,8 +28,8 @@ func (o *OtherManager) Expected(a *alert.Alert) bool {
 	return o.ArmedNode != "" && o.ArmedNode != a.Node
 }
 
-// Find returns the first foreign plan that the alerts name, or nil. mayBeOurs is asked about each plan, with the earliest
-// time at which it can have begun; its error ends the search. Find changes nothing, so a caller may retry it.
+// Find returns the first foreign plan that the alerts name, or nil. mayBeOurs is asked about each plan, with the
+// earliest time at which it can have begun; its error ends the search. Find changes nothing, so a caller may retry it.
 func (o *OtherManager) Find(alerts []*alert.Alert, mayBeOurs func(plan string, began time.Time) (bool, error)) (*ForeignPlan, error) {
 	for _, a := range alerts {
 		plan := planOf(a)

@@ -1,7 +1,7 @@
 // Package screen tells what is our own from what is not: our events that come back, our requests in Vault's audit log,
 // the intruder who uses our token (Intruders), the orders of another manager (OtherManager), and lines that only look
-// like Vault's (ForeignLines). Each detector owns its state. The package must never decide by what an attacker
-// can choose: display names and user agents do not count.
+// like Vault's (ForeignLines). Each detector owns its state. The package must never decide by what an attacker can
+// choose: display names and user agents do not count.
 package screen
 
 import (

@@ -58,8 +58,8 @@ func (m Systemd) notify(lines ...string) error {
 
 func oneLine(text string) string { return strings.ReplaceAll(text, "\n", " ") }
 
-// WatchdogInterval is how often to feed the watchdog: twice within the time that WATCHDOG_USEC gives, and never (0) where that
-// is empty or WATCHDOG_PID names another process.
+// WatchdogInterval is how often to feed the watchdog: twice within the time that WATCHDOG_USEC gives, and never (0)
+// where that is empty or WATCHDOG_PID names another process.
 func WatchdogInterval(usec, pid string, self int) (time.Duration, error) {
 	if usec == "" || pid != "" && pid != strconv.Itoa(self) {
 		return 0, nil

@@ -31,7 +31,7 @@ func (r *Responder) watchClosed(ctx context.Context) error {
 		if slices.ContainsFunc(plans[:i], kept.watchedBy) {
 			continue
 		}
-		if r.Forgot(kept.Ended) {
+		if r.PredatesReset(kept.Ended) {
 			continue // it may have been told
 		}
 		said := r.Prober.Words(kept.Cluster)

@@ -54,9 +54,9 @@ type Config struct {
 	// Budgets say how often each action may be done to one cluster; what is not there may not be done.
 	Budgets map[escalation.Action]escalation.Budget
 
-	// Forgot says whether a store was lost or replaced since a time, so that what was told by then is not known; nil:
-	// never.
-	Forgot func(at time.Time) bool
+	// PredatesReset says whether a store was lost or replaced since a time, so that what was told by then is not known;
+	// nil: never.
+	PredatesReset func(at time.Time) bool
 
 	PlanTime    time.Duration // how long a plan may try; default 1 min
 	ProbeEvery  time.Duration // default 100 ms
@@ -98,8 +98,8 @@ func New(cfg Config) *Responder {
 	if cfg.Report == nil {
 		cfg.Report = report.Nobody
 	}
-	if cfg.Forgot == nil {
-		cfg.Forgot = func(time.Time) bool { return false }
+	if cfg.PredatesReset == nil {
+		cfg.PredatesReset = func(time.Time) bool { return false }
 	}
 	if cfg.EventsWritten == nil {
 		cfg.EventsWritten = func() {}

@@ -13,8 +13,8 @@ import (
 	"custom-vault/internal/vault/vaultclient"
 )
 
-// CheckHost looks at what all nodes of this host need: how orders are told from forged ones, where reports go, and where
-// obeyed orders are noted. The last two keep no Vault open.
+// CheckHost looks at what all nodes of this host need: how orders are told from forged ones, where reports go, and
+// where obeyed orders are noted. The last two keep no Vault open.
 func CheckHost(cfg Config) []Finding {
 	found := []Finding{orders(cfg)}
 	if halted, _ := halt.On(cfg.HaltFile); halted {
@@ -36,8 +36,8 @@ func CheckHost(cfg Config) []Finding {
 	return append(found, queues(".")...) // vault-seal works in the agent's home
 }
 
-// CheckPeers looks whether the other nodes of the cluster can be asked. Without their answer nobody knows that a standby
-// will never lead.
+// CheckPeers looks whether the other nodes of the cluster can be asked. Without their answer nobody knows that a
+// standby will never lead.
 func CheckPeers(ctx context.Context, cfg Config) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()

@@ -10,7 +10,8 @@ import (
 	"custom-vault/internal/vault/vaultclient"
 )
 
-// CheckNodes looks at every node at once. What it finds about one node stands together, in the order of the configuration.
+// CheckNodes looks at every node at once. What it finds about one node stands together, in the order of the
+// configuration.
 func CheckNodes(ctx context.Context, cfg Config) []Finding {
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()

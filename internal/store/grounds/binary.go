@@ -13,7 +13,8 @@ import (
 	"custom-vault/internal/domain/observe"
 )
 
-// This file reads formBinary, which 0.1.0 wrote. It is frozen: add no field, and keep the order. testdata/form-2 holds it.
+// This file reads formBinary, which 0.1.0 wrote. It is frozen: add no field, and keep the order. testdata/form-2 holds
+// it.
 
 func readBinary(packed []byte) (g Grounds, err error) {
 	var c decoder

@@ -18,8 +18,8 @@ import (
 // MarkFile is the mark's name in the journal's folder.
 const MarkFile = journal.StoreMark
 
-// Mark says which store there was and how far it had come. It lies beside the hook's journal, where no copy of the store's
-// folder brings it along, so that Judge can tell a store that was lost or restored.
+// Mark says which store there was and how far it had come. It lies beside the hook's journal, where no copy of the
+// store's folder brings it along, so that Judge can tell a store that was lost or restored.
 type Mark struct {
 	Store  string `json:"store"`
 	Writes int64  `json:"writes"`

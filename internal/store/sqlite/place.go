@@ -148,8 +148,8 @@ func (e *engine) recordInodes() error {
 	return nil
 }
 
-// Check returns ErrMoved where the files are not at their place any more. SQLite does not notice that: it goes on
-// with the files that it has open, and what it writes would be lost with the process.
+// Check returns ErrMoved where the files are not at their place any more. SQLite does not notice that: it goes on with
+// the files that it has open, and what it writes would be lost with the process.
 func (e *engine) Check() error {
 	for _, f := range e.files {
 		if now, err := inodeAt(f.path); err != nil || now != f.is {

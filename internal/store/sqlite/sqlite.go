@@ -1,6 +1,6 @@
-// Package sqlite keeps the store in one SQLite database (WAL, synchronous FULL), in a folder that one process locks at a
-// time. It has all that is specific to files: pragmas, locks, the check that the files were not moved, and the mark that
-// detects a lost or restored store.
+// Package sqlite keeps the store in one SQLite database (WAL, synchronous FULL), in a folder that one process locks at
+// a time. It has all that is specific to files: pragmas, locks, the check that the files were not moved, and the mark
+// that detects a lost or restored store.
 package sqlite
 
 import (
@@ -161,8 +161,8 @@ func connectReader(path string) (*store.Reader, error) {
 }
 
 // EachIdentity is store.Reader.EachIdentity for the store in a folder, of any schema. Without a store there are none.
-// The daemon may call it, too: unlike OpenReader it closes no descriptor of the database, which would drop the POSIX locks
-// that SQLite holds for this process.
+// The daemon may call it, too: unlike OpenReader it closes no descriptor of the database, which would drop the POSIX
+// locks that SQLite holds for this process.
 func EachIdentity(ctx context.Context, dir, cluster, key string, most int, each func(text string, kept time.Time) (enough bool)) error {
 	e := &engine{path: filepath.Join(dir, databaseFile)}
 	if _, err := os.Stat(e.path); errors.Is(err, fs.ErrNotExist) {

@@ -46,8 +46,8 @@ func testAStoreBeginsAnew(t *testing.T, open Open) {
 		place string
 		due   string // a second later
 	}{
-		"a copy":       {store.Beginning{Instead: true, History: store.History{Store: "s", Writes: 100, Place: "new"}}, "new", "told"},
-		"maybe a copy": {store.Beginning{Doubt: true, History: store.History{Store: "s", Writes: 100}}, "mark-b", "told event-b"},
+		"a copy":       {store.Beginning{ResetCursors: true, History: store.History{Store: "s", Writes: 100, Place: "new"}}, "new", "told"},
+		"maybe a copy": {store.Beginning{MaybePublished: true, History: store.History{Store: "s", Writes: 100}}, "mark-b", "told event-b"},
 		"no copy":      {store.Beginning{History: store.History{Store: "s", Writes: 100}}, "mark-b", "event-b told"},
 	} {
 		t.Run(name, func(t *testing.T) {

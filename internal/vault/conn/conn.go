@@ -42,7 +42,8 @@ type Options struct {
 
 	// NewClient makes the client of a node, and so decides what it may send; nil: one that only looks.
 	NewClient func(vaultclient.Config) (*vaultclient.Client, error)
-	// ResponderOf says that this is the responder's connection. Its token may not ask for hashes, so the given one does.
+	// ResponderOf says that this is the responder's connection. Its token may not ask for hashes, so the given one
+	// does.
 	ResponderOf *Conn
 }
 
@@ -52,7 +53,8 @@ type Conn struct {
 	Token *Keeper
 }
 
-// Open makes a connection whose every request goes into the request log. It sends nothing: Token.Begin or Token.Login does.
+// Open makes a connection whose every request goes into the request log. It sends nothing: Token.Begin or Token.Login
+// does.
 func Open(cluster Cluster, own Own, o Options) (*Conn, error) {
 	newClient, nodeReport := vaultclient.New, o.Report
 	if o.NewClient != nil {

@@ -1,8 +1,7 @@
-// Package conn is our own access to a Vault cluster: Open joins its clients, token and request log.
-// A Keeper gets the token from a file or by AppRole, renews it, and
-// knows how it shows in audit records. The RequestLog has each request before it is sent, and then the id of its
-// answer, so that the daemon can tell our requests from an intruder's, also after a crash. Each process writes segments
-// of its own. No token or secret id may reach a log, an error or a segment.
+// Package conn is our own access to a Vault cluster: Open joins its clients, token and request log. A Keeper gets the
+// token from a file or by AppRole, renews it, and knows how it shows in audit records. The RequestLog has each request
+// before it is sent, and then the id of its answer, so that the daemon can tell our requests from an intruder's, also
+// after a crash. Each process writes segments of its own. No token or secret id may reach a log, an error or a segment.
 package conn
 
 import (

@@ -33,7 +33,8 @@ const lateAnswer = 10 * time.Second
 // from a copy it is another file. In each of these cases what was asked before the next start is not known.
 const sinceFile = "begin"
 
-// RequestLog is all segments, as the daemon reads them; it writes its own among them. Read is for one goroutine at a time.
+// RequestLog is all segments, as the daemon reads them; it writes its own among them. Read is for one goroutine at a
+// time.
 type RequestLog struct {
 	*RequestWriter
 	dir           string

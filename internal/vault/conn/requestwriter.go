@@ -44,8 +44,8 @@ type RequestWriter struct {
 	synced  uint64 // lines
 }
 
-// NewRequestWriter begins the segments of a process. Nothing is made before the first request. report takes a Status when a
-// request cannot be written down, and when one can be again.
+// NewRequestWriter begins the segments of a process. Nothing is made before the first request. report takes a Status
+// when a request cannot be written down, and when one can be again.
 func NewRequestWriter(storeDir string, report report.Func) *RequestWriter {
 	process := strconv.FormatInt(time.Now().UnixNano(), 36) + "." + strconv.Itoa(os.Getpid())
 	return &RequestWriter{storeDir: storeDir, report: report, process: process}

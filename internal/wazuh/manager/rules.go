@@ -112,8 +112,8 @@ type InstalledRules struct {
 	thresholds bool  // a frequency or a timeframe in our first file was edited
 }
 
-// InspectRules reads a manager's folder etc/rules. What it has found stands beside the error about a file that it could not
-// read.
+// InspectRules reads a manager's folder etc/rules. What it has found stands beside the error about a file that it could
+// not read.
 func InspectRules(rules fs.FS) (InstalledRules, error) {
 	found := InstalledRules{Base: PublishedBase, Levels: QuietLevels}
 	names, err := fs.Glob(rules, "*.xml")

@@ -1,5 +1,5 @@
-// Package source is where alerts come from. A Source yields parsed alerts in order, each with its key, and a cursor from
-// which it can resume. Two sources are files (see Files); no caller depends on that.
+// Package source is where alerts come from. A Source yields parsed alerts in order, each with its key, and a cursor
+// from which it can resume. Two sources are files (see Files); no caller depends on that.
 //
 // Delivery is at least once. The caller stores a batch's cursor in the same transaction as what the batch led to, and
 // dedupes by alert.Key, across sources too.
@@ -16,8 +16,8 @@ import (
 	"custom-vault/internal/platform/wait"
 )
 
-// Cursor is a position in a source. Only that source interprets it, and must read what earlier releases have stored. The
-// empty cursor is no position.
+// Cursor is a position in a source. Only that source interprets it, and must read what earlier releases have stored.
+// The empty cursor is no position.
 type Cursor string
 
 // Source is a stream of alerts. Open, Next and Close are called in this order, one call at a time.
