@@ -94,7 +94,7 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	if d.sharedState, err = openSharedState(ctx, cfg, o.Since, d.log); err != nil {
 		return nil, errors.Join(err, d.closeLog())
 	}
-	d.seams, d.monitor = o.Seams, newMonitor(o, health.NewMonitor(ctx, d.store, d.log))
+	d.version, d.seams, d.monitor = o.Version, o.Seams, newMonitor(o, health.NewMonitor(ctx, d.store, d.log))
 	d.endpoints = listen.New(cfg, listen.Handlers{
 		Control: api.Handler(d.service, d.auth.Authenticate), Known: d.auth.Knows,
 		Metrics: d.monitor.Handler(), OnError: d.monitor.setEndpointError,

@@ -21,7 +21,8 @@ func (c contract) add(words ...string) { c[strings.Join(words, " ")] = true }
 
 func (c contract) lines() []string { return slices.Sorted(maps.Keys(c)) }
 
-// addFields adds the path and the type of each value. The items of a list share one path, and null has no type.
+// addFields adds the path and the type of each value. The items of a list share one path. Null and the empty string do not
+// count, so a field that nobody fills any more is missing.
 func (c contract) addFields(of, path string, value gjson.Result) {
 	switch {
 	case value.IsArray():
@@ -35,7 +36,7 @@ func (c contract) addFields(of, path string, value gjson.Result) {
 		}
 	case value.IsBool():
 		c.add(of, path, "boolean")
-	case value.Type != gjson.Null:
+	case value.String() != "":
 		c.add(of, path, strings.ToLower(value.Type.String()))
 	}
 }
