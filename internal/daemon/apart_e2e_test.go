@@ -78,7 +78,7 @@ func (a *wazuhAPI) await(t *testing.T, orders int) {
 		select {
 		case <-a.came:
 		case <-deadline:
-			t.Fatalf("agent 001 was sent %d orders, want %d", a.count(), orders)
+			t.Fatalf("agent 001 was sent %d orders, want %d; does a guard hold the seal back?", a.count(), orders)
 		}
 	}
 }

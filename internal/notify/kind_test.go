@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -69,5 +70,14 @@ func TestANewKindIsOneFileAndOneRow(t *testing.T) {
 	}
 	if body, want := s.requests()[0].body, `{"id":"`+sample.ID+`","topic":"vault"}`; body != want {
 		t.Errorf("sent %s, want %s", body, want)
+	}
+}
+
+func TestATokenInAHeaderOfAKindStaysOutOfErrors(t *testing.T) {
+	t.Parallel()
+	request := httptest.NewRequest(http.MethodPost, "https://push.example.com", nil)
+	request.Header.Set("X-Service-Key", "AmadeUpT0kenXyz")
+	if text := said([]byte("bad key AmadeUpT0kenXyz"), request, ""); text != ": bad key …" {
+		t.Errorf("the error shows %q", text)
 	}
 }

@@ -110,9 +110,12 @@ func TestTheLongestEventFitsIntoEachService(t *testing.T) {
 	t.Parallel()
 	for _, unit := range []string{"&", "x", "é", "[", "x y "} {
 		for kind, body := range messages(t, hostile(t, strings.Repeat(unit, 5000))) {
-			most := map[string]int{ // the services' limits, in characters of one text
+			most, known := map[string]int{ // the services' limits, in characters of one text
 				"slack": 3000, "mattermost": 16_383, "teams": 28_000, "pagerduty": 1024, "opsgenie": 15_000, "thehive": 1 << 20, "webhook": 1 << 20, "mail": 1 << 20, "ocsf": 1 << 20, "template": 1 << 20,
 			}[kind]
+			if !known {
+				t.Fatalf("add the longest text that %s takes to this map", kind)
+			}
 			leaves(decoded(t, body), func(path, text string) {
 				limit := most
 				switch {

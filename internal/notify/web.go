@@ -165,7 +165,13 @@ func said(body []byte, request *http.Request, secret string) string {
 	}
 	address := request.URL.String()
 	decoded, _ := url.PathUnescape(address) // empty if it cannot be decoded
-	secrets := strings.ToLower(strings.Join([]string{address, decoded, request.Header.Get("Authorization"), secret}, "\n"))
+	sent := []string{address, decoded, secret}
+	for name, values := range request.Header { // a kind may put its token into any header
+		if name != "Content-Type" && name != "User-Agent" {
+			sent = append(sent, values...)
+		}
+	}
+	secrets := strings.ToLower(strings.Join(sent, "\n"))
 	var shown strings.Builder
 	for i, hidden := 0, -1; i < min(len(text), 1<<10); i++ {
 		if i+revealing <= len(text) && strings.Contains(secrets, strings.ToLower(text[i:i+revealing])) {

@@ -84,8 +84,14 @@ func TestEachFaultSaysWhatToDo(t *testing.T) {
 	t.Parallel()
 	seen := make(map[Code]bool)
 	for _, kind := range Faults() {
-		if kind.What == "" || kind.Why == "" || kind.Do == "" || kind.Run == "" || seen[kind.Code] || !slices.Contains(Severities(), kind.Severity) {
-			t.Errorf("%s does not say enough, or stands there twice", cmp.Or(kind.Code, "a fault without a code"))
+		name := cmp.Or(kind.Code, "a fault without a code")
+		for field, text := range map[string]string{"What": kind.What, "Why": kind.Why, "Do": kind.Do, "Run": kind.Run} {
+			if text == "" {
+				t.Errorf("%s lacks %s", name, field)
+			}
+		}
+		if seen[kind.Code] || !slices.Contains(Severities(), kind.Severity) {
+			t.Errorf("%s stands there twice, or has no known Severity", name)
 		}
 		seen[kind.Code] = true
 	}
