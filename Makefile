@@ -112,21 +112,24 @@ LAB_TEST := cd lab && $(GO_TEST) -count=1 -parallel 6
 
 # The tests of these packages build programs.
 BUILDING := ./cmd/vault-seal/... ./integrations/... ./test/decidereport/...
-# These start no goroutines, so the race detector would only make them ten times slower.
-SERIAL := ./internal/domain/... ./internal/config/... ./internal/wazuh/ossecconf/... ./ossec-snippets/... ./test/...
-all-but = $$(go list ./... | grep -vxFf <(go list $(1)))
+# In these, goroutines share state. Elsewhere the race detector would only make the tests ten times slower.
+CONCURRENT := $(addprefix ./internal/,daemon/... pipeline pipeline/screen store/... notify/... vault/... vaultlookup wazuhapi \
+	wazuh/follow wazuh/source platform/unixhttp platform/wait respond/activeresponse respond/approval respond/response respond/revoke respond/sealer)
 
 .PHONY: test-fast
-test-fast: ## run the product's own tests, without a real Vault, a built program or the race detector
-	@$(GO_TEST) -parallel 4 -skip '$(SLOW)' $(call all-but,$(BUILDING))
+test-fast: ## run the product's own tests, without a real Vault or a built program
+	@$(GO_TEST) -parallel 4 -skip '$(SLOW)' $$(go list ./... | grep -vxFf <(go list $(BUILDING)))
 
 .PHONY: test
-test: build vaultserver ## run all tests but the slow ones: the product's with the race detector, the lab's on a real Vault
-	$(GO_TEST) -skip '$(SLOW)' $(SERIAL)
-	@# By default a program under the race detector sleeps for a second when it exits.
-	@CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) $(RACE) -parallel 4 -skip '$(SLOW)' $(call all-but,$(SERIAL))
+test: build vaultserver ## run all tests but the slow ones: the product's, and the lab's on a real Vault
+	$(GO_TEST) -parallel 4 -skip '$(SLOW)' ./...
 	cd packaging/packages && $(GO_TEST) -count=1 .
 	$(LAB_TEST) -skip '$(SLOW)' ./...
+
+# By default a program under the race detector sleeps for a second when it exits.
+.PHONY: test-race
+test-race: ## run the tests of concurrent code with the race detector
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) $(RACE) -skip '$(SLOW)' $(CONCURRENT)
 
 .PHONY: test-slow
 test-slow: build vaultserver ## run only the slow tests: the whole fault table, raft elections, kills, older releases
@@ -134,7 +137,7 @@ test-slow: build vaultserver ## run only the slow tests: the whole fault table, 
 	$(LAB_TEST) -parallel 10 -run '$(SLOW)' ./...
 
 .PHONY: test-all
-test-all: test test-slow test-vault ## run make test, the slow tests, and the lab on a complete Vault from conda-forge
+test-all: test test-race test-slow test-vault ## run make test, the race detector, the slow tests, and the lab on a complete Vault from conda-forge
 
 .PHONY: e2e
 e2e: build lab-vault ## run the end-to-end tests alone, the slow ones only by name: [VAULT_BIN=PATH] [RUN=NAME]
