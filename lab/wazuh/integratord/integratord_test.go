@@ -341,20 +341,11 @@ func TestFilters(t *testing.T) {
 		t.Run(c.filter+c.alert, func(t *testing.T) {
 			t.Parallel()
 			s := newSite(t)
-			// The second block wants the end mark, whose coming shows that the alert before it was dealt with.
+			// The second block wants the end mark. If that is handed over first, the alert before it was not.
 			s.start(t, fmt.Sprintf(block, c.filter)+fmt.Sprintf(block, "<group>end mark</group>"), nil)
 			s.append(t, c.alert+"\n"+`{"rule":{"id":"0","level":0,"groups":["end mark"]},"location":"none"}`+"\n")
-			got := false
-			for {
-				s.next(t)
-				all := s.handed(t)
-				last := all[len(all)-1]
-				if strings.Contains(last.Alert, "end mark") {
-					break
-				}
-				got = true
-			}
-			if got != c.want {
+			s.next(t)
+			if got := !strings.Contains(s.handed(t)[0].Alert, "end mark"); got != c.want {
 				t.Errorf("handed over %v, want %v", got, c.want)
 			}
 		})
