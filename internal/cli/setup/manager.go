@@ -97,7 +97,7 @@ func managerFiles(ctx context.Context, m manager.Manager, list string) ([]change
 	}
 	about := "Wazuh hands alerts about Vault to custom-vault, and knows the command that seals Vault. Nothing runs it by itself."
 	if sealsByRule(m.Conf) {
-		about += " THE AUTOMATIC SEAL OF WAZUH'S ARTICLE IS GONE after this. To arm custom-vault, read docs/respond.md."
+		about += " THE AUTOMATIC SEAL OF WAZUH'S ARTICLE IS GONE after this. To arm custom-vault, read docs/arm.md."
 	}
 	if !m.WritesAlerts() {
 		about += " Wazuh writes alerts.json, which is switched off now."
