@@ -29,11 +29,16 @@ func playAll(t *testing.T, folders []string, patience time.Duration) []Result {
 	return results
 }
 
+// One case of each main kind, and the one that needs the lab's version of Vault. make cases plays all of them, and so
+// does make test-all, on a complete Vault.
 func TestWhatHappenedToOthersEndsAsItHasTo(t *testing.T) {
 	t.Parallel()
-	folders, err := Find("testdata", "*")
-	if err != nil {
-		t.Fatal(err)
+	var folders []string
+	for _, name := range []string{
+		"burst-over-a-restart", "drill", "foreign-agent-with-our-accessor", "intruder-with-our-token", "moved-on-the-attack-goes-on",
+		"path-around-a-policy", "protected-by-login-name", "store-restored",
+	} {
+		folders = append(folders, filepath.Join("testdata", name))
 	}
 	for _, result := range playAll(t, folders, 20*time.Second) {
 		t.Run(result.Name, func(t *testing.T) { wantOK(t, result) })

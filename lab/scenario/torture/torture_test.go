@@ -27,7 +27,7 @@ func short(t *testing.T, seed uint64) Options {
 	}
 }
 
-func TestNothingIsLostAndNothingIsDoneTwice(t *testing.T) {
+func TestSlowNothingIsLostAndNothingIsDoneTwice(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()
