@@ -197,7 +197,7 @@ torture: build lab-vault ## kill the daemon for 10 minutes, and check that no al
 
 .PHONY: seal-faults
 seal-faults: build lab-vault ## respond on a real Vault with each fault of the table in lab/scenario/e2e/faults_test.go: [ROW=token]
-	$(LAB_TEST) -v -run "FaultTable/($(ROW))" ./scenario/e2e
+	$(LAB_TEST) -v -run "FaultTable/($(ROW))" ./scenario/e2e -kills 100
 
 .PHONY: cases
 cases: build lab-vault ## play reported cases, and compare the result with what is expected: [CASES=DIR] [CASE=NAME*] [KEEP=1] [VAULT_BIN=PATH]

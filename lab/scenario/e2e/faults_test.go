@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"flag"
 	"net/http"
 	"testing"
 	"time"
@@ -8,6 +9,8 @@ import (
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/vault/vaultproxy"
 )
+
+var kills = flag.Int("kills", 20, "at how many random points the fault table kills the daemon of one node")
 
 // The fault table plants one fault in each row. Orders go from the daemon through the lab's Wazuh API and agent to
 // vault-seal, and a real Vault says what came of them. Revocations go from the daemon to Vault.
@@ -68,7 +71,7 @@ func runFaultTable(t *testing.T, slow bool) {
 		{"order expired", quick, orderRefused("seal", "it expired", clockAhead(time.Hour))},
 		{"order for another cluster", quick, staysOpen(one, partly, "it is for cluster prod", otherCluster)},
 
-		{"SIGKILL of serve at 100 random points on one node", long, daemonKilled(one, 100, 300*time.Millisecond)},
+		{"SIGKILL of serve at random points on one node", long, daemonKilled(one, *kills, 300*time.Millisecond)},
 		{"SIGKILL of serve at 10 random points on raft", long, daemonKilled(three, 10, 3*time.Second)},
 		{"kill switch between decision and dispatch", quick, haltedBeforeDispatch},
 		{"revoke of child, orphan, unknown accessor", quick, revokeFamily},
