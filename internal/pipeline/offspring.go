@@ -11,7 +11,7 @@ import (
 )
 
 // offspring is what the actor of an alert got with its token. When that is revoked, it has to end, too.
-func (d *Decided) offspring() []revoke.Offspring {
+func (d *Decided) offspring() []response.Offspring {
 	record := d.Alert.Record
 	if record == nil || record.Cut || record.Outcome() != alert.Done || record.Login() || d.Cluster == "" || d.Foreign() {
 		return nil
@@ -20,12 +20,12 @@ func (d *Decided) offspring() []revoke.Offspring {
 	if parent == "" {
 		return nil
 	}
-	made := revoke.Offspring{Cluster: d.Cluster, Parent: parent, At: record.Time}
+	made := response.Offspring{Cluster: d.Cluster, Parent: parent, At: record.Time}
 	if lease := record.Response.LeaseID; lease != "" {
 		made.Child, made.Lease = lease, true
-		return []revoke.Offspring{made}
+		return []response.Offspring{made}
 	}
-	var all []revoke.Offspring
+	var all []response.Offspring
 	for _, child := range []string{record.Response.AuthAccessor, record.Response.WrapAccessor, record.Response.WrappedAccessor} {
 		if child != "" && child != parent && !strings.Contains(record.Path, "/renew") {
 			made.Child = child

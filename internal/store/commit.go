@@ -14,7 +14,6 @@ import (
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/respond/revoke"
 )
 
 // Alert is what the store keeps of an alert.
@@ -63,7 +62,7 @@ type Commit struct {
 	Settled   []alert.Key // suspects that were judged
 	Waits     []Wait
 	Memories  []Memory
-	Offspring []revoke.Offspring
+	Offspring []response.Offspring
 	Entries   []ledger.Entry // for the ledger, beside those that intents bring along
 }
 

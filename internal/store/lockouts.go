@@ -14,10 +14,11 @@ import (
 )
 
 // offspring keeps what was made with tokens.
-func (w *transaction) offspring(all []revoke.Offspring) error {
+func (w *transaction) offspring(all []response.Offspring) error {
 	for _, o := range all {
-		if err := w.exec(`INSERT INTO offspring (cluster, parent, child, lease, at) VALUES ($1,$2,$3,$4,$5) ON CONFLICT DO NOTHING`,
-			o.Cluster, o.Parent, o.Child, bit(o.Lease), millis(o.At)); err != nil {
+		if err := w.exec(`INSERT INTO offspring (cluster, parent, child, lease, at, entity, address, expires)
+  VALUES ($1,$2,$3,$4,$5,$6,$7,$8) ON CONFLICT DO NOTHING`,
+			o.Cluster, o.Parent, o.Child, bit(o.Lease), millis(o.At), o.Entity, o.Address, millis(o.Expires)); err != nil {
 			return fmt.Errorf("keep what was made with a token: %w", err)
 		}
 	}
@@ -25,15 +26,15 @@ func (w *transaction) offspring(all []revoke.Offspring) error {
 }
 
 // OffspringOf gives what was made with any of the tokens, the oldest first.
-func (s *Store) OffspringOf(ctx context.Context, cluster string, accessors ...string) (all []revoke.Offspring, err error) {
+func (s *Store) OffspringOf(ctx context.Context, cluster string, accessors ...string) (all []response.Offspring, err error) {
 	for chunk := range slices.Chunk(accessors, knownAtOnce) {
 		args := []any{cluster}
 		for _, accessor := range chunk {
 			args = append(args, accessor)
 		}
-		some, err := list(ctx, s, "what was made with a token", func(o *revoke.Offspring) []any {
-			return []any{&o.Cluster, &o.Parent, &o.Child, &o.Lease, (*unixMillis)(&o.At)}
-		}, `SELECT cluster, parent, child, lease, at FROM offspring WHERE cluster=$1 AND parent IN (`+placesFrom(2, len(chunk))+`) ORDER BY at, child`, args...)
+		some, err := list(ctx, s, "what was made with a token", func(o *response.Offspring) []any {
+			return []any{&o.Cluster, &o.Parent, &o.Child, &o.Lease, (*unixMillis)(&o.At), &o.Entity, &o.Address, (*unixMillis)(&o.Expires)}
+		}, `SELECT cluster, parent, child, lease, at, entity, address, expires FROM offspring WHERE cluster=$1 AND parent IN (`+placesFrom(2, len(chunk))+`) ORDER BY at, child`, args...)
 		if err != nil {
 			return nil, err
 		}

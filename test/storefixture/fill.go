@@ -77,7 +77,7 @@ func commitOf(id string) store.Commit {
 		Approvals: []approval.Approval{{ID: "apr-" + id, Proposal: response.Proposal{Cluster: "cluster-" + id, Action: escalation.Seal}, State: approval.Waiting, Asked: now, Deadline: now}},
 		Suspects:  []store.Suspect{{Key: sha256.Sum256([]byte("suspect-" + id)), Until: now, Alert: "{}"}},
 		Waits:     []store.Wait{{Key: sha256.Sum256([]byte(id)), Awaits: "proof", Since: now, Detail: "{}"}},
-		Offspring: []revoke.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
+		Offspring: []response.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
 		Memories:  []store.Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
 	}
 }

@@ -32,6 +32,7 @@ type Trigger struct {
 	Deed     string              `json:"deed,omitempty"` // who did what, in words; empty in what an earlier release has written
 	From     string              `json:"from,omitempty"` // the address to block
 	Incident string              `json:"incident"`
+	Made     int                 `json:"made,omitempty"`     // tokens made with the token, as far as people were shown them
 	Plan     string              `json:"plan,omitempty"`     // id of the plan to make; empty in what an earlier release has written
 	Consent  *Consent            `json:"consent,omitempty"`  // nil: nobody was asked
 	Command  *Command            `json:"command,omitempty"`  // nil: rules asked for it, and no person

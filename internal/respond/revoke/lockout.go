@@ -21,15 +21,6 @@ import (
 	"custom-vault/internal/vault/vaultcluster"
 )
 
-// Offspring is what somebody got with a token: another token, or a lease.
-type Offspring struct {
-	Cluster string
-	Parent  string // accessor of the token, as the audit log has it
-	Child   string // accessor of the other token, likewise, or id of the lease
-	Lease   bool
-	At      time.Time
-}
-
 // Disabled is an entity that custom-vault has disabled, or is about to.
 type Disabled struct {
 	Plan      string    `json:"plan"`
@@ -49,7 +40,7 @@ type Disabled struct {
 // disk when it returns.
 type Store interface {
 	// OffspringOf gives what was made with any of the tokens.
-	OffspringOf(ctx context.Context, cluster string, accessors ...string) ([]Offspring, error)
+	OffspringOf(ctx context.Context, cluster string, accessors ...string) ([]response.Offspring, error)
 	// KeepDisabled keeps an entity that is disabled, or is about to be, by its plan.
 	KeepDisabled(ctx context.Context, d Disabled) error
 	// EndDisabled keeps how that has ended, with the entry and the events that tell it.

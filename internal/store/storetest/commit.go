@@ -17,7 +17,6 @@ import (
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 )
 
@@ -51,7 +50,7 @@ func CommitOf(id string) store.Commit {
 		}},
 		Suspects:  []store.Suspect{{Key: keyOf("suspect-" + id), Until: now, Alert: "{}"}},
 		Memories:  []store.Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
-		Offspring: []revoke.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
+		Offspring: []response.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
 	}
 }
 

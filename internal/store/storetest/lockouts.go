@@ -15,11 +15,11 @@ import (
 
 func testWhatWasMadeWithATokenIsFound(t *testing.T, open Open) {
 	s := open(t)
-	made := []revoke.Offspring{
+	made := []response.Offspring{
 		{Cluster: "prod", Parent: "a", Child: "b", At: now}, {Cluster: "prod", Parent: "b", Child: "c", At: now.Add(time.Second)},
 		{Cluster: "prod", Parent: "b", Child: "database/creds/x/1", Lease: true, At: now.Add(2 * time.Second)},
 	}
-	elsewhere := revoke.Offspring{Cluster: "staging", Parent: "a", Child: "d", At: now}
+	elsewhere := response.Offspring{Cluster: "staging", Parent: "a", Child: "d", At: now}
 	for range 2 { // a line that comes twice
 		if err := s.Commit(t.Context(), store.Commit{At: now, Offspring: append(made, elsewhere)}); err != nil {
 			t.Fatal(err)
@@ -27,7 +27,7 @@ func testWhatWasMadeWithATokenIsFound(t *testing.T, open Open) {
 	}
 	for _, c := range []struct {
 		of   []string
-		want []revoke.Offspring
+		want []response.Offspring
 	}{{nil, nil}, {[]string{"z"}, nil}, {[]string{"a"}, made[:1]}, {[]string{"b", "a"}, made}} {
 		got, err := s.OffspringOf(t.Context(), "prod", c.of...)
 		if diff := cmp.Diff(c.want, got); err != nil || diff != "" {

@@ -15,6 +15,7 @@ type NodeStatus struct {
 	StandbyReads bool      // it may serve reads without a leader, as OpenBao does
 	AutoUnseal   bool      // a key service unseals it whenever it is started
 	Leads        time.Time // since when it leads its cluster; zero: another node does, or nobody can
+	Restarted    time.Time // when it was last found to be another process than before; zero: no restart was seen
 	Clock        time.Time // what its clock showed, in whole seconds; zero: it does not say
 }
 
