@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"strings"
 
 	"custom-vault/internal/domain/alert"
@@ -16,21 +17,25 @@ func (d *Decided) offspring() []response.Offspring {
 	if record == nil || record.Cut || record.Outcome() != alert.Done || record.Login() || d.Cluster == "" || d.Foreign() {
 		return nil
 	}
-	parent := record.Actor().Accessor
-	if parent == "" {
+	maker := record.Actor()
+	if maker.Accessor+maker.EntityID == "" {
 		return nil
 	}
-	made := response.Offspring{Cluster: d.Cluster, Parent: parent, At: record.Time}
+	made := response.Offspring{Cluster: d.Cluster, Parent: maker.Accessor, Entity: maker.EntityID, Address: record.From(), At: record.Time}
 	if lease := record.Response.LeaseID; lease != "" {
 		made.Child, made.Lease = lease, true
 		return []response.Offspring{made}
 	}
 	var all []response.Offspring
 	for _, child := range []string{record.Response.AuthAccessor, record.Response.WrapAccessor, record.Response.WrappedAccessor} {
-		if child != "" && child != parent && !strings.Contains(record.Path, "/renew") {
+		if child != "" && child != maker.Accessor && !strings.Contains(record.Path, "/renew") {
 			made.Child = child
 			all = append(all, made)
 		}
+	}
+	if expires, ok := record.BatchOrphan(); ok {
+		made.Child, made.Expires = cmp.Or(record.RequestID, d.Alert.Key.String()), expires
+		all = append(all, made)
 	}
 	return all
 }

@@ -39,6 +39,7 @@ type Record struct {
 	Items               int      `json:",omitempty"` // that a request wants to have decrypted
 	Unwraps             string   `json:",omitempty"` // hash of the wrapping token that the request opens, wraps again or looks up
 	Disables            bool     `json:",omitempty"` // the request disables an entity
+	Detaches            bool     `json:",omitempty"` // the request for a token says no_parent, or chooses the token's entity
 	Serial              string   `json:",omitempty"` // of a certificate that is issued or revoked; hashed by default
 
 	LogRaw     string `json:",omitempty"` // of an audit device that is added: whether it writes secrets in clear. It may be hashed; see Hides
@@ -77,6 +78,7 @@ type Response struct {
 	AuthPolicies     []string `json:",omitempty"`
 	AuthEntityID     string   `json:",omitempty"`
 	AuthDisplayName  string   `json:",omitempty"`
+	AuthTTL          int64    `json:",omitempty"` // seconds; not shown of a wrapped token
 	WrapAccessor     string   `json:",omitempty"` // the wrapping token's
 	WrapToken        string   `json:",omitempty"` // hash of the wrapping token
 	WrappedAccessor  string   `json:",omitempty"` // that of the token inside
@@ -140,6 +142,7 @@ func (r *Record) readResponse(response object) {
 		AuthPolicies:     list(auth.get("policies")),
 		AuthEntityID:     text(auth.get("entity_id"), maxName),
 		AuthDisplayName:  text(auth.get("display_name"), maxName),
+		AuthTTL:          bounded(auth.get("token_ttl").integer(), maxSeconds),
 		WrapAccessor:     text(wrap.get("accessor"), maxName),
 		WrappedAccessor:  text(wrap.get("wrapped_accessor"), maxName),
 		WrapCreationPath: text(wrap.get("creation_path"), maxPath),
@@ -160,6 +163,11 @@ func (r *Record) readWritten(data value) {
 		r.Unwraps = hashOf(cmp.Or(text(data.get("token"), maxName), r.Auth.ClientToken))
 	case strings.HasPrefix(r.Path, "identity/entity"):
 		r.Disables = data.get("disabled").boolean()
+	case r.CreatesToken():
+		for name, given := range data.members() { // Vault takes a text for a flag, too, and that is hashed
+			key := strings.ToLower(string(name))
+			r.Detaches = r.Detaches || key == "no_parent" && string(given) != "false" || key == "entity_alias" && string(given) != `""`
+		}
 	case strings.HasPrefix(r.Path, "sys/audit/"):
 		r.LogRaw = text(data.get("options").get("log_raw"), maxName)
 	case strings.HasPrefix(r.Path, "sys/policy/"), strings.HasPrefix(r.Path, "sys/policies/acl/"):
