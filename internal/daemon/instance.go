@@ -137,7 +137,7 @@ func (inst *instance) hooks() pipeline.Hooks {
 
 // watchSeals makes what asks the nodes whether they are sealed.
 func (inst *instance) watchSeals() error {
-	nodes, err := vaults.NewProber(inst.cfg, inst.cas.Vaults)
+	nodes, err := vaults.NewProber(inst.cfg, inst.cas.Vaults, &inst.restarts)
 	if err != nil {
 		return &ConfigError{err}
 	}

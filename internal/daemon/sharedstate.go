@@ -41,6 +41,7 @@ type sharedState struct {
 	revocations   revoke.Recent
 	recorder      *recorder.Recorder // nil in a dry run
 	hosts         watch.Hosts
+	restarts      vaults.Restarts
 	rules         watch.InstalledRules
 
 	dir           string    // that of the store

@@ -15,6 +15,7 @@ const askAgain = 20 * time.Millisecond
 // Keys are what initialising gives, once: the unseal keys (base64) and the root token.
 type Keys struct {
 	Unseal    []string `json:"keys_base64"`
+	Recovery  []string `json:"recovery_keys_base64"` // in their place, with auto-unseal
 	RootToken string   `json:"root_token"`
 }
 

@@ -3,6 +3,7 @@ package vaults
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"custom-vault/internal/config"
@@ -17,12 +18,35 @@ type Prober struct {
 
 type nodeKey struct{ cluster, node string }
 
+// Restarts holds what is known of each node's process, over reloads. The zero value is ready, and safe for concurrent use.
+type Restarts struct {
+	mu    sync.Mutex
+	nodes map[endpoint]*vaultclient.Restarts
+}
+
+type endpoint struct{ address, serverName string }
+
+func (r *Restarts) of(node config.Node) *vaultclient.Restarts {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.nodes == nil {
+		r.nodes = make(map[endpoint]*vaultclient.Restarts)
+	}
+	at := endpoint{node.Address, node.ServerName}
+	if r.nodes[at] == nil {
+		r.nodes[at] = new(vaultclient.Restarts)
+	}
+	return r.nodes[at]
+}
+
 // NewProber sends nothing. cas are the certificates of each cluster's ca_file.
-func NewProber(cfg config.Config, cas map[string][]byte) (*Prober, error) {
+func NewProber(cfg config.Config, cas map[string][]byte, restarts *Restarts) (*Prober, error) {
 	p := &Prober{nodes: make(map[nodeKey]*vaultclient.Client)}
 	for _, cluster := range cfg.Clusters {
 		for _, node := range cluster.Nodes {
-			client, err := vaultclient.New(vaultclient.Config{Address: node.Address, CAPEM: cas[cluster.Name], ServerName: node.ServerName})
+			client, err := vaultclient.New(vaultclient.Config{
+				Address: node.Address, CAPEM: cas[cluster.Name], ServerName: node.ServerName, Restarts: restarts.of(node),
+			})
 			if err != nil {
 				p.Close()
 				return nil, fmt.Errorf("cluster %s: node %s: %w", cluster.Name, node.Name, err)
@@ -42,7 +66,7 @@ func (p *Prober) SealStatus(ctx context.Context, cluster, node string) (sealwatc
 	status, err := client.SealStatus(ctx)
 	return sealwatch.NodeStatus{
 		Sealed: status.Sealed, Raft: status.StorageType == "raft", StandbyReads: status.StandbyReads(),
-		AutoUnseal: status.RecoverySeal, Clock: status.Clock,
+		AutoUnseal: status.RecoverySeal, Clock: status.Clock, Restarted: status.Restarted,
 	}, err
 }
 

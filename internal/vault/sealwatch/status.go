@@ -45,6 +45,8 @@ type Witness string
 const (
 	// Nodes: the nodes themselves said that none of them could serve.
 	Nodes Witness = "nodes"
+	// KeyHolders: the same, and people ended it: a node that a key service unseals at each start served again without a restart.
+	KeyHolders Witness = "key-holders"
 	// Request: Vault's audit log has a request to seal by somebody who may.
 	Request Witness = "request"
 	// Attempt: Vault's audit log has a request to seal, and whether it was granted is not known.
@@ -89,6 +91,7 @@ type cluster struct {
 	nodes    []string
 	statuses map[string]NodeStatus // what each node last said
 	asked    map[string]time.Time  // when it was asked for that
+	served   map[string]time.Time  // its Restarted when it last said that it was unsealed
 	seals    map[sealKey]time.Time
 	silent   map[string]noAnswer      // nodes that gave no answer when they were last asked
 	clocks   map[string]time.Duration // by how much that of each node runs ahead of ours
@@ -152,6 +155,12 @@ func (c *cluster) autoUnseal() bool {
 	return false
 }
 
+// unsealedByPeople reports whether a node that is unsealed now is still the process that served before it was sealed.
+func (c *cluster) unsealedByPeople(node string, status NodeStatus) bool {
+	restarted, served := c.served[node]
+	return status.AutoUnseal && !status.Sealed && served && restarted.Equal(status.Restarted)
+}
+
 // leads is since when the present leader leads.
 func (c *cluster) leads() time.Time {
 	var since time.Time
@@ -171,6 +180,7 @@ func (c *cluster) status(watched time.Time) Status {
 			s.Closed, s.Why = at, why
 		}
 	}
+	consider(c.seals[sealKey{witness: KeyHolders}], "its nodes said so")
 	// A node that a key service unseals is sealed for a moment at each start, and nobody has decided anything by that.
 	if !c.autoUnseal() {
 		consider(c.seals[sealKey{witness: Nodes}], "its nodes said so")

@@ -69,8 +69,10 @@ func New(cfg Config) *Watch {
 	}
 	w := &Watch{cfg: cfg, clusters: make(map[string]*cluster), kept: make(map[string]time.Time)}
 	for name, nodes := range cfg.Nodes {
-		w.clusters[name] = &cluster{nodes: nodes, statuses: make(map[string]NodeStatus), asked: make(map[string]time.Time), seals: make(map[sealKey]time.Time), silent: make(map[string]noAnswer),
-			clocks: make(map[string]time.Duration)}
+		w.clusters[name] = &cluster{
+			nodes: nodes, statuses: make(map[string]NodeStatus), asked: make(map[string]time.Time), served: make(map[string]time.Time),
+			seals: make(map[sealKey]time.Time), silent: make(map[string]noAnswer), clocks: make(map[string]time.Duration),
+		}
 	}
 	return w
 }
@@ -208,9 +210,10 @@ func (w *Watch) recordStatus(ctx context.Context, name, node string, status Node
 	if !status.Clock.IsZero() {
 		c.setClock(node, aheadBy(status.Clock, asked, w.cfg.Now()))
 	}
-	before := c.closed()
+	before, byPeople := c.closed(), c.unsealedByPeople(node, status)
+	restarted := !c.asked[node].IsZero() && !status.Restarted.Equal(c.statuses[node].Restarted)
 	if !status.Sealed {
-		status.Leads = c.statuses[node].Leads
+		status.Leads, c.served[node] = c.statuses[node].Leads, status.Restarted
 	}
 	c.statuses[node], c.asked[node] = status, asked
 	closed, last := c.closed(), c.seals[sealKey{witness: Nodes}]
@@ -222,7 +225,15 @@ func (w *Watch) recordStatus(ctx context.Context, name, node string, status Node
 	if keep {
 		w.kept[name] = last
 	}
+	seals := []Seal{{Cluster: name, Witness: Nodes, At: last}}
+	if before && !closed && byPeople {
+		c.seals[sealKey{witness: KeyHolders}] = last
+		seals = append(seals, Seal{Cluster: name, Witness: KeyHolders, At: last})
+	}
 	w.mu.Unlock()
+	if restarted {
+		w.cfg.Report(report.Entry{Text: "seal watch: the node was restarted", Fields: report.Fields{"cluster": name, "node": node}})
+	}
 	if before != closed {
 		text := "seal watch: the cluster serves again"
 		if closed {
@@ -233,7 +244,7 @@ func (w *Watch) recordStatus(ctx context.Context, name, node string, status Node
 	if !keep {
 		return
 	}
-	if err := w.cfg.Store.KeepSeals(context.WithoutCancel(ctx), Seal{Cluster: name, Witness: Nodes, At: last}); err != nil {
+	if err := w.cfg.Store.KeepSeals(context.WithoutCancel(ctx), seals...); err != nil {
 		w.cfg.Report(report.Failure("seal watch: the cluster's state could not be stored; after a restart the daemon may not know that it was sealed", err, report.Fields{"cluster": name}))
 	}
 }

@@ -27,7 +27,7 @@ func (v *vaults) SealStatus(ctx context.Context, _, node string) (NodeStatus, er
 		<-ctx.Done()
 		return NodeStatus{}, ctx.Err()
 	}
-	return NodeStatus{Sealed: word.Sealed, Raft: word.Raft, AutoUnseal: word.AutoUnseal, Clock: word.Clock}, nil
+	return NodeStatus{Sealed: word.Sealed, Raft: word.Raft, AutoUnseal: word.AutoUnseal, Clock: word.Clock, Restarted: word.Restarted}, nil
 }
 
 func (v *vaults) LeadsSince(_ context.Context, _, node string) (time.Time, error) {
@@ -115,6 +115,45 @@ func TestASealIsSeenAndOutlivesARestart(t *testing.T) {
 			t.Errorf("after a restart %+v, before %+v", got, seen)
 		}
 	})
+}
+
+// With auto-unseal, a closure counts if key holders have ended it, and not if it came or ended with a restart.
+func TestWhoHasUnsealedANodeWithAKeyService(t *testing.T) {
+	t.Parallel()
+	says := func(sealed bool, restarted time.Time) NodeStatus {
+		return NodeStatus{AutoUnseal: true, Sealed: sealed, Restarted: restarted}
+	}
+	var never time.Time
+	for name, c := range map[string]struct {
+		words  []NodeStatus
+		counts bool
+	}{
+		"recovery keys":                  {[]NodeStatus{says(false, never), says(true, never), says(false, never)}, true},
+		"the same, after a restart":      {[]NodeStatus{says(false, noon), says(true, noon), says(false, noon)}, true},
+		"sealed, then restarted":         {[]NodeStatus{says(false, never), says(true, never), says(false, noon)}, false},
+		"sealed while it starts":         {[]NodeStatus{says(false, never), says(true, noon), says(false, noon)}, false},
+		"sealed when it was first asked": {[]NodeStatus{says(true, never), says(false, never)}, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			v := newVaults()
+			v.say("vault-1", c.words[0])
+			w, end := v.watch(t, "vault-1")
+			for _, word := range c.words[1:] {
+				v.say("vault-1", word)
+				time.Sleep(time.Minute)
+				if got := w.Words("prod")["vault-1"]; !got.Restarted.Equal(word.Restarted) {
+					t.Errorf("%s: %+v", name, got)
+				}
+			}
+			seen := w.Status("prod")
+			end()
+			w, end = v.watch(t, "vault-1")
+			defer end()
+			if got := w.Status("prod"); seen.Closed.IsZero() == c.counts || got != seen {
+				t.Errorf("%s: %+v, and after a restart of the daemon %+v", name, seen, got)
+			}
+		})
+	}
 }
 
 // What a plan asks of the nodes is heard, too. A node that hangs keeps the others from nothing.

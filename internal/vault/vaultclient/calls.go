@@ -118,7 +118,8 @@ type SealStatus struct {
 	Removed      bool // from its raft cluster
 	OpenBao      bool // it is no Vault of HashiCorp's, and has versions of its own
 
-	Clock time.Time // the node's, in whole seconds, from the answer's header; zero: it does not say
+	Clock     time.Time // the node's, in whole seconds, from the answer's header; zero: it does not say
+	Restarted time.Time // when it was last found to be another process, by our clock; zero: never, or Config.Restarts is nil
 }
 
 // SealStatus asks the node itself; it needs no token and is never forwarded to another node. An answer that does not
@@ -138,6 +139,9 @@ func (c *Client) SealStatus(ctx context.Context) (SealStatus, error) {
 		Removed      bool   `json:"removed_from_cluster"`
 		CommitDate   string `json:"commit_date"` // OpenBao's word for build_date
 	}
+	if c.restarts != nil && c.restarts.reconnectDue() {
+		c.Close()
+	}
 	header, err := c.readPlain(ctx, "sys/seal-status", &body)
 	if err != nil {
 		return SealStatus{}, err
@@ -146,8 +150,12 @@ func (c *Client) SealStatus(ctx context.Context) (SealStatus, error) {
 		return SealStatus{}, c.failed(ctx, "read sys/seal-status", fmt.Errorf("%w: it does not say whether it is sealed", errNotVault))
 	}
 	clock, _ := http.ParseTime(header.Get("Date")) // a missing one is the zero time
+	var restarted time.Time
+	if c.restarts != nil {
+		restarted = c.restarts.Last()
+	}
 	return SealStatus{
-		Clock:       clock,
+		Clock: clock, Restarted: restarted,
 		Initialized: *body.Initialized, Sealed: *body.Sealed, RecoverySeal: body.RecoverySeal,
 		Threshold: body.Threshold, Shares: body.Shares, Progress: body.Progress, Version: body.Version,
 		ClusterName: body.ClusterName, ClusterID: body.ClusterID, StorageType: body.StorageType, Removed: body.Removed,

@@ -37,7 +37,8 @@ type Config struct {
 	// DialTimeout and TLSTimeout bound the connection's steps within Timeout; by default half of it each.
 	DialTimeout time.Duration
 	TLSTimeout  time.Duration
-	MaxAnswer   int64 // bytes of a body
+	MaxAnswer   int64     // bytes of a body
+	Restarts    *Restarts // of this address, for SealStatus.Restarted; nil: nobody looks for them
 }
 
 // Client talks to one address of Vault. It is safe for concurrent use.
@@ -46,6 +47,7 @@ type Client struct {
 	transport *http.Transport
 	address   string
 	timeout   time.Duration
+	restarts  *Restarts // nil: nobody looks for them
 }
 
 // New makes a client and checks everything that can be checked without a connection.
@@ -83,6 +85,10 @@ func newClient(cfg Config, may permit) (*Client, error) {
 		IdleConnTimeout:        time.Minute,
 		DisableCompression:     true, // Vault does not compress, and a small body must not unpack to a large one
 	}
+	if cfg.Restarts != nil {
+		both := net.Dialer{Timeout: cfg.DialTimeout + cfg.TLSTimeout, KeepAlive: dialer.KeepAlive}
+		transport.DialTLSContext = cfg.Restarts.dialer(both, transport.TLSClientConfig)
+	}
 	inner, err := newAPI(&api.Config{
 		Address:          cfg.Address,
 		MaxRetries:       0,
@@ -99,7 +105,7 @@ func newClient(cfg Config, may permit) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make client of vault %s: %w", cfg.Address, err)
 	}
-	c := &Client{api: inner, transport: transport, address: cfg.Address, timeout: cfg.Timeout}
+	c := &Client{api: inner, transport: transport, address: cfg.Address, timeout: cfg.Timeout, restarts: cfg.Restarts}
 	if cfg.Namespace != "" {
 		inner.SetNamespace(cfg.Namespace)
 	}
