@@ -29,17 +29,14 @@ func TermsOf(cfg config.Config, act escalation.Action) approval.Terms {
 }
 
 // addApproval gathers the question to people that follows from a decision, and the event that asks them.
-func (p *Pipeline) addApproval(j *job, d *Decided, snap *snapshot) {
-	act := d.Decision.Asks
-	if act == escalation.Record || d.before != nil && d.before.Decision.Asks == act { // or they were asked about this alert
-		return
-	}
+func (p *Pipeline) addApproval(j *job, d *Decided, act escalation.Act, snap *snapshot) {
 	targets := TargetsOf(p.cfg)
 	at := slices.IndexFunc(targets, func(t response.Target) bool { return t.Name == d.Cluster })
 	if at < 0 { // guards hold what belongs to no cluster
 		return
 	}
-	asked := approval.New(targets[at], d.trigger(snap.now), TermsOf(p.cfg, act), snap.now).Under(d.Input.State)
+	trigger := d.trigger(d.Decision.Only(act), "", snap.now)
+	asked := approval.New(targets[at], trigger, TermsOf(p.cfg, act.Action), snap.now).Under(d.Input.State)
 	message, err := asked.Event("")
 	if err != nil {
 		p.report(report.Failure("keep: a question to people about a response could not be encoded; nobody is asked", err, report.Fields{"alert": d.Alert.ID}))

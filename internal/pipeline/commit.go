@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 
@@ -66,8 +67,7 @@ func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 	}
 	j.commit.Offspring = append(j.commit.Offspring, d.offspring()...)
 	j.commit.Memories = append(j.commit.Memories, d.replacement()...)
-	p.addIntent(j, d, snap)
-	p.addApproval(j, d, snap)
+	p.addResponses(j, d, snap)
 	p.addSuspect(j, d, snap)
 	if p.mayImprove(d) {
 		p.late.add(*d, snap.now)
@@ -86,18 +86,29 @@ func encodeFailure(d *Decided, err error) report.Entry {
 		err, report.Fields{"alert": d.Alert.ID})
 }
 
-// addIntent gathers the response that was decided on.
-func (p *Pipeline) addIntent(j *job, d *Decided, snap *snapshot) {
+// addResponses gathers an intent or an approval for each goal of a decision.
+func (p *Pipeline) addResponses(j *job, d *Decided, snap *snapshot) {
 	p.recordHeld(j, d, snap.now)
-	switch intent, ok, err := d.intent(snap.now); {
-	case err != nil:
-		p.report(report.Failure("keep: a response was decided and could not be stored; it will not be carried out",
-			err, report.Fields{"alert": d.Alert.ID}))
-	case ok:
+	keep := func(intent response.Intent, err error) {
+		if err != nil {
+			p.report(report.Failure("keep: a response was decided and could not be stored; it will not be carried out",
+				err, report.Fields{"alert": d.Alert.ID}))
+			return
+		}
 		j.commit.Intents = append(j.commit.Intents, intent)
 		if intent.Action == escalation.Seal {
 			snap.markPlanned(d.Cluster)
 			p.lastIntents.Store(d.Cluster, escalation.EvidenceTime(d.Alert))
+		}
+	}
+	if d.unordered && !d.Decision.Takes(escalation.Seal) {
+		keep(response.NewFollowed(d.Alert.Key, d.Cluster, d.trigger(d.Decision, "", snap.now), snap.now))
+	}
+	for _, g := range d.goals {
+		if g.Asks {
+			p.addApproval(j, d, g.Act, snap)
+		} else {
+			keep(d.intent(g, snap.now))
 		}
 	}
 }

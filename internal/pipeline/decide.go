@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"slices"
 	"time"
 
 	"custom-vault/internal/config"
@@ -40,9 +41,7 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 		p.report(report.Failure("decide: a rule could not be evaluated", nil, report.Fields{"problem": problem}))
 	}
 	out.Incident = snap.joinIncident(&out)
-	if out.leadsToIntent() {
-		out.plan = response.NewPlanID()
-	}
+	out.addGoals()
 	_, out.unordered = snap.unordered[in.Alert.Key]
 	out.Event = p.eventOf(out, snap)
 	return out
@@ -62,25 +61,36 @@ func (p *Pipeline) eventOf(d Decided, snap *snapshot) *event.Event {
 		build = eventAgain[d.awaited]
 	}
 	e := build(d.Input, d.Decision, d.incidentID())
-	if d.plan != "" {
-		e = e.Planned(d.plan, d.Decision.Action)
+	for _, g := range d.goals { // the event names the gravest
+		if !g.Asks {
+			e = e.Planned(g.plan, g.Action)
+		}
 	}
 	return &e
 }
 
-// leadsToIntent says whether a response is to follow. An alert that is decided again leads only to a higher one.
-func (d *Decided) leadsToIntent() bool {
-	return d.Decision.Carried() && d.Decision.Action > d.carriedBefore()
+// goal is an act that a decision adds to what its alert has led to.
+type goal struct {
+	escalation.Act
+	plan string // id of the plan that is to follow; empty while people are asked
 }
 
-// carriedBefore is the highest act that an earlier decision about the alert has led to; Record: none.
-func (d *Decided) carriedBefore() (highest escalation.Action) {
-	for before := d.before; before != nil; before = before.before {
-		if before.Decision.Carried() {
-			highest = max(highest, before.Decision.Action)
-		}
+// addGoals finds what follows from the decision. However often an alert is decided, it leads to each act once.
+func (d *Decided) addGoals() {
+	if d.before != nil {
+		d.ledTo = slices.Clone(d.before.ledTo)
 	}
-	return highest
+	for _, act := range d.Decision.Acts() {
+		repeats := func(old escalation.Act) bool { return old.Action == act.Action && (act.Asks || !old.Asks) }
+		if act.Undone != "" || slices.ContainsFunc(d.ledTo, repeats) {
+			continue
+		}
+		g := goal{Act: act}
+		if !act.Asks {
+			g.plan = response.NewPlanID()
+		}
+		d.goals, d.ledTo = append(d.goals, g), append(d.ledTo, act)
+	}
 }
 
 // eventAgain makes the event about an alert that is decided again, by what it has waited for.
@@ -96,28 +106,18 @@ func (p *Pipeline) worthPublishing(d *Decided) bool {
 		isNewcomer(d) && p.worthOwnEvent(d, d.Input.Now)
 }
 
-// intent is the response that the decision asks for; ok is false where it asks for none.
-func (d *Decided) intent(now time.Time) (intent response.Intent, ok bool, err error) {
-	if !d.leadsToIntent() && !d.unordered {
-		return response.Intent{}, false, nil
-	}
-	if !d.leadsToIntent() {
-		intent, err = response.NewFollowed(d.Alert.Key, d.Cluster, d.trigger(now), now)
-		return intent, err == nil, err
-	}
-	intent, err = response.NewIntent(d.Alert.Key, d.Cluster, d.trigger(now), now)
-	if d.carriedBefore() != escalation.Record {
-		intent = intent.Raised()
-	}
-	return intent, err == nil, err
+// intent is what the responder gets of a goal. Its id follows from the alert and the action.
+func (d *Decided) intent(g goal, now time.Time) (response.Intent, error) {
+	intent, err := response.NewIntent(d.Alert.Key, d.Cluster, d.trigger(d.Decision.Only(g.Act), g.plan, now), now)
+	return intent.Raised(), err
 }
 
 // trigger is why a response follows, or people are asked about one.
-func (d *Decided) trigger(now time.Time) response.Trigger {
+func (d *Decided) trigger(decision escalation.Decision, plan string, now time.Time) response.Trigger {
 	return response.Trigger{
-		Decision: d.Decision, AlertID: d.Alert.ID, AlertKey: d.Alert.Key.String(), Agent: event.AgentOf(d.Alert),
-		Evidence: response.EvidenceOf(d.Alert, now.Sub(d.Arrived)), Subject: d.Seen.Subject, Name: d.Identity.Name(), Whom: d.whom(), Incident: d.incidentID(), Plan: d.plan,
-		Deed: event.Deed(d.Input), From: event.SourceOf(d.Alert.Record),
+		Decision: decision, AlertID: d.Alert.ID, AlertKey: d.Alert.Key.String(), Agent: event.AgentOf(d.Alert),
+		Evidence: response.EvidenceOf(d.Alert, now.Sub(d.Arrived)), Subject: d.Seen.Subject, Name: d.Identity.Name(), Whom: d.whom(),
+		Incident: d.incidentID(), Plan: plan, Deed: event.Deed(d.Input), From: event.SourceOf(d.Alert.Record),
 	}
 }
 

@@ -70,7 +70,12 @@ func checkDecided(t *testing.T, d Decided) {
 	if sealed := d.Decision.Action > escalation.Notify; sealed && (d.Alert.Agent.ID != "001" || d.Alert.Rule.ID != "100617" && d.Alert.Rule.ID != "100618" || d.Verdict != "foreign") {
 		t.Errorf("sealed for %+v of %+v", d.Decision, d.Alert)
 	}
-	if _, acts, err := d.intent(recordedAt); err != nil || acts != (d.Decision.Action == escalation.Seal) {
-		t.Errorf("the intent: %t, %v", acts, err)
+	if (len(d.goals) > 0) != (d.Decision.Action == escalation.Seal) {
+		t.Errorf("the goals: %+v", d.goals)
+	}
+	for _, g := range d.goals {
+		if _, err := d.intent(g, recordedAt); err != nil {
+			t.Errorf("the intent: %v", err)
+		}
 	}
 }

@@ -214,8 +214,7 @@ func (p *Pipeline) addLate(j *job, in Identified, snap *snapshot) {
 	if d.Event != nil {
 		p.publish(j, *d.Event, d.Alert)
 	}
-	p.addIntent(j, &d, snap)
-	p.addApproval(j, &d, snap)
+	p.addResponses(j, &d, snap)
 	if in.awaited == awaitsIdentity {
 		j.commit.Waits = append(j.commit.Waits, store.Wait{Key: d.Alert.Key, Awaits: awaitsIdentity})
 	} else { // it may still wait for a better identity

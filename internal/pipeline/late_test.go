@@ -34,9 +34,9 @@ func (r *remote) Ask(ctx context.Context, cluster string, a *alert.Alert, purpos
 	return r.vault.Ask(ctx, cluster, a, purpose)
 }
 
-func awayWorld(t *testing.T) (*world, *remote) {
+func awayWorld(t *testing.T, change ...func(*config.Config)) (*world, *remote) {
 	t.Helper()
-	w, r := newWorld(t), new(remote)
+	w, r := newWorld(t, change...), new(remote)
 	r.away.Store(true)
 	w.deps.Resolver = r
 	return w, r

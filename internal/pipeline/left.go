@@ -9,7 +9,7 @@ import (
 	"custom-vault/internal/store"
 )
 
-// maxLeft is how many alerts of a cluster wait for the end of its response, for each act. The oldest evidence is given
+// maxLeft is how many alerts of a cluster wait for the end of its response. The oldest evidence is given
 // up first: a seal that covers the latest one covers it, too.
 const maxLeft = 16
 
@@ -25,16 +25,14 @@ const (
 // that ask for the same, the latest one waits.
 func (p *Pipeline) leaveToResponse(d Decided) {
 	at := escalation.EvidenceTime(d.Alert)
-	if d.Rule != "" {
-		d.postponed = escalation.LeftToResponse(p.deps.Rules, d.Input, d.Decision)
-	}
-	left := d.postponed > d.carriedBefore() // no alert waits for its own response
-	covered := false                        // by a later alert that waits
+	sealed := slices.ContainsFunc(d.ledTo, func(a escalation.Act) bool { return a.Action == escalation.Seal && !a.Asks })
+	left := d.Rule != "" && !sealed && escalation.LeftToResponse(p.deps.Rules, d.Input, d.Decision) // no alert waits for its own response
+	covered := false                                                                                // by a later alert that waits
 	p.forgetLeft(func(l Decided) bool {
 		if l.Alert.Key == d.Alert.Key {
 			return true
 		}
-		alike := left && d.postponesSame(&l)
+		alike := left && d.Cluster == l.Cluster && d.Seen.Subject == l.Seen.Subject
 		later := escalation.EvidenceTime(l.Alert).After(at)
 		covered = covered || alike && later
 		return alike && !later
@@ -47,20 +45,13 @@ func (p *Pipeline) leaveToResponse(d Decided) {
 	sortByEvidence(p.left)
 	kept := 0
 	for _, l := range slices.Backward(slices.Clone(p.left)) {
-		if l.Cluster != d.Cluster || l.postponed != d.postponed {
+		if l.Cluster != d.Cluster {
 			continue
 		}
 		if kept++; kept > maxLeft {
 			p.forgetLeft(func(other Decided) bool { return other.Alert.Key == l.Alert.Key })
 		}
 	}
-}
-
-// postponesSame says whether two alerts wait for the same act because of the same subject. Each token has its own
-// revocation.
-func (d *Decided) postponesSame(other *Decided) bool {
-	return d.Cluster == other.Cluster && d.Seen.Subject == other.Seen.Subject && d.postponed == other.postponed &&
-		(d.postponed != escalation.Revoke || d.whom().Token() == other.whom().Token())
 }
 
 func sortByEvidence(left []Decided) {

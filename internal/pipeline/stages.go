@@ -46,9 +46,9 @@ type (
 		Incident *incident.Incident // nil: nothing worth one
 		Event    *event.Event       // nil: nothing to publish
 
-		plan      string            // id of the plan that is to follow; empty: none
-		unordered bool              // it reports a seal that custom-vault has not ordered
-		postponed escalation.Action // the act that waits for the end of a seal; Record: none
+		goals     []goal           // that this decision adds
+		ledTo     []escalation.Act // the goals of all decisions about the alert
+		unordered bool             // it reports a seal that custom-vault has not ordered
 	}
 )
 

@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"cmp"
 	"encoding/json"
 	"time"
 
@@ -34,7 +33,6 @@ type keptWait struct {
 	Decision  escalation.Decision `json:"decision"`
 	Subject   string              `json:"subject,omitempty"` // of its incident; empty: it has none
 	Published bool                `json:"told"`              // by an event
-	Postponed escalation.Action   `json:"postponed,omitempty"`
 
 	Seen   observe.Observations `json:"seen"`
 	Recent [4]observe.Span      `json:"recent"` // what Seen's own JSON leaves out, and rules go by
@@ -45,7 +43,7 @@ type keptWait struct {
 
 func kept(d *Decided) keptWait {
 	k := keptWait{
-		Alert: d.Alert, Verdict: d.Verdict, Identity: d.Identity, Decision: d.Decision, Published: d.Event != nil, Postponed: d.postponed, Seen: d.Seen,
+		Alert: d.Alert, Verdict: d.Verdict, Identity: d.Identity, Decision: d.Decision, Published: d.Event != nil, Seen: d.Seen,
 		Recent: [4]observe.Span{d.Seen.Last1m, d.Seen.Last5m, d.Seen.Last10m, d.Seen.Last1h}, Usual: d.Seen.Usual, New: d.Seen.New, Shape: d.Seen.Pattern,
 	}
 	if d.Incident != nil {
@@ -62,6 +60,7 @@ func (p *Pipeline) takeUp(k *keptWait, now time.Time) Decided {
 	d.Seen.Usual, d.Seen.New, d.Seen.Pattern = k.Usual, k.New, k.Shape
 	d.Origin, d.Rule, d.Arrived = p.originOf(k.Alert), p.deps.Rules.MayAct(k.Alert, p.cfg.Declared.PlaceOf(k.Alert.Record)), now
 	d.common = escalation.Note(p.windows, d.Cluster, k.Alert, p.accepted(now))
+	d.addGoals()
 	if k.Subject != "" {
 		d.Incident = &incident.Incident{Cluster: d.Cluster, Subject: k.Subject}
 	}
@@ -91,9 +90,7 @@ func (p *Pipeline) restoreWaits() {
 		case wait.Awaits == awaitsIdentity:
 			p.late.add(p.takeUp(&k, now), wait.Since)
 		case wait.Awaits == awaitsResponse:
-			d := p.takeUp(&k, now)
-			d.postponed = cmp.Or(k.Postponed, escalation.Seal) // earlier builds postponed only seals
-			p.left = append(p.left, d)
+			p.left = append(p.left, p.takeUp(&k, now))
 		case p.accepted(now).Hold(k.Alert.Timestamp):
 			p.unproved = append(p.unproved, p.takeUp(&k, now))
 		default: // too old to act on

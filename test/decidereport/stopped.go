@@ -36,22 +36,20 @@ func (s *stopped) by(decided []pipeline.Decided, now time.Time) map[string]escal
 		if d.Alert.Record != nil {
 			s.used[d.Identity.Accessor] = observe.Revocation{Subject: d.Seen.Subject, From: d.Alert.Record.From()}
 		}
-		switch action := d.Decision.Action; action {
-		case escalation.Revoke:
+		if d.Decision.Takes(escalation.Revoke) {
 			for _, accessor := range s.revoke(d.Identity.Accessor, now) {
-				hit[accessor] = action
+				hit[accessor] = escalation.Revoke
 			}
-		case escalation.Disable:
+		}
+		if d.Decision.Takes(escalation.Disable) {
 			s.entities[d.Identity.Entity.ID] = true
 			for accessor, token := range s.known.Identities {
 				if token.Entity == d.Identity.Entity.ID {
-					hit[accessor] = action
+					hit[accessor] = escalation.Disable
 				}
 			}
-		case escalation.Seal:
-			s.sealed = true
-		case escalation.Record, escalation.Watch, escalation.Notify, escalation.Drill, escalation.Follow:
 		}
+		s.sealed = s.sealed || d.Decision.Takes(escalation.Seal)
 	}
 	return hit
 }

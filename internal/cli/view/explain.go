@@ -92,11 +92,11 @@ func (e Explanation) WriteWhyNot(w io.Writer, action escalation.Action) error {
 		}
 		asks = asks || evaluation.Matched && evaluation.Action == action
 	}
-	switch decided := e.Decided.Decision.Action; {
-	case decided == action:
+	switch {
+	case e.Decided.Decision.Takes(action):
 		p.line("%s is what was decided", action)
-	case asks && decided > action:
-		p.line("a rule asks for %s, and a higher action was decided: %s", action, decided)
+	case asks && !escalation.Carries(action) && e.Decided.Decision.Action > action:
+		p.line("a rule asks for %s, and a higher action was decided: %s", action, e.Decided.Decision.Action)
 	case asks:
 		p.line("a rule asks for %s", action)
 	case len(about) == 0:
@@ -158,16 +158,10 @@ func (k StoredAlert) WriteWhyNot(w io.Writer, action escalation.Action) error {
 		return errors.Join(Explanation(*k.Why).WriteWhyNot(w, action), out.Write(w))
 	}
 	say, d := out.Say, k.Decision
-	held := d.Held
-	for _, rung := range d.Between {
-		if rung.Action == action {
-			held = rung.Held
-		}
-	}
-	switch {
-	case d.Action == action:
+	switch held := d.HeldOn(action); {
+	case d.Takes(action):
 		say(action.String(), "is what was decided")
-	case d.Wanted < action || d.Wanted > action && len(held) == len(d.Held):
+	case len(held) == 0:
 		say(action.String(), "no rule asked for it; these matched: "+strings.Join(d.Matched, ", "))
 	default:
 		for _, h := range held {

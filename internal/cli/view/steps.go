@@ -110,6 +110,14 @@ func sayDecision(say func(name, text string), d escalation.Decision) {
 	if d.Undone != "" {
 		say("  by hand", d.Undone)
 	}
+	for _, act := range d.Also {
+		if !act.Asks {
+			say("  also", fmt.Sprintf("%s (rule %s asked for it)", act.Action, act.Rule))
+		}
+	}
+	for _, rung := range d.Below {
+		say("  not yet", fmt.Sprintf("%s: %s", rung.Action, heldText(rung.Held)))
+	}
 	if next, ok := d.Next(); ok && (len(d.Held) == 0 || next.Action != d.Wanted) {
 		say("  not yet", fmt.Sprintf("%s: %s", next.Action, heldText(next.Held)))
 	}

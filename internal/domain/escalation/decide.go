@@ -6,8 +6,8 @@ import (
 	"custom-vault/internal/domain/observe"
 )
 
-// Decide lets every rule look, and takes the highest action that one asks for and all guards allow. If all acts are
-// held back, they become a notification that says so.
+// Decide lets every rule look, and takes each act that one asks for and all guards allow. If all acts are held back, they
+// become a notification that says so.
 func Decide(rules *RuleSet, in Input) Decision {
 	l := rules.review(in)
 	defer evaluators.Put(l.evaluator)
@@ -22,9 +22,9 @@ func Decide(rules *RuleSet, in Input) Decision {
 		}
 	}
 	d.Besides, d.Silence = l.besides(), l.silence(in)
-	taken, held, asks := l.act(in)
+	acts, held := l.acts(in)
 	wanted := l.gravest(func(a asking) bool {
-		return !a.rests || taken != nil && a.Action == taken.Action || asks != Record && a.Action == asks
+		return !a.rests || slices.ContainsFunc(acts, func(act Act) bool { return act.Action == a.Action })
 	})
 	if wanted == nil {
 		return d
@@ -32,26 +32,40 @@ func Decide(rules *RuleSet, in Input) Decision {
 	d.Wanted, d.Rule, d.Severity, d.Alone = wanted.Action, wanted.Name, wanted.severity, wanted.Alone
 	d.ByLevel = wanted.Severity == 0
 	d.addText(l, wanted)
-	d.Action, d.Asks = min(d.Wanted, Notify), asks
-	if taken != nil {
-		d.Action, d.For, d.Undone = taken.Action, int64(taken.For.Seconds()), in.State.undone(taken.Action)
-		if taken.Action < wanted.Action {
-			d.By = taken.Name
-			d.addText(l, taken)
+	d.Action = min(d.Wanted, Notify)
+	for _, act := range slices.Backward(acts) {
+		if act.Action < d.Wanted {
+			d.addText(l, l.gravest(func(a asking) bool { return a.Name == act.Rule }))
 		}
-	}
-	if asks == Disable {
-		d.For = int64(l.by(asks)[0].For.Seconds())
+		d.add(act)
 	}
 	for _, rung := range held {
 		switch {
 		case rung.Action == d.Wanted:
 			d.Held = rung.Held
+		case rung.Action < d.Action:
+			d.Below = append(d.Below, rung)
 		case rung.Action < d.Wanted:
 			d.Between = append(d.Between, rung)
 		}
 	}
 	return d
+}
+
+// add enters an act that is lower than all before it.
+func (d *Decision) add(act Act) {
+	switch {
+	case Carries(d.Action), act.Asks && d.Asks != Record:
+		d.Also = slices.Insert(d.Also, 0, act)
+		return
+	case act.Asks:
+		d.Asks = act.Action
+	default:
+		if d.Action, d.Undone = act.Action, act.Undone; act.Action < d.Wanted {
+			d.By = act.Rule
+		}
+	}
+	d.For = max(d.For, act.For)
 }
 
 // besides are the reasons of the gravest rule that has found something itself. They stand where Wazuh's rule is wrong.
@@ -81,30 +95,43 @@ func (d *Decision) addText(l *review, a *asking) {
 	}
 }
 
-// act finds the highest act that guards allow, and tells which of the higher ones are held back, the lowest first. Of
-// several rules that ask for one act the gravest is taken for which no guard holds. asks is the highest act that waits
-// for nothing but people's approval; Record: none.
-func (l *review) act(in Input) (taken *asking, held []Rung, asks Action) {
-	for action := Seal; action > Notify; action-- {
-		var rung *Rung
-		for _, a := range l.by(action) {
-			in.Asking = l.asking(a, in)
-			guards := carryOverHolds(heldBy(in, action, deciding), in.Again.heldOn(action))
-			if len(guards) == 0 {
-				return a, held, asks
-			}
-			if people := asks == Record && in.asksPeople(action, guards); people || rung == nil {
-				rung = &Rung{Action: action, Rule: a.Name, Held: guards}
-				if people {
-					asks = action
-				}
-			}
+// acts finds the acts that guards allow or leave to people, and those that they hold back, each the lowest first.
+func (l *review) acts(in Input) (acts []Act, held []Rung) {
+	for action := Revoke; action <= Seal; action++ {
+		act, rung := l.act(in, action)
+		if act != nil {
+			acts = append(acts, *act)
 		}
-		if rung != nil {
-			held = append([]Rung{*rung}, held...)
+		if rung != nil && (act == nil || act.Asks) {
+			held = append(held, *rung)
 		}
 	}
-	return nil, held, asks
+	return acts, held
+}
+
+// act takes the gravest of the rules that ask for an action and that nothing holds back, or nothing but people. An entity
+// is disabled for the longest time that one of them asks for. rung is what holds that rule back, or else the gravest.
+func (l *review) act(in Input, action Action) (act *Act, rung *Rung) {
+	for _, a := range l.by(action) {
+		in.Asking = l.asking(a, in)
+		guards := heldBy(in, action, deciding)
+		if in.Again != nil {
+			guards = carryOverHolds(guards, in.Again.HeldOn(action))
+		}
+		asks := in.asksPeople(action, guards)
+		allowed := asks || len(guards) == 0
+		if act == nil && (allowed || rung == nil) {
+			rung = &Rung{Action: action, Rule: a.Name, Held: guards}
+		}
+		if !allowed {
+			continue
+		}
+		if act == nil {
+			act = &Act{Action: action, Rule: a.Name, Asks: asks, Undone: in.State.undone(action)}
+		}
+		act.For = max(act.For, int64(a.For.Seconds()))
+	}
+	return act, rung
 }
 
 // by are the rules that ask for an action, the gravest first.
@@ -138,26 +165,10 @@ func (l *review) gravest(of func(asking) bool) *asking {
 	return gravest
 }
 
-// heldOn are the guards that held an action back then.
-func (d *Decision) heldOn(action Action) []Held {
-	if d == nil {
-		return nil
-	}
-	if action == d.Wanted {
-		return d.Held
-	}
-	for _, rung := range d.Between {
-		if rung.Action == action {
-			return rung.Held
-		}
-	}
-	return nil
-}
-
 // HeldBack names the guard that holds the act back which the decision comes down to; empty: none does. A higher act may
 // be held back all the same.
 func (d Decision) HeldBack() string {
-	if held := d.heldOn(d.Action); len(held) > 0 {
+	if held := d.HeldOn(d.Action); len(held) > 0 {
 		return held[0].Guard
 	}
 	return ""

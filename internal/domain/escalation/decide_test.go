@@ -148,7 +148,7 @@ func TestWhatIsLeftToAResponse(t *testing.T) {
 		in.Alert = &alerted
 		c.change(&in)
 		first := Decide(compiledRules(t, article...), in)
-		if left := LeftToResponse(compiledRules(t, article...), in, first) == Seal; left != c.left {
+		if left := LeftToResponse(compiledRules(t, article...), in, first); left != c.left {
 			t.Errorf("%s: left %t", name, left)
 		}
 		again := armedInput()

@@ -22,6 +22,8 @@ type Decision struct {
 	Between  []Rung           `json:"between,omitempty"`  // acts between Action and Wanted that are held back, too, the lowest first
 	Asks     Action           `json:"asks,omitempty"`     // the act above Action that only an approval by people holds back
 	Undone   string           `json:"undone,omitempty"`   // why Action is only told, though it is decided
+	Also     []Act            `json:"also,omitempty"`     // the acts besides Action and Asks, the lowest first
+	Below    []Rung           `json:"below,omitempty"`    // acts below Action that are held back, the lowest first
 	Matched  []string         `json:"matched,omitempty"`  // every rule that matched
 	Rested   []string         `json:"rested,omitempty"`   // those of them that have asked for the same a short while ago
 	Found    []observe.Signal `json:"found,omitempty"`    // what the alert shows, for rules about later ones

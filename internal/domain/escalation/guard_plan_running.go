@@ -9,12 +9,13 @@ const (
 func planRunningGuard() Guard {
 	return Guard{
 		Name: planRunning, Holds: holdPlanRunning, When: deciding,
-		What: "the cluster is being sealed already",
+		What: "a rule asks for a seal, and the cluster is being sealed already",
 		Do:   "wait for the event that says how that ended",
 	}
 }
 
-// holdPlanRunning: one plan at a time for a cluster. Mostly the running one covers this alert, too.
-func holdPlanRunning(in Input, _ Action) (string, bool) {
-	return "custom-vault is sealing cluster " + in.State.Cluster + " already", in.State.PlanRunning
+// holdPlanRunning: one seal at a time for a cluster. Mostly the running one covers this alert, too. It ends no token, so
+// it holds no other act.
+func holdPlanRunning(in Input, action Action) (string, bool) {
+	return "custom-vault is sealing cluster " + in.State.Cluster + " already", action == Seal && in.State.PlanRunning
 }

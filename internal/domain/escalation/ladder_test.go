@@ -221,7 +221,7 @@ func TestOnlyASealThatLastsLetsItsRuleRest(t *testing.T) {
 	} {
 		in.State.PlanRunning, in.State.Closed = c.running, c.closed
 		d := Decide(set, in)
-		if left := LeftToResponse(set, in, d) == Seal; (d.Action == Seal) != c.acts || left != c.left {
+		if left := LeftToResponse(set, in, d); (d.Action == Seal) != c.acts || left != c.left {
 			t.Errorf("%s: left to the response %t, %+v", name, left, d)
 		}
 	}
@@ -475,5 +475,30 @@ func TestWhatAnybodyCanBeginCorroboratesNoSeal(t *testing.T) {
 		if found := signalsOf(in, nil); counts(found[0]) != want {
 			t.Errorf("%s: %+v", message, found)
 		}
+	}
+}
+
+// A batch token lives on behind a short disable, though a rule wants it dead.
+func TestTheLongestDisableIsTaken(t *testing.T) {
+	t.Parallel()
+	in := everythingArmed()
+	in.Identity.Accessor = ""
+	d := Decide(compiledRules(t,
+		Rule{Name: "short", When: "true", Action: Disable, For: 12 * time.Second, Severity: 15},
+		Rule{Name: "revokes", When: "true", Action: Revoke, Severity: 13},
+	), in)
+	if d.Action != Disable || d.For != int64(disabledInstead.Seconds()) {
+		t.Errorf("%+v", d)
+	}
+}
+
+// Whoever arms an act after the alert knows what has happened, also if a graver act was taken then.
+func TestALowerActStaysHeldWhenAnAlertIsDecidedAgain(t *testing.T) {
+	t.Parallel()
+	set := compiledRules(t, Rule{Name: "seals", When: "true", Action: Seal, Alone: true}, Rule{Name: "revokes", When: "true", Action: Revoke})
+	first, in := Decide(set, armedInput()), everythingArmed()
+	in.Again = &first
+	if d := Decide(set, in); d.Takes(Revoke) || len(d.HeldOn(Revoke)) != 1 {
+		t.Errorf("%+v", d)
 	}
 }

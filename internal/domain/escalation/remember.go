@@ -11,16 +11,15 @@ import (
 func Remember(findings *observe.Findings, in Input, d Decision) {
 	at := EvidenceTime(in.Alert)
 	var asked []observe.Asked
+	acts := d.Acts()
 	for _, rule := range d.Matched {
-		acted := d.Action > Notify && (rule == d.By || d.By == "" && rule == d.Rule)
-		if acted || slices.Contains(d.Cooling, rule) {
-			next := observe.Asked{Rule: rule, At: at, Maker: in.Seen.Maker}
-			if acted {
-				next.Act = d.Action.String()
-				if d.Action == Revoke {
-					next.Token = tokenOf(in)
-				}
+		next := observe.Asked{Rule: rule, At: at, Maker: in.Seen.Maker}
+		if i := slices.IndexFunc(acts, func(a Act) bool { return a.Rule == rule && !a.Asks }); i >= 0 {
+			if next.Act = acts[i].Action.String(); acts[i].Action == Revoke {
+				next.Token = tokenOf(in)
 			}
+		}
+		if next.Act != "" || slices.Contains(d.Cooling, rule) {
 			asked = append(asked, next)
 		}
 	}

@@ -145,6 +145,11 @@ func decisionOf(d escalation.Decision) *Decision {
 		Action: d.Action.String(), Wanted: d.Wanted.String(), Rule: d.Rule, By: d.By, ForS: d.For, Severity: d.Severity, Alone: d.Alone,
 		Reasons: d.Reasons, Evidence: d.Evidence, Held: heldText(d.Held),
 	}
+	for _, act := range d.Also {
+		if !act.Asks { // a question has an event of its own
+			out.Also, out.ForS = append(out.Also, act.Action.String()), max(out.ForS, act.For)
+		}
+	}
 	if d.Undone != "" {
 		out.Held = append(out.Held, escalation.NoResponder+": "+d.Undone)
 	}

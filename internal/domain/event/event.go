@@ -225,6 +225,7 @@ type Decision struct {
 	Held     []string `json:"held,omitempty" doc:"\"guard: reason\""`
 	By       string   `json:"by,omitempty" doc:"the rule that asked for action, where that is an act below wanted"`
 	ForS     int64    `json:"for_s,omitempty" doc:"how long an entity is disabled"`
+	Also     []string `json:"also,omitempty" doc:"the responses below action that are decided, too"`
 	Evidence []string `json:"evidence,omitempty" doc:"what a person should look at"`
 	Next     string   `json:"next,omitempty" doc:"the rung above action"`
 	NextHeld []string `json:"next_held,omitempty" doc:"and what held it back"`

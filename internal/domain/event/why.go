@@ -91,6 +91,14 @@ func responseText(in escalation.Input, d escalation.Decision) string {
 	default:
 		said = append(said, fmt.Sprintf("custom-vault, the Wazuh integration for Vault, seals Vault because of this alert and other signs of an attack (rule %s).", rule))
 	}
+	for _, act := range d.Also {
+		switch {
+		case act.Carried():
+			said = append(said, fmt.Sprintf("It also %s (rule %s).", doingText(act.Action), act.Rule))
+		case !act.Asks:
+			said = append(said, fmt.Sprintf("Somebody also has to %s by hand (rule %s).", ActionText(act.Action, in.State.Cluster), act.Rule))
+		}
+	}
 	return strings.Join(said, " ")
 }
 

@@ -148,7 +148,7 @@ func (o Options) recall(in escalation.Input) escalation.Input {
 		was.State = unset(was.State, in.State)
 		if was.Again != nil {
 			again := *was.Again
-			again.Held, again.Between = nil, nil
+			again.Held, again.Between, again.Below = nil, nil, nil
 			was.Again = &again
 		}
 	}

@@ -222,18 +222,20 @@ func (r *result) add(d pipeline.Decided) {
 	for _, rule := range decision.Failed() {
 		r.failed[rule]++
 	}
-	if decision.Action >= escalation.Notify {
-		done := Outcome{Action: decision.Action, Rule: cmp.Or(decision.By, decision.Rule), Reasons: decision.Reasons}
-		if done.Action == escalation.Disable {
-			done.For = decision.For
+	if decision.Action == escalation.Notify {
+		r.note(d, Outcome{Action: decision.Action, Rule: decision.Rule, Reasons: decision.Reasons})
+	}
+	for _, act := range decision.Acts() {
+		if !act.Asks {
+			r.note(d, Outcome{Action: act.Action, Rule: act.Rule, For: act.For, Reasons: decision.Reasons})
 		}
-		r.note(d, done)
 	}
-	for _, rung := range decision.Between {
-		r.note(d, Outcome{Action: rung.Action, Rule: rung.Rule, Guards: rung.Held})
-	}
-	if len(decision.Held) > 0 {
-		r.note(d, Outcome{Action: decision.Wanted, Rule: decision.Rule, Reasons: decision.Reasons, Guards: decision.Held})
+	for _, rung := range decision.HeldActs() {
+		held := Outcome{Action: rung.Action, Rule: rung.Rule, Guards: rung.Held}
+		if rung.Action == decision.Wanted {
+			held.Reasons = decision.Reasons
+		}
+		r.note(d, held)
 	}
 }
 

@@ -116,10 +116,7 @@ func (t Test) Run(ctx context.Context, rules *escalation.RuleSet, alerts []byte)
 			if d.Decision.Wanted > wanted.Wanted {
 				wanted = d.Decision
 			}
-			for _, h := range d.Decision.Held {
-				held[h.Guard] = true
-			}
-			for _, rung := range d.Decision.Between {
+			for _, rung := range d.Decision.HeldActs() {
 				for _, h := range rung.Held {
 					held[h.Guard] = true
 				}

@@ -31,7 +31,7 @@ var notFilled = []string{
 // later are fields that came after testdata/form-2 was written. Name each new field here.
 var later = []string{
 	".Alert.Record.OpenBao", ".Alert.Record.Forwarded", ".Alert.Record.MaybeForwarded", ".Alert.Record.Undated", ".Declared.Misnamed", ".Evidence.Own",
-	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL",
+	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below",
 }
 
 // filled gives most fields a value that depends only on the seed and on the name of the field.
