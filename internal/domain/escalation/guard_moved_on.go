@@ -37,19 +37,21 @@ func (s State) UnreadAfter(seen time.Time) bool {
 func movedOnGuard() Guard {
 	return Guard{
 		Name: MovedOn, Holds: holdMovedOn, When: ordering,
-		What: "a rule asks for a seal, and the cluster was sealed after the request that the alert reports",
+		What: "the cluster was sealed after the request that the alert reports",
 		Do:   "ask whoever unsealed Vault whether the attacker was stopped; " + ByHand,
 	}
 }
 
 // holdMovedOn: the cluster was sealed as a whole after the evidence, so the attacker was stopped, and only somebody
 // with the keys can have opened it again. To seal it once more for the same evidence would undo that decision. Evidence
-// that is younger says that the attack goes on, and does not hold. A stolen token works again after the unseal, so no
-// other act is held.
+// that is younger says that the attack goes on, and does not hold.
+//
+// A stolen token works again after the unseal. So the other acts are held only for an alert that is first read when
+// people have unsealed already: what was asked for before that goes on.
 func holdMovedOn(in Input, action Action) (string, bool) {
 	closed, seen := in.State.Closed, EvidenceTime(in.Alert)
 	switch {
-	case action != Seal || !closed.Covers(in.Alert):
+	case !closed.Covers(in.Alert), action != Seal && (!closed.Open || in.Asking == nil || in.Again != nil):
 		return "", false
 	case !closed.Open:
 		return fmt.Sprintf("this happened at %s, before Vault was sealed at %s (%s). It is still sealed",
