@@ -195,6 +195,12 @@ torture: build lab-vault ## kill the daemon for 10 minutes, and check that no al
 	@cd lab && go build -o ../$(BIN)/torture ./cmd/torture
 	@$(BIN)/torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
 
+SEQUENCES ?= 1000
+
+.PHONY: model-check
+model-check: lab-vault ## play random sequences on the simulator's model of Vault and on a real one, and compare: [SEQUENCES=1000] [SEED=] [VAULT_BIN=PATH]
+	$(LAB_TEST) -v ./vault/modelcheck -sequences $(SEQUENCES) $(if $(SEED),-seed $(SEED))
+
 .PHONY: seal-faults
 seal-faults: build lab-vault ## respond on a real Vault with each fault of the table in lab/scenario/e2e/faults_test.go: [ROW=token]
 	$(LAB_TEST) -v -run "FaultTable/($(ROW))" ./scenario/e2e -kills 100

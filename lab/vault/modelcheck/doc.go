@@ -1,0 +1,3 @@
+// Package modelcheck holds the simulator's model of Vault (test/vaultmodel) to a real one. Its tests replay seeded random
+// sequences, and compare each answer, and after each step who can read, the entities, the leases and the nodes.
+package modelcheck
