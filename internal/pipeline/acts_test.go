@@ -108,3 +108,31 @@ func TestLowerActsFollowABetterName(t *testing.T) {
 		t.Errorf("%d revocations, %d seals", len(revokes), len(seals))
 	}
 }
+
+// With a budget of one: an act that was dropped keeps back neither another actor's nor, after a minute, its own repetition.
+func TestAnActThatCameToNothingCostsNothing(t *testing.T) {
+	t.Parallel()
+	for _, act := range []escalation.Action{escalation.Revoke, escalation.Disable} {
+		w := newWorld(t, allActs(t, config.ModeArmed, config.ModeArmed, config.ModeObserve), func(c *config.Config) {
+			c.Decide.RevokesPerHour, c.Decide.DisablesPerHour = 1, 1
+		})
+		w.deps.Resolver = entities{w.vault}
+		for i, step := range []struct {
+			line          string
+			takes, isVoid bool
+		}{
+			{readAt("1", "bob.1", 30), true, false},
+			{readAt("2", "eve.1", 31), false, true}, // bob's is open, and dropped after this
+			{readAt("3", "bob.1", 32), false, false},
+			{readAt("4", "eve.1", 33), true, true},
+			{strings.ReplaceAll(readAt("5", "bob.1", 35), "14:39:35Z", "14:40:35Z"), true, false},
+		} {
+			if d := w.handle(t, step.line).Decided[0].Decision; d.Takes(act) != step.takes {
+				t.Errorf("%s, step %d: %+v", act, i, d)
+			}
+			if step.isVoid {
+				w.intentsTo(t, act)
+			}
+		}
+	}
+}

@@ -86,16 +86,20 @@ func encodeFailure(d *Decided, err error) report.Entry {
 		err, report.Fields{"alert": d.Alert.ID})
 }
 
-// addResponses gathers an intent or an approval for each goal of a decision.
+// addResponses gathers an intent or an approval for each goal of a decision, and remembers the decision for later ones.
 func (p *Pipeline) addResponses(j *job, d *Decided, snap *snapshot) {
 	p.recordHeld(j, d, snap.now)
+	var intents map[escalation.Action]string
 	keep := func(intent response.Intent, err error) {
 		if err != nil {
 			p.report(report.Failure("keep: a response was decided and could not be stored; it will not be carried out",
 				err, report.Fields{"alert": d.Alert.ID}))
 			return
 		}
-		j.commit.Intents = append(j.commit.Intents, intent)
+		if intents == nil {
+			intents = make(map[escalation.Action]string)
+		}
+		j.commit.Intents, intents[intent.Action] = append(j.commit.Intents, intent), intent.ID
 		if intent.Action == escalation.Seal {
 			snap.markPlanned(d.Cluster)
 			p.lastIntents.Store(d.Cluster, escalation.EvidenceTime(d.Alert))
@@ -111,6 +115,7 @@ func (p *Pipeline) addResponses(j *job, d *Decided, snap *snapshot) {
 			keep(d.intent(g, snap.now))
 		}
 	}
+	escalation.Remember(p.findings, d.Input, d.Decision, intents)
 }
 
 // publish gathers an event, and says which alert it is about; nil: none. An event about an alert that an earlier daemon

@@ -36,7 +36,6 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 	out.Identity, out.Seen = out.Input.Identity, out.Input.Seen
 	out.Decision = escalation.Decide(p.deps.Rules, out.Input)
 	p.deps.Explain(out.Input)
-	escalation.Remember(p.findings, out.Input, out.Decision)
 	for _, problem := range out.Decision.Problems {
 		p.report(report.Failure("decide: a rule could not be evaluated", nil, report.Fields{"problem": problem}))
 	}

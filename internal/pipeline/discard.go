@@ -7,6 +7,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
@@ -35,6 +36,15 @@ func (Discard) LastIncidents(context.Context, string, []string) (map[string]*inc
 // PlanState knows no plan.
 func (Discard) PlanState(context.Context, string, escalation.Action, time.Time) (store.PlanState, error) {
 	return store.PlanState{}, nil
+}
+
+// Fates assumes that every act succeeds.
+func (Discard) Fates(_ context.Context, intents []string) (map[string]observe.Fate, error) {
+	fates := make(map[string]observe.Fate, len(intents))
+	for _, id := range intents {
+		fates[id] = observe.Met
+	}
+	return fates, nil
 }
 
 // SealingPlan knows no plan.

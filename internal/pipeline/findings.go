@@ -1,8 +1,10 @@
 package pipeline
 
 import (
+	"context"
 	"encoding/json"
 
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/store"
@@ -20,9 +22,30 @@ func (m *Memory) RestoreFindings(memories []store.Memory) (unread int) {
 			unread++
 			continue
 		}
+		for i, asked := range kept.Asked {
+			if asked.Fate == "" && asked.Act == escalation.Seal.String() { // 0.1.0 kept no fate; if the seal lasts, moved-on holds
+				kept.Asked[i].Fate = observe.Void
+			}
+		}
 		m.findings.Restore(kept)
 	}
 	return unread
+}
+
+// settleActs tells the findings what has become of the acts that were open. Mostly none is, and the store is not asked.
+func (p *Pipeline) settleActs(ctx context.Context) error {
+	open := p.findings.OpenGoals()
+	if len(open) == 0 {
+		return nil
+	}
+	fates, err := p.deps.Store.Fates(ctx, open)
+	if err != nil {
+		return err
+	}
+	for _, goal := range open {
+		p.findings.Settle(goal, fates[goal])
+	}
+	return nil
 }
 
 // addFindings keeps what rules have found in the commit of the alerts in which they did.

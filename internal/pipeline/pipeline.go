@@ -36,6 +36,7 @@ type Store interface {
 	GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error)
 	PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error)
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
+	Fates(ctx context.Context, intents []string) (map[string]observe.Fate, error)
 	Issued(ctx context.Context, plan string) (bool, error)
 	Questions(ctx context.Context, cluster string, since time.Time) ([]escalation.Question, error)
 	Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error)

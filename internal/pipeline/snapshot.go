@@ -79,6 +79,9 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 			return nil, err
 		}
 	}
+	if err := p.settleActs(ctx); err != nil { // after the guards: a seal that they saw ended must not count as open
+		return nil, err
+	}
 	return snap, p.loadIncidents(ctx, snap, j)
 }
 

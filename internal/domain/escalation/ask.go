@@ -154,7 +154,7 @@ func (l *review) rests(a asking, in Input) bool {
 func (l *review) cools(a asking, in Input, after func(observe.Asked) bool) bool {
 	at := EvidenceTime(in.Alert)
 	return slices.ContainsFunc(l.past.Asked, func(asked observe.Asked) bool {
-		return asked.Rule == a.Name && after(asked) && at.Sub(asked.At).Abs() < a.Cooldown && !in.State.endsCooldown(asked, at)
+		return asked.Rule == a.Name && after(asked) && at.Sub(asked.At).Abs() < a.Cooldown && in.stillCools(asked)
 	})
 }
 

@@ -16,9 +16,8 @@ func budgetGuard() Guard {
 	}
 }
 
-// holdBudget: an act is an outage for somebody, and thousands of them are what an attacker wants. Seals are taken from
-// the budget in the transaction that makes the plan; this looks at it beforehand. Others are counted as they are
-// decided.
+// holdBudget: an act is an outage for somebody, and thousands of them are what an attacker wants. The responder enforces
+// the budget when a command leaves; this looks at it beforehand.
 func holdBudget(in Input, action Action) (string, bool) {
 	if action == Seal && in.State.SealedLately {
 		return "the configuration allows no further seal of this cluster within an hour (decide.seals_per_hour)", true

@@ -27,10 +27,18 @@ func holdCooldown(in Input, _ Action) (string, bool) {
 	return fmt.Sprintf("rule %s has already acted because of the same actor within its cooldown of %s", in.Asking.Rule, in.Asking.Cooldown), in.Asking.Acted
 }
 
-// endsCooldown says whether something that was asked for holds a rule back no longer. A seal that did not come about
-// gives nobody time to look. And whoever has unsealed Vault since has looked: what happens after that is a new attack.
-// A seal too many is an outage, one too few a breach, so only the budget limits it then.
-func (s State) endsCooldown(asked observe.Asked, at time.Time) bool {
-	sealed := s.Closed.At.After(asked.At)
-	return asked.Act == Seal.String() && !s.PlanRunning && !sealed || sealed && s.Closed.Open && at.After(s.Closed.At)
+// backoff is how much newer evidence has to be to try again what has not come about, so that not every alert about a
+// hopeless target makes a goal. A seal has none: only one runs at a time, and one too few is a breach.
+const backoff = time.Minute
+
+// stillCools says whether something that was asked for still holds a rule back. An act that did not stop the actor gives
+// nobody time to look, unless custom-vault could again only tell people to do it. And whoever has unsealed Vault since
+// has looked: what happens after that is a new attack.
+func (in *Input) stillCools(asked observe.Asked) bool {
+	at, closed := EvidenceTime(in.Alert), in.State.Closed
+	if closed.Open && closed.At.After(asked.At) && at.After(closed.At) {
+		return false
+	}
+	act, _ := ParseAction(asked.Act)
+	return !asked.Fate.Unmet() || in.State.undone(act) != "" || act != Seal && at.Sub(asked.At).Abs() < backoff
 }

@@ -156,6 +156,14 @@ func TestOnlyTwoIndependentSignalsSeal(t *testing.T) {
 	}
 }
 
+// rememberAs remembers a decision, and what has become of its acts.
+func rememberAs(fate observe.Fate, findings *observe.Findings, in Input, d Decision) {
+	Remember(findings, in, d, map[Action]string{Revoke: "revoke", Disable: "disable", Seal: "seal"})
+	for _, goal := range findings.OpenGoals() {
+		findings.Settle(goal, fate)
+	}
+}
+
 // A rule that has spoken is silent for a while; what it would do is done all the same, but once.
 func TestARuleRestsWithinItsCooldown(t *testing.T) {
 	t.Parallel()
@@ -172,7 +180,7 @@ func TestARuleRestsWithinItsCooldown(t *testing.T) {
 		in.Alert.Record, in.Past = &record, findings
 		in.Now, in.Alert.Timestamp = in.Now.Add(after), in.Alert.Timestamp.Add(after)
 		d := Decide(set, in)
-		Remember(findings, in, d)
+		rememberAs(observe.Met, findings, in, d)
 		return d
 	}
 	for i, step := range []struct {
@@ -197,9 +205,7 @@ func TestARuleRestsWithinItsCooldown(t *testing.T) {
 func TestOnlyASealThatLastsLetsItsRuleRest(t *testing.T) {
 	t.Parallel()
 	set := compiledRules(t, Rule{Name: "seals", When: "true", Action: Seal, Alone: true, Cooldown: time.Hour})
-	findings, in := observe.NewFindings(), everythingArmed()
-	in.Past = findings
-	Remember(findings, in, Decide(set, in))
+	first, in := everythingArmed(), everythingArmed()
 	record := *in.Alert.Record
 	record.Time = record.Time.Add(time.Second)
 	in.Alert.Record = &record
@@ -207,19 +213,22 @@ func TestOnlyASealThatLastsLetsItsRuleRest(t *testing.T) {
 	opened := sealed
 	opened.Open = true
 	for name, c := range map[string]struct {
-		running bool
-		closed  Closure
-		acts    bool
-		left    bool
+		fate   observe.Fate
+		closed Closure
+		acts   bool
+		left   bool
 	}{
-		"under way":                       {true, Closure{}, false, true},
-		"sealed":                          {false, sealed, false, false},
-		"sealed, and unsealed since":      {false, opened, true, false},
-		"the same, and sealed once more":  {true, opened, false, true},
-		"failed":                          {false, Closure{}, true, false},
-		"failed, and sealed a day before": {false, Closure{At: sealed.At.Add(-24 * time.Hour)}, true, false},
+		"under way":                       {observe.Open, Closure{}, false, true},
+		"sealed":                          {observe.Met, sealed, false, false},
+		"sealed, and unsealed since":      {observe.Met, opened, true, false},
+		"the same, and sealed once more":  {observe.Open, opened, false, true},
+		"failed":                          {observe.Void, Closure{}, true, false},
+		"sealed in part":                  {observe.Partly, Closure{}, true, false},
+		"failed, and sealed a day before": {observe.Void, Closure{At: sealed.At.Add(-24 * time.Hour)}, true, false},
 	} {
-		in.State.PlanRunning, in.State.Closed = c.running, c.closed
+		findings := observe.NewFindings()
+		rememberAs(c.fate, findings, first, Decide(set, first))
+		in.Past, in.State.PlanRunning, in.State.Closed = findings, c.fate == observe.Open, c.closed
 		d := Decide(set, in)
 		if left := LeftToResponse(set, in, d); (d.Action == Seal) != c.acts || left != c.left {
 			t.Errorf("%s: left to the response %t, %+v", name, left, d)
@@ -295,7 +304,7 @@ func TestNothingIsDoneTwiceToTheSameToken(t *testing.T) {
 		in.Alert.Record = &alert.Record{Time: in.Now, Path: c.path}
 		in.Identity.Accessor = c.token
 		d := Decide(set, in)
-		Remember(findings, in, d)
+		rememberAs(observe.Met, findings, in, d)
 		if d.Action != c.want || c.want == Notify && (len(d.Held) != 1 || d.Held[0].Guard != "cooldown") {
 			t.Errorf("%d, %+v: %+v", i, c, d)
 		}
@@ -313,19 +322,21 @@ func TestTheNextTokenIsRevokedAtOnce(t *testing.T) {
 	record := alert.Record{Time: in.Now}
 	in.Alert.Record = &record
 	for i, c := range []struct {
-		token    string
-		after    time.Duration
-		survived bool
-		want     Action
+		token string
+		after time.Duration
+		fails bool
+		want  Action
 	}{
-		{"first", 0, false, Revoke}, {"first", time.Second, false, Record}, {"second", time.Second, false, Revoke}, {"first", time.Second, false, Record}, {"second", time.Second, false, Record},
-		{"second", time.Second, true, Record}, {"second", time.Minute, true, Revoke}, {"second", time.Second, true, Record},
+		{"first", 0, false, Revoke}, {"first", time.Second, false, Record}, {"second", time.Second, false, Revoke},
+		{"first", time.Second, false, Record}, {"second", time.Second, false, Record},
+		{"third", time.Second, true, Revoke}, {"third", time.Second, true, Record}, {"third", time.Minute, false, Revoke},
+		{"third", 2 * time.Minute, false, Record},
 	} {
 		record.Time = record.Time.Add(c.after)
 		in.Now, in.Alert.Timestamp = record.Time, record.Time
-		in.Identity.Accessor, in.Seen.Pattern.Survived = c.token, c.survived
+		in.Identity.Accessor = c.token
 		d := Decide(set, in)
-		Remember(findings, in, d)
+		rememberAs(map[bool]observe.Fate{true: observe.Void, false: observe.Met}[c.fails], findings, in, d)
 		if d.Action != c.want {
 			t.Errorf("%d, %+v: %+v", i, c, d)
 		}
@@ -342,7 +353,7 @@ func TestOnlySoManyAreRevokedWithinAnHour(t *testing.T) {
 		in.State.Budgets = map[Action]Budget{Revoke: {Hour: 10, Day: 50}}
 		in.Past, in.Seen.Subject = findings, fmt.Sprint("accessor:", i)
 		d := Decide(set, in)
-		Remember(findings, in, d)
+		rememberAs(observe.Met, findings, in, d)
 		if d.Action == Revoke {
 			revoked++
 		} else if d.Held[0].Guard != "budget" {
@@ -365,7 +376,7 @@ func TestOneAttackerDoesNotUseUpTheBudget(t *testing.T) {
 		in.Past, in.Seen.Subject, in.Seen.Maker = findings, subject, maker
 		in.Alert.Record = &alert.Record{Time: in.Now.Add(after)}
 		d := Decide(set, in)
-		Remember(findings, in, d)
+		rememberAs(observe.Met, findings, in, d)
 		return d
 	}
 	for i := range 10 {

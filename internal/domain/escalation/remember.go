@@ -7,16 +7,23 @@ import (
 )
 
 // Remember keeps what a decision's rules have found and asked for. An alert that is stale or dated ahead leaves no
-// signal.
-func Remember(findings *observe.Findings, in Input, d Decision) {
+// signal. goals has the id of the intent of each act that is carried out now; Findings.Settle takes its fate.
+func Remember(findings *observe.Findings, in Input, d Decision, goals map[Action]string) {
 	at := EvidenceTime(in.Alert)
 	var asked []observe.Asked
 	acts := d.Acts()
 	for _, rule := range d.Matched {
 		next := observe.Asked{Rule: rule, At: at, Maker: in.Seen.Maker}
 		if i := slices.IndexFunc(acts, func(a Act) bool { return a.Rule == rule && !a.Asks }); i >= 0 {
-			if next.Act = acts[i].Action.String(); acts[i].Action == Revoke {
+			act := acts[i]
+			next.Act, next.Fate, next.Goal = act.Action.String(), observe.Open, goals[act.Action]
+			if act.Action == Revoke {
 				next.Token = tokenOf(in)
+			}
+			if !act.Carried() {
+				next.Fate = observe.Void
+			} else if next.Goal == "" {
+				continue // an earlier decision about the alert has led to it
 			}
 		}
 		if next.Act != "" || slices.Contains(d.Cooling, rule) {

@@ -38,9 +38,6 @@ func irrevocable(in Input) string {
 // tokenOf names the token of an alert.
 func tokenOf(in Input) string { return cmp.Or(in.Identity.Accessor, in.Identity.AccessorHash) }
 
-// retryRevoke is how soon a token may be revoked once more that could not be.
-const retryRevoke = time.Minute
-
 // sameAgain is how long nothing is done a second time to the same token or entity: the lines about what it did before
 // come for a while.
 const sameAgain = 5 * time.Minute
@@ -49,16 +46,12 @@ const sameAgain = 5 * time.Minute
 func (l *review) repeats(action Action, in Input) bool {
 	at := EvidenceTime(in.Alert)
 	return (action == Revoke || action == Disable) && slices.ContainsFunc(l.past.Asked, func(asked observe.Asked) bool {
-		return asked.Act == action.String() && at.Sub(asked.At).Abs() < sameAgain && !otherToken(asked, in) && !in.State.endsCooldown(asked, at)
+		return asked.Act == action.String() && at.Sub(asked.At).Abs() < sameAgain && !otherToken(asked, in) && in.stillCools(asked)
 	})
 }
 
 // otherToken says whether an act does not keep a rule from acting again, since it was about another token of the same
-// actor: whoever gets a new one, or has several, is not stopped. A token that could not be revoked is none that people
-// had time to look at.
+// actor: whoever gets a new one, or has several, is not stopped.
 func otherToken(asked observe.Asked, in Input) bool {
-	if asked.Act != Revoke.String() || asked.Token == "" {
-		return false
-	}
-	return asked.Token != tokenOf(in) || in.Seen.Pattern.Survived && EvidenceTime(in.Alert).Sub(asked.At) >= retryRevoke
+	return asked.Token != "" && asked.Token != tokenOf(in)
 }

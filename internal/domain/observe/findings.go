@@ -37,6 +37,8 @@ type Asked struct {
 
 	Maker string `json:"maker,omitempty"` // the subject that made the token, if it was another one
 	Token string `json:"token,omitempty"` // accessor of the token that was to be revoked
+	Fate  Fate   `json:"fate,omitempty"`  // of the act; empty where an earlier release has written it
+	Goal  string `json:"goal,omitempty"`  // id of its intent, while its fate is Open
 }
 
 // Findings remembers what rules have found, by Vault's clock. It is not safe for concurrent use: the pipeline is its
@@ -47,6 +49,7 @@ type Findings struct {
 	kept     int
 	clusters map[string]map[string][]finding // by cluster and rule
 	acts     map[[2]string][]acted           // by cluster and act, the latest last
+	open     map[string]openAct              // by goal
 	changed  map[string]*foundOf
 }
 
@@ -65,7 +68,10 @@ type finding struct {
 
 // NewFindings remembers nothing.
 func NewFindings() *Findings {
-	return &Findings{subjects: make(map[string]*foundOf), idle: list.New(), clusters: make(map[string]map[string][]finding), acts: make(map[[2]string][]acted), changed: make(map[string]*foundOf)}
+	return &Findings{
+		subjects: make(map[string]*foundOf), idle: list.New(), clusters: make(map[string]map[string][]finding),
+		acts: make(map[[2]string][]acted), open: make(map[string]openAct), changed: make(map[string]*foundOf),
+	}
 }
 
 // Of tells what is remembered when something of a subject is looked at that happened at a moment.
@@ -157,11 +163,10 @@ func (f *Findings) Keep(cluster, subject string, at time.Time, signals []Signal,
 		}
 	}
 	for _, next := range asked {
-		found.asked = keep(found.asked, next, maxFound, func(a, b Asked) bool { return a.Rule == b.Rule && a.Act == b.Act && a.Token == b.Token })
-		if next.Act != "" {
-			what := [2]string{cluster, next.Act}
-			f.acts[what] = keep(f.acts[what], acted{next.At, cmp.Or(next.Maker, subject)}, maxActed, func(a, b acted) bool { return a.whose == b.whose })
-		}
+		found.asked = keep(found.asked, next, maxFound, func(a, b Asked) bool {
+			return a.Rule == b.Rule && a.Act == b.Act && a.Token == b.Token && a.Fate == b.Fate && a.Goal == b.Goal
+		})
+		f.charge(cluster, subject, next)
 	}
 	f.kept += len(found.signals) + len(found.asked)
 	for f.kept > maxAllKept && f.idle.Len() > 1 {
@@ -224,25 +229,6 @@ func (f *Findings) forget(found *foundOf) {
 	f.idle.Remove(found.idle)
 	delete(f.subjects, found.key)
 	delete(f.changed, found.key)
-}
-
-// acted is that something was done because of somebody. All that is done because of one subject, and of the tokens that
-// it has made, counts once: otherwise one attacker could have himself stopped until nobody else can be.
-type acted struct {
-	at    time.Time
-	whose string
-}
-
-// Acts counts to how many subjects of a cluster something was done within a time before a moment. What came later, by
-// records that overtook one another, counts as well: a budget is a bound.
-func (f *Findings) Acts(cluster, act string, at time.Time, within time.Duration) int {
-	count := 0
-	for _, done := range f.acts[[2]string{cluster, act}] {
-		if at.Sub(done.at) < within {
-			count++
-		}
-	}
-	return count
 }
 
 // Inherit gives a subject what was found of another one: a token that it made.

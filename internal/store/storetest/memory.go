@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -137,6 +138,17 @@ func (m *Memory) PlanState(_ context.Context, cluster string, action escalation.
 // Issued reports whether there is an intent with the id.
 func (m *Memory) Issued(_ context.Context, plan string) (bool, error) {
 	return m.hasIntent(func(i response.Intent) bool { return i.ID == plan }), nil
+}
+
+// Fates tells which intents wait.
+func (m *Memory) Fates(_ context.Context, intents []string) (map[string]observe.Fate, error) {
+	fates := make(map[string]observe.Fate)
+	for _, id := range intents {
+		if fates[id] = observe.Void; m.hasIntent(func(i response.Intent) bool { return i.ID == id }) {
+			fates[id] = observe.Open
+		}
+	}
+	return fates, nil
 }
 
 // SealingPlan finds none.

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
@@ -23,6 +24,7 @@ type PipelineStore interface {
 	GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error)
 	PlanState(ctx context.Context, cluster string, action escalation.Action, since time.Time) (store.PlanState, error)
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
+	Fates(ctx context.Context, intents []string) (map[string]observe.Fate, error)
 	Issued(ctx context.Context, plan string) (bool, error)
 	Questions(ctx context.Context, cluster string, since time.Time) ([]escalation.Question, error)
 	Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error)
@@ -61,6 +63,10 @@ func testTheNextBatchSeesWhatACommitLedTo(t *testing.T, s PipelineStore) {
 		commit(t, s, CommitOf("a"))
 	}
 	for id, want := range map[string]bool{"a": true, "b": false} {
+		fates, err := s.Fates(ctx, []string{"int-" + id})
+		if fate := fates["int-"+id]; err != nil || fate != map[bool]observe.Fate{true: observe.Open, false: observe.Void}[want] {
+			t.Errorf("%s is %s: %v", id, fate, err)
+		}
 		state, err1 := s.PlanState(ctx, "cluster-"+id, escalation.Seal, now)
 		issued, err2 := s.Issued(ctx, "int-"+id)
 		asked, err3 := s.Questions(ctx, "cluster-"+id, now)

@@ -34,6 +34,7 @@ func Run(t *testing.T, open Open) {
 		testAPlanIsRefusedWhileOneRunsOrTheBudgetIsUsedUp,
 		testAFailedPlanTakesNothingOffTheBudget,
 		testAnIntentNeverGetsASecondPlan,
+		testTheFateOfAnIntentFollowsItsPlan,
 		testOfManyAtOnceExactlyOnePlanBegins,
 		testRunningPlansAreThereAfterAReopening,
 		testTheFencingNumberRisesOverRestartsAndWhenTheClockIsPutBack,
