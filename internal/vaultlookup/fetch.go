@@ -27,7 +27,11 @@ func (r *Resolver) token(ctx context.Context, accessor string, paid bool) (known
 			}
 			generation, begun := r.caches.generation.Load(), r.caches.asked.begin(accessor)
 			answer := r.fetchToken(ctx, accessor)
-			r.caches.asked.end(accessor, begun, func() { keep(r.caches, r.caches.tokens, accessor, answer, generation) })
+			r.caches.asked.end(accessor, begun, func() {
+				if answer.value.partly != vaultclient.Throttled { // a question on which more depends would not be held back
+					keep(r.caches, r.caches.tokens, accessor, answer, generation)
+				}
+			})
 			return answer
 		})
 	})
@@ -98,7 +102,7 @@ func (r *Resolver) fetchToken(ctx context.Context, accessor string) result[known
 			}
 		})
 	}
-	if len(r.opts.Places) > 0 {
+	if len(r.opts.Places) > 0 && !vaultcluster.IsUrgent(ctx) { // no act depends on it
 		parts.Go(func() { known.reach, reachFailure = r.fetchReach(ctx, accessor) })
 	}
 	parts.Wait()

@@ -13,7 +13,8 @@ import (
 
 // Lookup answers for one accessor, hashed accessor or entity id, past the cache. The identity holds what is known even
 // when the error is not nil; the error wraps one of vaultcluster's. A hash that the index does not have is sought for
-// as long as ctx lasts, everything else takes no longer than the deadline.
+// as long as ctx lasts, everything else takes no longer than the deadline. With a context that is vaultcluster.Urgent, its own
+// deadline counts instead, and a token's reach is not asked.
 func (r *Resolver) Lookup(ctx context.Context, key string) (identity.Identity, error) {
 	base := identity.Identity{V: identity.Version, Confidence: identity.Unconfirmed, Token: identity.Token{State: identity.StateUnknown}}
 	if r.opts.Vault == nil {
@@ -34,7 +35,7 @@ func (r *Resolver) Lookup(ctx context.Context, key string) (identity.Identity, e
 	case isEntityID(key):
 		base.Entity = &identity.Entity{ID: key}
 		r.ForgetEntity(key)
-		ctx, cancel := context.WithTimeout(ctx, r.opts.Deadline)
+		ctx, cancel := r.withDeadline(ctx)
 		defer cancel()
 		entity, failure := r.entity(ctx, key, "", true)
 		id := withEntity(base, entity, failure)
@@ -44,13 +45,30 @@ func (r *Resolver) Lookup(ctx context.Context, key string) (identity.Identity, e
 		return id, vaultcluster.ErrorOf(failure)
 	}
 	r.ForgetAccessor(ask.accessor)
-	ctx, cancel := context.WithTimeout(ctx, r.opts.Deadline)
+	ctx, cancel := r.withDeadline(ctx)
 	defer cancel()
-	token, failure := r.token(ctx, ask.accessor, true)
+	token, failure := r.freshToken(ctx, ask.accessor)
 	if failure != vaultclient.None {
 		return withoutToken(base, failure, ask), vaultcluster.ErrorOf(failure)
 	}
 	return withToken(base, token, ask, 0), nil
+}
+
+// withDeadline bounds a lookup, unless it is a response's and has a bound.
+func (r *Resolver) withDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, bounded := ctx.Deadline(); bounded && vaultcluster.IsUrgent(ctx) {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, r.opts.Deadline)
+}
+
+// freshToken asks about an accessor that was just forgotten. A response's answer lacks the reach, and stays out of the cache.
+func (r *Resolver) freshToken(ctx context.Context, accessor string) (knownToken, vaultclient.Failure) {
+	if !vaultcluster.IsUrgent(ctx) {
+		return r.token(ctx, accessor, true)
+	}
+	answer := r.fetchToken(ctx, accessor)
+	return answer.value, answer.failure
 }
 
 // isEntityID tells an entity's id, a UUID, from an accessor, which has no dashes. On OpenBao both end in a dot and the

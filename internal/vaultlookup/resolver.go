@@ -131,6 +131,9 @@ func (r *Resolver) ResolveFor(ctx context.Context, a *alert.Alert, purpose Purpo
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.opts.Deadline)
 	defer cancel()
+	if purpose.Rule != "" {
+		ctx = vaultcluster.Needed(ctx)
+	}
 	paid, leave := r.budget.acquire(ctx, purpose)
 	defer leave()
 	who := r.resolve(a,
@@ -203,15 +206,18 @@ func (r *Resolver) unhash(hash string) string {
 }
 
 // doShared runs work once for all who want the same at the same time. The work outlives a caller who gives up, so that
-// its answer serves the next; it ends with its own deadline or the resolver.
+// its answer serves the next; it ends with its own deadline or the resolver. A response waits for nobody else's work.
 func doShared[T any](ctx context.Context, r *Resolver, key string, work func(context.Context) result[T]) result[T] {
+	if vaultcluster.IsUrgent(ctx) {
+		return work(ctx)
+	}
 	done := r.flights.DoChan(key, func() (any, error) {
 		if !r.startFlight() {
 			return result[T]{failure: vaultclient.Canceled}, nil
 		}
 		defer r.running.Done()
 		// A little less than those who wait have, so that half an answer still reaches them.
-		ctx, cancel := context.WithTimeout(r.ctx, r.opts.Deadline*4/5)
+		ctx, cancel := context.WithTimeout(vaultcluster.WithPriorityOf(r.ctx, ctx), r.opts.Deadline*4/5)
 		defer cancel()
 		return work(ctx), nil
 	})

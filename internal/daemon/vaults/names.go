@@ -94,7 +94,7 @@ func ambiguous(ref identity.Ref, matches []identity.Match) error {
 // Resolve turns a name that a person has typed into the id of one entity, where the cluster can be asked.
 func (s *Set) Resolve(ctx context.Context, cluster, typed string) (string, error) {
 	if v, ok := s.Clusters[cluster]; ok {
-		return v.keyOf(ctx, s.cfg, cluster, typed)
+		return v.keyOf(vaultcluster.Urgent(ctx), s.cfg, cluster, typed)
 	}
 	return typed, nil
 }
@@ -175,7 +175,7 @@ func (s *Set) SilenceSubject(ctx context.Context, cluster, typed string) (string
 	if ref != identity.Ref(typed) && ref.IsID() || typed == "" {
 		return typed, nil // the subject of an incident
 	}
-	ctx, cancel := context.WithTimeout(ctx, 8*time.Second)
+	ctx, cancel := context.WithTimeout(vaultcluster.Needed(ctx), 8*time.Second)
 	defer cancel()
 	for name, v := range s.Clusters {
 		if cluster != "" && cluster != name {

@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // hashes hashes a text as an audit device does.
@@ -28,7 +29,7 @@ func (s *Set) Unhide(ctx context.Context, cluster string, record *alert.Record) 
 	for _, device := range v.cfg.AuditDevices { // all hash what is written, also those that do not hash accessors
 		devices = append(devices, strings.Trim(device.Name, "/"))
 	}
-	unhide(ctx, v.Nodes.Hash, devices, s.cfg.Declared.Policies, record)
+	unhide(vaultcluster.Needed(ctx), v.Nodes.Hash, devices, s.cfg.Declared.Policies, record)
 }
 
 // unhide has the audit devices hash what is looked for. Where Vault does not, the record stays as it is.

@@ -57,8 +57,11 @@ func (a *attempt) seal(ctx context.Context) Outcome {
 			return a.unfinished(ctx)
 		case <-pause.C:
 		}
-		if outcome, done := a.ask(ctx); done {
-			return outcome
+		// sys/seal-status can be under the same rate limit, and would use up what the next request needs.
+		if vaultclient.Classify(a.refused) != vaultclient.Throttled {
+			if outcome, done := a.ask(ctx); done {
+				return outcome
+			}
 		}
 		if !time.Now().Before(a.nextRequest) {
 			if final := a.requestSeal(ctx); final {

@@ -115,6 +115,34 @@ func TestAStandbyIsSealedTheMomentItLeads(t *testing.T) {
 	})
 }
 
+// A quota of one request a second covers all paths: whoever writes sys/quotas/config drops Vault's own exemptions.
+func TestASealIsRepeatedUntilARateLimitLetsItPass(t *testing.T) {
+	t.Parallel()
+	usedUp, taken := time.Duration(-1), false
+	quota := func(since time.Duration) error {
+		if taken {
+			return nil
+		}
+		if second := since.Truncate(time.Second); second != usedUp {
+			usedUp = second
+			return nil
+		}
+		return &api.ResponseError{StatusCode: 429, Errors: []string{"rate limit quota exceeded"}}
+	}
+	node := &scripted{sealed: func(time.Duration, int) bool { return taken }, statusFails: quota}
+	node.answer = func(since time.Duration, _ int) error {
+		err := quota(since)
+		taken = err == nil
+		return err
+	}
+	within(t, node, func(o Outcome, took time.Duration) {
+		wantState(t, o, Sealed, "")
+		if took > time.Second+requestEvery {
+			t.Errorf("sealed after %s", took)
+		}
+	})
+}
+
 func TestAStandbyThatStaysOne(t *testing.T) {
 	t.Parallel()
 	node := &scripted{sealed: never, answer: func(time.Duration, int) error { return standbyAnswer() }}

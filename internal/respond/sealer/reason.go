@@ -24,6 +24,8 @@ func Explain(err error) (why, remedy string) {
 		return "the sealer's token is longer than the server takes", "write a service token into token_file"
 	case vaultclient.Standby:
 		return "it is a standby, which cannot be sealed", "seal the active node, then restart or stop this one"
+	case vaultclient.Throttled:
+		return "a rate limit of Vault refuses the request", "exempt sys/seal from it, as enrich check shows"
 	case vaultclient.Unreachable:
 		return "unreachable, is it stopped? " + err.Error(), ""
 	case vaultclient.Timeout:

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/vault/vaultclient"
 )
 
@@ -202,6 +203,9 @@ func (j *job) logIn(ctx context.Context) bool {
 	}
 	j.loggedIn = true
 	token, err := login(ctx, j.cfg)
+	for vaultclient.Classify(err) == vaultclient.Throttled && wait.For(ctx, requestEvery) {
+		token, err = login(ctx, j.cfg)
+	}
 	if err != nil {
 		j.onStep("there is no new token: " + err.Error())
 		return false

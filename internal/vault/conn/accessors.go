@@ -7,6 +7,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 )
 
 // maxFormer bounds the accessors of ours that are remembered as ours.
@@ -21,7 +22,7 @@ func (k *Keeper) hashOwn(ctx context.Context) {
 	if i < 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTime)
+	ctx, cancel := context.WithTimeout(vaultcluster.Needed(ctx), callTime)
 	defer cancel()
 	for _, device := range k.devices {
 		hash, failure := k.vault.Hash(ctx, device, own[i])

@@ -51,17 +51,19 @@ type Options struct {
 type Conn struct {
 	Nodes *vaultcluster.Cluster
 	Token *Keeper
+
+	backoff *vaultcluster.Backoff
 }
 
 // Open makes a connection whose every request goes into the request log. It sends nothing: Token.Begin or Token.Login
 // does.
 func Open(cluster Cluster, own Own, o Options) (*Conn, error) {
-	newClient, nodeReport := vaultclient.New, o.Report
+	newClient, nodeReport, backoff := vaultclient.New, o.Report, new(vaultcluster.Backoff)
 	if o.NewClient != nil {
 		newClient = o.NewClient
 	}
 	if o.ResponderOf != nil {
-		nodeReport = report.Nobody // the other connection reports the same nodes
+		nodeReport, backoff = report.Nobody, o.ResponderOf.backoff // the other connection reports the same nodes
 	}
 	clients := make([]*vaultclient.Client, len(cluster.Nodes))
 	for i, node := range cluster.Nodes {
@@ -71,7 +73,7 @@ func Open(cluster Cluster, own Own, o Options) (*Conn, error) {
 		}
 	}
 	nodeOptions := vaultcluster.Options{Nodes: clients, Namespaces: cluster.Namespaces, Trace: own.Requests.Of(cluster.Name)}
-	nodeOptions.Report, nodeOptions.OnRecovery = nodeReport, o.OnRecovery
+	nodeOptions.Report, nodeOptions.OnRecovery, nodeOptions.Backoff = nodeReport, o.OnRecovery, backoff
 	nodes := vaultcluster.New(nodeOptions)
 	token := keeperOptions{
 		Vault: nodes, Source: cluster.Source, Devices: cluster.HashedDevices, Cluster: cluster.Name, Memory: own.Memory,
@@ -80,7 +82,7 @@ func Open(cluster Cluster, own Own, o Options) (*Conn, error) {
 	if o.ResponderOf != nil {
 		token.Name, token.Vault = "the responder's Vault token", hashedBy{nodes, o.ResponderOf.Nodes}
 	}
-	return &Conn{Nodes: nodes, Token: newKeeper(token)}, nil
+	return &Conn{Nodes: nodes, Token: newKeeper(token), backoff: backoff}, nil
 }
 
 // Run keeps the token alive and retries nodes that are away, until ctx ends.

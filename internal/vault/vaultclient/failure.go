@@ -197,11 +197,14 @@ func classifyServerError(code int, text string) Failure {
 
 func classifyTransport(err error) Failure {
 	var (
-		redirect *RedirectError
-		tooLarge *TooLargeError
-		network  net.Error
+		redirect  *RedirectError
+		tooLarge  *TooLargeError
+		network   net.Error
+		throttled *throttledError
 	)
 	switch {
+	case errors.As(err, &throttled):
+		return Throttled
 	case errors.As(err, &redirect):
 		return Redirect
 	case errors.As(err, &tooLarge), errors.Is(err, errNotVault):

@@ -6,11 +6,13 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"strconv"
+	"time"
 )
 
 // boundedTransport stands between vault/api and the network. vault/api takes an answer 3xx that is not followed for
 // success (with DisableRedirects, Sys().Seal() returns nil and lookups nil, nil), and reads bodies to their end,
-// however long; both end here, before it can.
+// however long; both end here, before it can. So does a 429, whose headers its errors lack.
 type boundedTransport struct {
 	next      http.RoundTripper
 	maxAnswer int64
@@ -31,13 +33,16 @@ func (t *boundedTransport) RoundTrip(request *http.Request) (*http.Response, err
 	}
 	var refused error
 	switch {
+	case response.StatusCode == http.StatusTooManyRequests:
+		refused = &throttledError{retryAfter: parseRetryAfter(response.Header.Get("Retry-After"))}
+		_, _ = io.CopyN(io.Discard, response.Body, 4<<10) // a connection is kept only if its answer was read
 	case response.StatusCode >= 300 && response.StatusCode < 400:
 		refused = &RedirectError{Status: response.StatusCode, Location: response.Header.Get("Location")}
 	case response.ContentLength > t.maxAnswer:
 		refused = &TooLargeError{Limit: t.maxAnswer}
 	}
 	if refused != nil {
-		// Not drained: what follows is not wanted, and the connection is dropped with it.
+		// What is not read is not wanted, and the connection is dropped with it.
 		_ = response.Body.Close()
 		return nil, refused
 	}
@@ -78,6 +83,32 @@ func (e *brokenError) Error() string {
 	return "the connection ended within the answer: " + e.cause.Error()
 }
 func (e *brokenError) Unwrap() error { return e.cause }
+
+// throttledError is an answer 429.
+type throttledError struct{ retryAfter time.Duration }
+
+func (*throttledError) Error() string { return "429 a rate limit refuses the request" }
+
+// maxRetryAfter bounds what a server can make us wait.
+const maxRetryAfter = time.Minute
+
+// parseRetryAfter reads a number of seconds, as Vault writes it. Anything else is 0.
+func parseRetryAfter(header string) time.Duration {
+	seconds, err := strconv.ParseUint(header, 10, 32)
+	if err != nil {
+		return 0
+	}
+	return min(time.Duration(seconds)*time.Second, maxRetryAfter)
+}
+
+// RetryAfter returns how long the server has asked us to wait, at most a minute; 0 if err is no 429, or does not say.
+func RetryAfter(err error) time.Duration {
+	var throttled *throttledError
+	if errors.As(err, &throttled) {
+		return throttled.retryAfter
+	}
+	return 0
+}
 
 // RedirectError is an answer 3xx. It is never followed: the token would go to whatever host it names.
 type RedirectError struct {

@@ -1,6 +1,6 @@
 // Package vaultcluster asks the nodes of one Vault cluster: it chooses a node, goes to the next one where a node does
-// not answer, leaves a node alone for a while that failed several times in a row, and reads answers within bounds. It
-// must never keep an answer, get a token by itself, or say who acted.
+// not answer, leaves a node alone for a while that failed several times in a row, leaves a rate limit to the calls that matter
+// most, and reads answers within bounds. It must never keep an answer, get a token by itself, or say who acted.
 package vaultcluster
 
 import (
@@ -38,6 +38,7 @@ type Options struct {
 	Namespaces []string              // in which ReadIn and ListIn may ask, and in which accessors are sought
 	Pause      time.Duration         // how long a node is left alone that failed three times in a row
 	Trace      Trace
+	Backoff    *Backoff // shared with the cluster's other connections
 	Now        func() time.Time
 	Report     report.Func // told when a node gives no answers, and when it is over
 	OnRecovery func()      // called when a node answers again
@@ -49,6 +50,7 @@ type Cluster struct {
 	retry   failsafe.Executor[Answer] // one layer of retries over all nodes
 	first   atomic.Int64              // index of the node that answered last
 	trace   Trace
+	backoff *Backoff
 	now     func() time.Time
 	probing atomic.Bool
 	tokens  atomic.Int64 // rises with each new token
@@ -81,6 +83,9 @@ func New(opts Options) *Cluster {
 	if opts.Trace == nil {
 		opts.Trace = noTrace{}
 	}
+	if opts.Backoff == nil {
+		opts.Backoff = new(Backoff)
+	}
 	if opts.Now == nil {
 		opts.Now = time.Now
 	}
@@ -91,7 +96,7 @@ func New(opts Options) *Cluster {
 		opts.OnRecovery = func() {}
 	}
 	c := &Cluster{
-		trace: opts.Trace, now: opts.Now, onInvalidToken: func() {},
+		trace: opts.Trace, backoff: opts.Backoff, now: opts.Now, onInvalidToken: func() {},
 		calls: make(map[string]int64), failures: make(map[vaultclient.Failure]int64),
 	}
 	c.namespaces.all = append([]string{""}, opts.Namespaces...)
@@ -164,16 +169,17 @@ func (c *Cluster) ask(ctx context.Context, q question) (Fields, vaultclient.Fail
 
 // Call tries the nodes until one answers, whatever is known of our token: for who gets and keeps that token.
 func (c *Cluster) Call(ctx context.Context, operation Operation, path string, body map[string]any) (Answer, vaultclient.Failure) {
-	return c.call(ctx, question{operation: operation, path: path, body: body})
+	return c.call(Needed(ctx), question{operation: operation, path: path, body: body})
 }
 
-func (c *Cluster) call(ctx context.Context, q question) (Answer, vaultclient.Failure) {
+// callNodes tries the nodes until one answers.
+func (c *Cluster) callNodes(ctx context.Context, q *question) (Answer, vaultclient.Failure) {
 	answer, err := c.retry.WithContext(ctx).GetWithExecution(func(failsafe.Execution[Answer]) (Answer, error) {
 		at, others := c.pick()
 		if at < 0 {
 			return Answer{}, &failedCall{failure: c.heldBack()}
 		}
-		return c.try(ctx, at, others, &q)
+		return c.try(ctx, at, others, q)
 	})
 	var failed *failedCall
 	switch {
@@ -199,7 +205,7 @@ func (c *Cluster) try(ctx context.Context, at int, others bool, q *question) (An
 		defer cancel()
 	}
 	before := n.answers.Load()
-	answer, failure := c.send(ctx, n, *q)
+	answer, failure := c.send(ctx, n, q)
 	switch {
 	case failure.MayBeTheQuestion() && c.answersOthers(ctx, n, before, *q):
 		n.well()
@@ -211,6 +217,7 @@ func (c *Cluster) try(ctx context.Context, at int, others bool, q *question) (An
 		q.hangs = true
 		n.breaker.RecordFailure()
 		return Answer{}, &failedCall{failure: vaultclient.Unanswerable}
+	case failure == vaultclient.Throttled: // the node is well: an open breaker would keep acts from it, too
 	case failure.AnswersNothing(), failure == vaultclient.Canceled:
 		n.breaker.RecordFailure()
 		c.first.CompareAndSwap(int64(at), int64((at+1)%len(c.nodes)))
@@ -225,15 +232,19 @@ func (c *Cluster) try(ctx context.Context, at int, others bool, q *question) (An
 }
 
 // send asks a node once, and takes note of how that ended.
-func (c *Cluster) send(ctx context.Context, n *node, q question) (Answer, vaultclient.Failure) {
+func (c *Cluster) send(ctx context.Context, n *node, q *question) (Answer, vaultclient.Failure) {
 	token := c.tokens.Load()
 	answered := c.trace.Sending(string(q.operation), q.path, c.now())
-	answer, err := n.send(ctx, q)
+	answer, err := n.send(ctx, *q)
 	failure := vaultclient.Classify(err)
 	if !q.knocks { // its refusal is no failure, and a metric must not give a honey path away
 		c.count(q.path, failure)
 	}
 	n.remember(failure, err)
+	if failure == vaultclient.Throttled {
+		q.retryAfter = vaultclient.RetryAfter(err)
+		c.backoff.throttled(c.now(), q.retryAfter)
+	}
 	if failure.AnswersNothing() || failure == vaultclient.Canceled {
 		return Answer{}, failure
 	}
@@ -255,8 +266,8 @@ func (c *Cluster) send(ctx context.Context, n *node, q question) (Answer, vaultc
 // again says whether another try may succeed within the time of one alert.
 func again(failure vaultclient.Failure, others bool) bool {
 	switch failure {
-	case vaultclient.Throttled, vaultclient.Canceled:
-		return false // a quota is the cluster's, so the other nodes have it, too
+	case vaultclient.Canceled:
+		return false
 	case vaultclient.Standby, vaultclient.Lagging, vaultclient.Redirect, vaultclient.Unreachable, vaultclient.ServerError:
 		return true // a failover takes the same node 10–40 ms
 	default:

@@ -63,7 +63,7 @@ var account = regexp.MustCompile(`^auth/.+/(role|certs|users)/[^/]+$`)
 // Members gives the address that each unsealed node advertises, at most MaxList. It gives none if Vault does not
 // answer.
 func (c *Cluster) Members(ctx context.Context) (addresses []string) {
-	answer, _ := c.Read(ctx, HAStatus)
+	answer, _ := c.Read(Needed(ctx), HAStatus)
 	nodes, _ := answer["nodes"].([]any)
 	for _, node := range nodes[:min(len(nodes), MaxList)] {
 		fields, _ := node.(map[string]any)

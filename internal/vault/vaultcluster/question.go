@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"sync"
+	"time"
 )
 
 // question is what is asked of a cluster.
@@ -17,6 +18,8 @@ type question struct {
 	knocks    bool // it is a test, which Vault is expected to refuse
 	doubted   bool // it has failed at a node that answers others
 	hangs     bool // it always gets no answer in time from a node that answers others
+
+	retryAfter time.Duration // of its last 429
 }
 
 // answersOthers finds out whether a question has failed at a node that is well. Either the node has answered another
@@ -28,7 +31,7 @@ func (c *Cluster) answersOthers(ctx context.Context, n *node, before int64, q qu
 	if q.path == LookupSelf {
 		return false
 	}
-	_, failure := c.send(ctx, n, question{operation: Read, path: LookupSelf})
+	_, failure := c.send(ctx, n, &question{operation: Read, path: LookupSelf})
 	return !failure.AnswersNothing() && ctx.Err() == nil
 }
 
