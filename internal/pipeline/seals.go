@@ -51,8 +51,13 @@ func (p *Pipeline) closure(cluster string, planned time.Time) escalation.Closure
 	if p.deps.Seals != nil {
 		standing = p.deps.Seals.Status(cluster)
 	}
-	if planned.After(p.deps.Now().Add(observe.Ahead)) {
-		planned = time.Time{} // the clock was set back since; the nodes have told of the sealing, too
+	// A seal that is dated ahead was made before the clock was set back. It would cover all that happens until then.
+	latest := p.deps.Now().Add(observe.Ahead)
+	if planned.After(latest) {
+		planned = time.Time{}
+	}
+	if standing.Closed.After(latest) {
+		standing.Closed, standing.Why = time.Time{}, ""
 	}
 	closure := escalation.Closure{At: standing.Closed, Why: standing.Why, Open: standing.Open, Since: standing.Since}
 	if planned.After(closure.At) {

@@ -236,3 +236,12 @@ func TestAnEventPromisesASealOnlyIfAllOldAlertsAreRead(t *testing.T) {
 		}
 	})
 }
+
+func TestASealFromBeforeTheClockWasSetBackCoversNothingNew(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.deps.Seals = &told{seals: []sealwatch.Seal{{Cluster: "prod", Witness: sealwatch.Request, At: recordedAt.Add(time.Hour)}}}
+	if d := w.handle(t, readsAt("1", "bob", 39)).Decided[0].Decision; d.Action != escalation.Seal {
+		t.Errorf("%+v", d)
+	}
+}

@@ -114,14 +114,14 @@ func (l *review) acts(in Input) (acts []Act, held []Rung) {
 func (l *review) act(in Input, action Action) (act *Act, rung *Rung) {
 	for _, a := range l.by(action) {
 		in.Asking = l.asking(a, in)
-		guards := heldBy(in, action, deciding)
+		holds := heldBy(in, action, deciding)
 		if in.Again != nil {
-			guards = carryOverHolds(guards, in.Again.HeldOn(action))
+			holds = carryOverHolds(holds, in.Again.HeldOn(action))
 		}
-		asks := in.asksPeople(action, guards)
-		allowed := asks || len(guards) == 0
+		asks := in.asksPeople(action, holds)
+		allowed := asks || len(holds) == 0
 		if act == nil && (allowed || rung == nil) {
-			rung = &Rung{Action: action, Rule: a.Name, Held: guards}
+			rung = &Rung{Action: action, Rule: a.Name, Held: holds}
 		}
 		if !allowed {
 			continue

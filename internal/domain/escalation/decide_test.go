@@ -361,3 +361,30 @@ func BenchmarkDecide(b *testing.B) {
 		}
 	}
 }
+
+// What guards remember is then dated ahead. Whoever switched one off has no wait at all, and no wait grows by the step.
+func TestNoGuardHoldsBecauseTheClockWasSetBack(t *testing.T) {
+	ahead := now.Add(24 * time.Hour)
+	for name, change := range map[string]func(*State){
+		"no wait after a change": func(s *State) { s.Changed = now.Add(time.Second) },
+		"a wait that was over":   func(s *State) { s.Changed, s.ChangeWait = ahead, 5*time.Minute },
+		"a drill":                func(s *State) { s.Drilled, s.DrillWithin = ahead, time.Hour },
+		"a no": func(s *State) {
+			s.Approve, s.Questions = map[Action]struct{}{Seal: {}}, []Question{{Action: Seal, Denied: ahead}}
+		},
+	} {
+		in := armedInput()
+		change(&in.State)
+		if d := Decide(compiledRules(t, article...), in); max(d.Action, d.Asks) != Seal {
+			t.Errorf("%s: %+v", name, d)
+		}
+	}
+}
+
+func TestGuardsThatDoNotHoldAllocateNothing(t *testing.T) {
+	in := armedInput()
+	in.State.Began, in.State.Changed, in.State.Drilled, in.State.DrillWithin = now.Add(-time.Hour), now.Add(-time.Hour), now, time.Hour
+	if n := testing.AllocsPerRun(100, func() { StillHeld(in, Seal) }); n > 0 {
+		t.Errorf("%v allocations", n)
+	}
+}

@@ -6,7 +6,7 @@ import (
 )
 
 // Guard is one reason not to act. Holds must be pure, must hold when it cannot tell, and is asked only about actions
-// above Notify.
+// above Notify. It formats a reason only if it holds.
 type Guard struct {
 	Name  string
 	Holds func(in Input, action Action) (reason string, held bool)
@@ -29,36 +29,37 @@ const (
 	ordering
 )
 
-// Guards is the table of guards, in the order in which events list them. A guard is a file guard_NAME.go and a row
+// Guards returns a copy of the table of guards.
+func Guards() []Guard { return slices.Clone(guards) }
+
+// guards is the table of guards, in the order in which events list them. A guard is a file guard_NAME.go and a row
 // here: decisions, explanations, rule tests, the metric held_total, enrich texts and docs/guards.md follow from it.
-func Guards() []Guard {
-	return []Guard{
-		observeOnlyGuard(),
-		modeGuard(),
-		haltGuard(),
-		notArmedNodeGuard(),
-		foreignAgentGuard(),
-		foreignSourceGuard(),
-		noSourcesGuard(),
-		maintenanceGuard(),
-		newConfigurationGuard(),
-		staleGuard(),
-		clockSkewGuard(),
-		beforeStartGuard(),
-		movedOnGuard(),
-		drillGuard(),
-		refutedGuard(),
-		incompleteGuard(),
-		noActorGuard(),
-		unsureGuard(),
-		ourOwnGuard(),
-		protectedGuard(),
-		ownUnknownGuard(),
-		planRunningGuard(),
-		budgetGuard(),
-		corroborationGuard(),
-		cooldownGuard(),
-	}
+var guards = []Guard{
+	observeOnlyGuard(),
+	modeGuard(),
+	haltGuard(),
+	notArmedNodeGuard(),
+	foreignAgentGuard(),
+	foreignSourceGuard(),
+	noSourcesGuard(),
+	maintenanceGuard(),
+	newConfigurationGuard(),
+	staleGuard(),
+	clockSkewGuard(),
+	beforeStartGuard(),
+	movedOnGuard(),
+	drillGuard(),
+	refutedGuard(),
+	incompleteGuard(),
+	noActorGuard(),
+	unsureGuard(),
+	ourOwnGuard(),
+	protectedGuard(),
+	ownUnknownGuard(),
+	planRunningGuard(),
+	budgetGuard(),
+	corroborationGuard(),
+	cooldownGuard(),
 }
 
 // StillHeld asks the guards that can change their mind, right before an order leaves.
@@ -81,7 +82,7 @@ func HeldFromPeople(state State, action Action) []Held {
 // heldBy asks the guards from a time on.
 func heldBy(in Input, action Action, from When) []Held {
 	var held []Held
-	for _, guard := range Guards() {
+	for _, guard := range guards {
 		if guard.When < from {
 			continue
 		}
@@ -101,7 +102,7 @@ const atFirst = "when this was first decided: "
 // alert. What a response had taken of the budget was given back if it failed.
 func carryOverHolds(held, before []Held) []Held {
 	underWay := slices.ContainsFunc(before, func(h Held) bool { return h.Guard == planRunning })
-	for _, guard := range Guards() {
+	for _, guard := range guards {
 		if underWay && guard.Name == budget {
 			continue
 		}

@@ -20,7 +20,11 @@ func holdBeforeStart(in Input, _ Action) (string, bool) {
 		return "", false
 	}
 	before := func(what string, at time.Time) (string, bool) {
-		return fmt.Sprintf("the %s is from before %s, and custom-vault does not know what was done then", what, in.State.Began.UTC().Format(time.RFC3339)), !at.IsZero() && at.Before(in.State.Began)
+		if at.IsZero() || !at.Before(in.State.Began) {
+			return "", false
+		}
+		began := in.State.Began.UTC().Format(time.RFC3339)
+		return fmt.Sprintf("the %s is from before %s, and custom-vault does not know what was done then", what, began), true
 	}
 	if reason, held := before("alert", in.Alert.Timestamp); held || in.Alert.Record == nil {
 		return reason, held

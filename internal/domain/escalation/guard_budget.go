@@ -31,6 +31,8 @@ func holdBudget(in Input, action Action) (string, bool) {
 	}
 	at := EvidenceTime(in.Alert)
 	hour, day := in.Past.Acts(in.State.Cluster, action.String(), at, time.Hour), in.Past.Acts(in.State.Cluster, action.String(), at, 24*time.Hour)
-	return fmt.Sprintf("the cluster has had %d such responses within an hour and %d within a day, and the configuration allows no more (decide.%ss_per_hour, %[3]ss_per_day)", hour, day, action),
-		hour >= most.Hour || day >= most.Day
+	if hour < most.Hour && day < most.Day {
+		return "", false
+	}
+	return fmt.Sprintf("the cluster has had %d such responses within an hour and %d within a day, and the configuration allows no more (decide.%ss_per_hour, %[3]ss_per_day)", hour, day, action), true
 }

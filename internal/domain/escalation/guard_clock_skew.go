@@ -22,7 +22,10 @@ func holdClockSkew(in Input, _ Action) (string, bool) {
 		return fmt.Sprintf("the time of the alert is %s in the future, so a clock is wrong", by.Round(time.Second)), true
 	}
 	by := DatedAhead(in)
-	return fmt.Sprintf("the time of the audit record is %s in the future, so a clock is wrong", by.Round(time.Second)), by > 0
+	if by <= 0 {
+		return "", false
+	}
+	return fmt.Sprintf("the time of the audit record is %s in the future, so a clock is wrong", by.Round(time.Second)), true
 }
 
 // DatedAhead is by how much an alert's audit record is dated ahead of what is believed; 0: it is not.

@@ -24,7 +24,10 @@ func holdCooldown(in Input, _ Action) (string, bool) {
 	if in.Asking.Repeats {
 		return "custom-vault has done the same to the same token or entity a moment ago", true
 	}
-	return fmt.Sprintf("rule %s has already acted because of the same actor within its cooldown of %s", in.Asking.Rule, in.Asking.Cooldown), in.Asking.Acted
+	if !in.Asking.Acted {
+		return "", false
+	}
+	return fmt.Sprintf("rule %s has already acted because of the same actor within its cooldown of %s", in.Asking.Rule, in.Asking.Cooldown), true
 }
 
 // backoff is how much newer evidence has to be to try again what has not come about, so that not every alert about a

@@ -22,6 +22,8 @@ func holdDrill(in Input, action Action) (string, bool) {
 	if last.IsZero() {
 		return "no drill has succeeded at the cluster yet, and the configuration demands one (decide.drilled_within)", true
 	}
-	return fmt.Sprintf("the last drill that succeeded at the cluster was %s ago, and the configuration demands a younger one (decide.drilled_within)", in.Now.Sub(last).Round(time.Hour)),
-		in.Now.Sub(last) > within
+	if in.Now.Sub(last) <= within {
+		return "", false
+	}
+	return fmt.Sprintf("the last drill that succeeded at the cluster was %s ago, and the configuration demands a younger one (decide.drilled_within)", in.Now.Sub(last).Round(time.Hour)), true
 }

@@ -13,5 +13,8 @@ func foreignSourceGuard() Guard {
 // holdForeignSource: any local user of a Vault host can write lines that look like Vault's into syslog, and the agent
 // of the host sends them. Only lines of a cluster's sources may lead to an act.
 func holdForeignSource(in Input, _ Action) (string, bool) {
-	return fmt.Sprintf("custom-vault's configuration does not list %q on agent %s as a log of Vault cluster %s", in.Alert.Location, in.Alert.Agent.ID, in.State.Cluster), in.State.ForeignSource
+	if !in.State.ForeignSource {
+		return "", false
+	}
+	return fmt.Sprintf("custom-vault's configuration does not list %q on agent %s as a log of Vault cluster %s", in.Alert.Location, in.Alert.Agent.ID, in.State.Cluster), true
 }

@@ -11,9 +11,11 @@ func incompleteGuard() Guard {
 // holdIncomplete: whether a frequency rule's claim is true depends on records that are missing. An act cannot be taken
 // back, so it waits for them: the alert is decided again as soon as the daemon has counted enough.
 func holdIncomplete(in Input, _ Action) (string, bool) {
-	if in.Evidence != nil {
-		return in.Evidence.String(), in.Evidence.Verdict() == Incomplete
+	if in.Evidence != nil && in.Evidence.Verdict() == Incomplete {
+		return in.Evidence.String(), true
 	}
-	_, claims, _ := countedBy(in.Alert)
-	return "custom-vault has not checked the count of Wazuh rule " + in.Alert.Rule.Shown(), claims
+	if _, claims, _ := countedBy(in.Alert); !claims || in.Evidence != nil {
+		return "", false
+	}
+	return "custom-vault has not checked the count of Wazuh rule " + in.Alert.Rule.Shown(), true
 }

@@ -10,5 +10,8 @@ func maintenanceGuard() Guard {
 
 // holdMaintenance: in a declared time of maintenance much looks like an attack, and people are at work.
 func holdMaintenance(in Input, _ Action) (string, bool) {
-	return "this is a maintenance window: " + in.State.Maintenance + " (declared.windows)", in.State.Maintenance != ""
+	if in.State.Maintenance == "" {
+		return "", false
+	}
+	return "this is a maintenance window: " + in.State.Maintenance + " (declared.windows)", true
 }

@@ -18,13 +18,17 @@ func modeGuard() Guard {
 
 // holdMode: an action that is not armed is only told, or waits until people approve it.
 func holdMode(in Input, action Action) (string, bool) {
-	if _, asks := in.State.Approve[action]; asks {
-		reason := fmt.Sprintf("a person has to approve it (decide.%s is approve)", action)
-		if why := in.notAsked(action); why != "" {
-			reason += ", and " + why
-		}
-		return reason, !in.Approved
-	}
+	_, asks := in.State.Approve[action]
 	_, armed := in.State.Armed[action]
-	return fmt.Sprintf("%s is not armed (decide.%s is observe)", doing[action], action), !armed
+	switch {
+	case asks && in.Approved, !asks && armed:
+		return "", false
+	case !asks:
+		return fmt.Sprintf("%s is not armed (decide.%s is observe)", doing[action], action), true
+	}
+	reason := fmt.Sprintf("a person has to approve it (decide.%s is approve)", action)
+	if why := in.notAsked(action); why != "" {
+		reason += ", and " + why
+	}
+	return reason, true
 }

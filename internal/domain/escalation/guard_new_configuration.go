@@ -14,11 +14,12 @@ func newConfigurationGuard() Guard {
 }
 
 // holdNewConfiguration: whoever has just changed the configuration or the rules gets a moment to see what they would
-// do.
+// do. A change that is dated far ahead was made before the clock was set back.
 func holdNewConfiguration(in Input, _ Action) (string, bool) {
-	if in.State.Changed.IsZero() {
+	age := in.Now.Sub(in.State.Changed)
+	if in.State.Changed.IsZero() || age.Abs() >= in.State.ChangeWait {
 		return "", false
 	}
-	age := in.Now.Sub(in.State.Changed)
-	return fmt.Sprintf("the configuration was changed %s ago, and custom-vault does not respond for %s after a change (decide.wait_after_change)", age.Round(time.Second), in.State.ChangeWait), age < in.State.ChangeWait
+	return fmt.Sprintf("the configuration was changed %s ago, and custom-vault does not respond for %s after a change "+
+		"(decide.wait_after_change)", max(age, 0).Round(time.Second), in.State.ChangeWait), true
 }

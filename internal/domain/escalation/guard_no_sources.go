@@ -10,5 +10,8 @@ func noSourcesGuard() Guard {
 
 // holdNoSources: without sources nobody knows which lines are Vault's own.
 func holdNoSources(in Input, _ Action) (string, bool) {
-	return "cluster " + in.State.Cluster + " has no sources (clusters[].sources; enrich config check prints them)", in.State.NoSources
+	if !in.State.NoSources {
+		return "", false
+	}
+	return "cluster " + in.State.Cluster + " has no sources (clusters[].sources; enrich config check prints them)", true
 }

@@ -14,5 +14,8 @@ func notArmedNodeGuard() Guard {
 // into each alert; an alert without one is of nobody who may act.
 func holdNotArmedNode(in Input, _ Action) (string, bool) {
 	node := in.State.ArmedNode
-	return fmt.Sprintf("the alert comes from manager node %q, and only %q may respond (decide.armed_node)", in.Alert.Node, node), node != "" && in.Alert.Node != node
+	if node == "" || in.Alert.Node == node {
+		return "", false
+	}
+	return fmt.Sprintf("the alert comes from manager node %q, and only %q may respond (decide.armed_node)", in.Alert.Node, node), true
 }

@@ -17,5 +17,8 @@ func planRunningGuard() Guard {
 // holdPlanRunning: one seal at a time for a cluster. Mostly the running one covers this alert, too. It ends no token, so
 // it holds no other act.
 func holdPlanRunning(in Input, action Action) (string, bool) {
-	return "custom-vault is sealing cluster " + in.State.Cluster + " already", action == Seal && in.State.PlanRunning
+	if action != Seal || !in.State.PlanRunning {
+		return "", false
+	}
+	return "custom-vault is sealing cluster " + in.State.Cluster + " already", true
 }

@@ -50,7 +50,7 @@ func (in Input) notAsked(action Action) string {
 		case q.Action != action:
 		case !q.Seen.IsZero() && in.State.Closed.After(q.Seen): // what happens after a seal is a new attack
 		case !q.Denied.IsZero():
-			if q.Subject == in.Seen.Subject && in.Now.Sub(q.Denied) < DenialHolds {
+			if q.Subject == in.Seen.Subject && in.Now.Sub(q.Denied).Abs() < DenialHolds {
 				return fmt.Sprintf("somebody said no at %s (approval %s)", stamp(q.Denied), q.ID)
 			}
 		case !in.Now.Before(q.Until):

@@ -149,7 +149,8 @@ var (
 	ErrReplaced = errors.New("the configuration of the cluster has changed, so other nodes or agents would be told than you were shown")
 )
 
-// answer is the approval with one more answer. Any no ends it; a yes does when enough people have said it.
+// answer is the approval with one more answer. Any no ends it, also from somebody who has said yes before. A yes
+// does when enough people have said it.
 func (a Approval) answer(said Answer) (Approval, error) {
 	if a.State != Waiting {
 		return a, fmt.Errorf("%w: %s", ErrOver, a.outcome())
@@ -157,7 +158,7 @@ func (a Approval) answer(said Answer) (Approval, error) {
 	if said.Yes && !said.By.Known && (a.Needed > 1 || a.AskedBy != nil) {
 		return a, ErrNameless
 	}
-	if slices.ContainsFunc(a.Answers, func(before Answer) bool { return before.By.Is(said.By.Person) }) {
+	if said.Yes && slices.ContainsFunc(a.Answers, func(before Answer) bool { return before.By.Is(said.By.Person) }) {
 		return a, ErrAnswered
 	}
 	if said.Yes && slices.ContainsFunc(a.Answers, func(before Answer) bool { return !before.By.Differs(said.By.Person) }) {

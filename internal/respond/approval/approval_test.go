@@ -544,3 +544,19 @@ func TestAStoredAnswerStillNamesItsPerson(t *testing.T) {
 		t.Errorf("bob: %s, %v", a.State, err)
 	}
 }
+
+func TestAYesCanBeTakenBackUntilTheLastOne(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.terms.Needed = 2
+	id := w.asks(t, "mallory", nil)
+	if _, err := w.Answer(t.Context(), alice, id, true, ""); err != nil {
+		t.Fatal(err)
+	}
+	if a, err := w.Answer(t.Context(), alice, id, false, "it was a test"); err != nil || a.State != Denied {
+		t.Errorf("alice: %s, %v", a.State, err)
+	}
+	if _, err := w.Answer(t.Context(), bob, id, true, ""); !errors.Is(err, ErrOver) {
+		t.Errorf("bob: %v", err)
+	}
+}
