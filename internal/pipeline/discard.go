@@ -60,6 +60,9 @@ func (Discard) Questions(context.Context, string, time.Time) ([]escalation.Quest
 	return nil, nil
 }
 
+// TokensMade knows none.
+func (Discard) TokensMade(context.Context, string, string, string) ([]string, error) { return nil, nil }
+
 // Silences knows none.
 func (Discard) Silences(context.Context, time.Time) ([]escalation.Silence, error) { return nil, nil }
 

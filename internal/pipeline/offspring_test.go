@@ -7,6 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tidwall/gjson"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/response"
 )
 
@@ -62,5 +66,38 @@ func TestWhatABatchTokenGetsIsNotedUnderItsEntity(t *testing.T) {
 		`"request":{"id":"r","operation":"read","path":"db/creds/x"},"response":{"secret":{"lease_id":"db/creds/x/1"}},"time":"2026-11-24T14:39:39Z"}`)
 	if len(made) != 1 || made[0].Entity != "bob" || made[0].Parent != "" || !made[0].Lease {
 		t.Errorf("%+v", made)
+	}
+}
+
+// A broker has made tokens for others, some of them in the batch of the alert.
+func TestAnApprovalShowsHowManyTokensWouldGo(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, allActs(t, config.ModeApprove, config.ModeApprove, config.ModeApprove))
+	w.deps.Resolver = entities{w.vault}
+	makes := func(parent, entity, child string) string {
+		return strings.Replace(alertAbout(child, fmt.Sprintf(`{"auth":{"accessor":%q,"entity_id":%q},"type":"response","time":"2026-11-24T14:39:30Z",`+
+			`"request":{"id":%q,"operation":"update","path":"auth/token/create-orphan"},"response":{"auth":{"accessor":%[3]q}}}`,
+			parent, entity, child)), "100611", "100601", 1)
+	}
+	w.handle(t, makes("eve.1", "eve", "a"), makes("eve.2", "eve", "b"), makes("bob.1", "bob", "c"))
+	w.handle(t, makes("a", "", "d"), readAt("1", "eve.1", 40))
+	waiting, err := w.store.WaitingApprovals(t.Context())
+	if err != nil || len(waiting) != 3 {
+		t.Fatal(waiting, err)
+	}
+	for _, a := range waiting {
+		want := map[escalation.Action]int{escalation.Revoke: 2, escalation.Disable: 3}[a.Proposal.Action]
+		message, err := a.Event("")
+		told := gjson.GetBytes(message.Body, "custom_vault.approval.made").Int()
+		if err != nil || a.Proposal.Made != want || a.Trigger.Made != want || told != int64(want) {
+			t.Errorf("%s: %d tokens, the event tells %d, want %d: %v", a.Proposal.Action, a.Proposal.Made, told, want, err)
+		}
+		fewer := a.Proposal
+		if fewer.Made = 0; (fewer.Hash() == a.Proposal.Hash()) != (want == 0) {
+			t.Errorf("%s: the hash does not go by the count", a.Proposal.Action)
+		}
+		if text := a.Entry(a.Asked).Text; !strings.Contains(text, "whether to "+a.Proposal.Act()+":") {
+			t.Errorf("the ledger says: %s", text)
+		}
 	}
 }

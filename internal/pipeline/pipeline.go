@@ -38,6 +38,7 @@ type Store interface {
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
 	Fates(ctx context.Context, intents []string) (map[string]observe.Fate, error)
 	Issued(ctx context.Context, plan string) (bool, error)
+	TokensMade(ctx context.Context, cluster, accessor, entity string) ([]string, error)
 	Questions(ctx context.Context, cluster string, since time.Time) ([]escalation.Question, error)
 	Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error)
 	Commit(ctx context.Context, c store.Commit) error

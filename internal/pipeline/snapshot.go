@@ -23,8 +23,9 @@ type snapshot struct {
 	changed     map[string]*incident.Incident  // by id
 	triggers    map[alert.Key]response.Trigger // why we sealed, for alerts that are a consequence of it
 	silences    []escalation.Silence
-	unordered   map[alert.Key]subjectKey // alerts that report a seal which custom-vault has not ordered
-	foreignPlan *screen.ForeignPlan      // of another manager; nil: none was met
+	unordered   map[alert.Key]subjectKey                                 // alerts that report a seal which custom-vault has not ordered
+	foreignPlan *screen.ForeignPlan                                      // of another manager; nil: none was met
+	tokensMade  func(cluster, accessor, entity string) ([]string, error) // asks the store
 
 	maintenance struct { // the last answer of maintenanceAt
 		at     time.Time
@@ -48,6 +49,9 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 		now: p.deps.Now(), guards: make(map[string]escalation.State),
 		incidents: make(map[subjectKey]*incident.Incident), changed: make(map[string]*incident.Incident),
 		triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]subjectKey),
+	}
+	snap.tokensMade = func(cluster, accessor, entity string) ([]string, error) {
+		return p.deps.Store.TokensMade(context.WithoutCancel(ctx), cluster, accessor, entity) // a decided batch is stored whole
 	}
 	p.windows.SetRevocations(p.deps.Revocations())
 	var err error

@@ -47,6 +47,9 @@ func approvalSheet(a approval.Approval, now time.Time) display.Sheet {
 	s.Say("approval", fmt.Sprintf("%s, until %s (%s left)", a.ID, a.Deadline.UTC().Format("15:04:05 UTC"), max(a.Deadline.Sub(now),
 		0).Round(time.Second)))
 	s.Say("would", fmt.Sprintf("%s: %s", p.Act(), effects[p.Action]))
+	if p.Made > 0 {
+		s.Say("", event.MadeText(p.Made))
+	}
 	for _, node := range p.Nodes {
 		s.Say("", approval.NodeText(node))
 	}

@@ -18,6 +18,7 @@ type Approval struct {
 	Needed  int      `json:"needed" doc:"people who have to say yes"`
 	Answers []string `json:"answers,omitempty" doc:"\"alice: yes\""`
 	Nodes   []string `json:"nodes,omitempty" doc:"that would be sealed, each with its agent"`
+	Made    int      `json:"made,omitempty" doc:"tokens that were made with the token, or by the entity, and would go with it"`
 	Plan    string   `json:"plan" doc:"hash of all that was shown"`
 }
 
@@ -47,6 +48,11 @@ type Question struct {
 
 // UnreadAlerts warns whoever is asked while the daemon reads a backlog.
 const UnreadAlerts = "custom-vault has not read all newer alerts yet: somebody may have sealed and unsealed Vault since"
+
+// MadeText tells whoever is asked how many other tokens an act would end. They may be a broker's, made for others.
+func MadeText(made int) string {
+	return "That also ends what the audit log shows as made with it: " + display.Count(made, "token")
+}
 
 // Asked makes the event about how an approval stands: at first, and after each answer.
 func Asked(q Question) Event {
@@ -87,6 +93,9 @@ func (q Question) account() account {
 	a := account{
 		lead: fmt.Sprintf("custom-vault asks a person whether to %s. Until somebody approves it, the attacker may still have access", act),
 		why:  why, next: answer,
+	}
+	if q.Made > 0 {
+		a.lead += ". " + MadeText(q.Made)
 	}
 	if q.Unread {
 		a.lead += ". " + UnreadAlerts

@@ -15,6 +15,7 @@ type Proposal struct {
 	Action   escalation.Action `json:"action"`
 	Nodes    []ProposedNode    `json:"nodes"`
 	ForS     int64             `json:"for_s,omitempty"` // how long an entity would be disabled; 0: until a person enables it
+	Made     int               `json:"made,omitempty"`  // tokens that the audit log shows as made with the token, or by the entity
 	Subject  string            `json:"subject"`
 	Name     string            `json:"name"`           // of the subject
 	Deed     string            `json:"deed,omitempty"` // who did what, in words
@@ -36,7 +37,7 @@ type ProposedNode struct {
 func Propose(target Target, action escalation.Action, t Trigger) Proposal {
 	p := Proposal{
 		Cluster: target.Name, Action: action, Nodes: []ProposedNode{}, Subject: t.Subject, Name: t.Name, Deed: t.Deed, Rule: t.Decision.Rule,
-		ForS:    t.Decision.For,
+		ForS: t.Decision.For, Made: t.Made,
 		Reasons: t.Decision.Reasons, Evidence: t.Decision.Evidence, AlertID: t.AlertID, AlertKey: t.AlertKey, Incident: t.Incident,
 	}
 	if !takesAccess(action) {
@@ -57,6 +58,9 @@ func (p Proposal) Hash() string {
 	parts := []string{"proposal", p.Cluster, p.Action.String(), p.Subject, p.Name, p.Deed, p.Rule, p.AlertID, p.AlertKey, p.Incident}
 	if p.ForS > 0 {
 		parts = append(parts, fmt.Sprint(p.ForS, "s"))
+	}
+	if p.Made > 0 {
+		parts = append(parts, fmt.Sprint(p.Made, " made"))
 	}
 	for _, list := range [][]string{p.nodes(), p.Reasons, p.Evidence} {
 		parts = append(append(parts, fmt.Sprint(len(list))), list...)

@@ -25,6 +25,7 @@ type Memory struct {
 	incidents map[string]incident.Incident
 	intents   []response.Intent
 	approvals []approval.Approval
+	offspring []response.Offspring
 }
 
 // Commit keeps what the other methods return.
@@ -38,6 +39,7 @@ func (m *Memory) Commit(ctx context.Context, c store.Commit) error {
 		m.cursors, m.alerts, m.incidents = make(map[string]string), make(map[alert.Key]bool), make(map[string]incident.Incident)
 	}
 	maps.Copy(m.cursors, c.Bookmarks)
+	m.offspring = append(m.offspring, c.Offspring...)
 	before := make(map[alert.Key]bool)
 	for i := range c.Alerts {
 		key := c.Alerts[i].Key
@@ -154,6 +156,22 @@ func (m *Memory) Fates(_ context.Context, intents []string) (map[string]observe.
 // SealingPlan finds none.
 func (*Memory) SealingPlan(context.Context, string, time.Time, time.Time) (response.Plan, bool, error) {
 	return response.Plan{}, false, nil
+}
+
+// TokensMade lists the descendants of a token or an entity.
+func (m *Memory) TokensMade(_ context.Context, cluster, accessor, entity string) (made []string, _ error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for range m.offspring { // no line of descent is longer
+		for _, o := range m.offspring {
+			descends := o.Parent != "" && o.Parent == accessor || o.Entity != "" && o.Entity == entity || slices.Contains(made, o.Parent)
+			if descends && o.Cluster == cluster && !o.Lease && o.Expires.IsZero() && !slices.Contains(made, o.Child) {
+				made = append(made, o.Child)
+			}
+		}
+	}
+	slices.Sort(made)
+	return made, nil
 }
 
 // Silences finds none.

@@ -26,6 +26,7 @@ type PipelineStore interface {
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
 	Fates(ctx context.Context, intents []string) (map[string]observe.Fate, error)
 	Issued(ctx context.Context, plan string) (bool, error)
+	TokensMade(ctx context.Context, cluster, accessor, entity string) ([]string, error)
 	Questions(ctx context.Context, cluster string, since time.Time) ([]escalation.Question, error)
 	Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error)
 	Commit(ctx context.Context, c store.Commit) error
@@ -41,6 +42,7 @@ func RunPipeline(t *testing.T, open func(*testing.T) PipelineStore) {
 		testTheNextBatchSeesWhatACommitLedTo,
 		testTheFirstCommitOfAnAlertWins,
 		testEachSubjectHasItsLatestIncident,
+		testTokensAreListedWithTheirDescendants,
 		testTheGraveIncidentIsTheLatestThatPeopleWereToldOf,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {
@@ -202,6 +204,20 @@ func testBookmarksAreOnePerSource(t *testing.T, s PipelineStore) {
 	for source, want := range map[string]string{"alerts": "2", "journal": "j"} {
 		if mark, ok, err := s.Bookmark(ctx, source); mark != want || !ok || err != nil {
 			t.Errorf("%s: %q, %t, %v", source, mark, ok, err)
+		}
+	}
+}
+
+func testTokensAreListedWithTheirDescendants(t *testing.T, s PipelineStore) {
+	commit(t, s, store.Commit{At: now, Offspring: []response.Offspring{
+		{Cluster: "prod", Parent: "b", Child: "c", At: now}, {Cluster: "prod", Parent: "a", Entity: "bob", Child: "b", At: now},
+		{Cluster: "prod", Parent: "c", Child: "b", At: now}, // forged
+		{Cluster: "prod", Entity: "bob", Child: "d", At: now}, {Cluster: "staging", Parent: "a", Entity: "bob", Child: "e", At: now},
+		{Cluster: "prod", Parent: "b", Child: "lease", Lease: true, At: now}, {Cluster: "prod", Parent: "a", Child: "batch", At: now, Expires: now},
+	}})
+	for _, c := range []struct{ accessor, entity, want string }{{"a", "", "[b c]"}, {"", "bob", "[b c d]"}, {"", "", "[]"}} {
+		if got, err := s.TokensMade(t.Context(), "prod", c.accessor, c.entity); fmt.Sprint(got) != c.want || err != nil {
+			t.Errorf("%+v: %v, %v", c, got, err)
 		}
 	}
 }
