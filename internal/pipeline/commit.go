@@ -69,9 +69,6 @@ func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 	j.commit.Memories = append(j.commit.Memories, d.replacement()...)
 	p.addResponses(j, d, snap)
 	p.addSuspect(j, d, snap)
-	if p.mayImprove(d) {
-		p.late.add(*d, snap.now)
-	}
 }
 
 // decided gathers the row of a decided alert, and reports it.

@@ -7,6 +7,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/respond/response"
@@ -28,7 +29,7 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 		Evidence: escalation.Weigh(p.windows, in.Cluster, in.Alert), Past: grounds.Note(p.findings, in.Cluster, escalation.EvidenceTime(in.Alert)),
 		Place: p.cfg.Declared.PlaceOf(in.Alert.Record), Declared: p.declared(in.Cluster).OfAlert(in.Alert, in.Identity, in.Seen.Maker),
 	}
-	if in.before != nil && in.awaited != awaitsProof { // a proof is of something new
+	if in.before != nil && in.awaited != pending.Proof { // a proof is of something new
 		out.Input.Again = &in.before.Decision
 	}
 	out.Input.State.Silences = escalation.Silencing(snap.silences, out.Input)
@@ -93,8 +94,8 @@ func (d *Decided) addGoals() {
 }
 
 // eventAgain makes the event about an alert that is decided again, by what it has waited for.
-var eventAgain = map[string]func(escalation.Input, escalation.Decision, string) event.Event{
-	awaitsIdentity: event.Late, awaitsProof: event.Proved, awaitsResponse: event.Uncovered,
+var eventAgain = map[pending.Reason]func(escalation.Input, escalation.Decision, string) event.Event{
+	pending.Identity: event.Late, pending.Proof: event.Proved, pending.Response: event.Uncovered,
 }
 
 // publishLevel is the level from which every alert is published.

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/pipeline/pending"
 )
 
 // reads are audit records of one token's reads, by the time that Vault gives them.
@@ -173,7 +174,7 @@ func TestAnAlertIsDecidedAgainWhenItsClaimIsProved(t *testing.T) {
 	if err != nil || kept.ID != first.incidentID() || kept.Alerts != len(lines[:12])+1 {
 		t.Errorf("%+v, %v", kept, err)
 	}
-	if len(w.unproved) != 0 {
-		t.Errorf("%d alerts still wait", len(w.unproved))
+	if len(w.pending.List(pending.Proof)) != 0 {
+		t.Errorf("%d alerts still wait", len(w.pending.List(pending.Proof)))
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 )
 
@@ -27,8 +28,8 @@ func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) er
 			snap.needIncident(in.incidentKey())
 		}
 	}
-	for i := range p.unproved { // the batch may prove it
-		snap.needIncident(p.unproved[i].incidentKey())
+	for _, e := range p.pending.List(pending.Proof) { // the batch may prove it
+		snap.needIncident(e.Value.incidentKey())
 	}
 	subjects := make(map[string][]string)
 	for key := range snap.incidents {

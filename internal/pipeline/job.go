@@ -7,6 +7,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/source"
 )
@@ -27,8 +28,7 @@ type job struct {
 	identified []Identified
 	commit     store.Commit
 	result     Result
-	rows       []rowKind   // of result.Decided
-	settled    []alert.Key // alerts that were left to a response, and are not any more once this is kept
+	rows       []rowKind // of result.Decided
 
 	lines, bytes int  // that were read
 	primary      bool // it comes from the first source of Run
@@ -101,7 +101,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		switch {
 		case in.own():
 			j.commit.Alerts = append(j.commit.Alerts, in.row("own"))
-		case in.awaited == awaitsResponse:
+		case in.awaited == pending.Response:
 			p.decideAfterResponse(j, in, snap)
 		case in.before != nil:
 			p.addLate(j, in, snap)
@@ -111,8 +111,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 			p.addNewcomer(d, snap)
 			p.screenSeal(d, snap)
 			p.prove(j, d, snap)
-			p.awaitProof(d)
-			p.leaveToResponse(*d)
+			p.await(d)
 		}
 	}
 	p.addForeignLines(j, snap.now)
@@ -124,7 +123,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	for _, n := range snap.changed {
 		j.commit.Incidents = append(j.commit.Incidents, *n)
 	}
-	p.reportDropped(j, snap.now)
+	p.reportEvicted(j, snap.now)
 	p.addWaits(j)
 	p.addFindings(j)
 	j.result.Foreign, j.result.Events, j.result.Intents = len(j.foreign), len(j.commit.Events), len(j.commit.Intents)

@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -81,8 +82,8 @@ func TestAnAlertIsIdentifiedLaterOnce(t *testing.T) {
 	if known, err := w.store.Known(t.Context(), []*alert.Alert{first.Alert}); err != nil || !known[first.Alert.Key] {
 		t.Errorf("%v, %v", known, err)
 	}
-	if len(w.late.all()) != 0 {
-		t.Errorf("%d alerts still wait", len(w.late.all()))
+	if len(w.pending.List(pending.Identity)) != 0 {
+		t.Errorf("%d alerts still wait", len(w.pending.List(pending.Identity)))
 	}
 }
 
@@ -142,8 +143,8 @@ func TestWaitingForABetterAnswerIsBounded(t *testing.T) {
 		lines = append(lines, lineOf(fmt.Sprint(i), "100601", 3, "bob"))
 	}
 	w.handle(t, lines...)
-	if all := w.late.all(); len(all) != maxLate || all[0].decided.Alert.ID != "1.10" {
-		t.Errorf("%d wait, the oldest is %s", len(all), all[0].decided.Alert.ID)
+	if all := w.pending.List(pending.Identity); len(all) != maxLate || all[0].Value.Alert.ID != "1.10" {
+		t.Errorf("%d wait, the oldest is %s", len(all), all[0].Value.Alert.ID)
 	}
 	// What the bound drops is counted, and becomes an event.
 	id := event.IDOf(event.KindFault, "late", alert.KeyOf([]byte(lines[0])).String())
@@ -154,12 +155,12 @@ func TestWaitingForABetterAnswerIsBounded(t *testing.T) {
 	}
 	w.clock.pass(lateTime - time.Second)
 	w.again(t, true)
-	if n := len(w.late.all()); n != maxLate {
+	if n := len(w.pending.List(pending.Identity)); n != maxLate {
 		t.Errorf("%d wait before their time is over", n)
 	}
 	w.clock.pass(time.Second)
 	w.again(t, true)
-	if n := len(w.late.all()); n != 0 {
+	if n := len(w.pending.List(pending.Identity)); n != 0 {
 		t.Errorf("%d still wait after %v", n, lateTime)
 	}
 }
@@ -180,15 +181,15 @@ func TestAFloodDrivesOutNothingButItself(t *testing.T) {
 	}
 	w.handle(t, lines...)
 	waits := make(map[string]int)
-	for _, waiting := range w.late.all() {
-		waits[waiting.decided.Alert.Rule.ID]++
+	for _, waiting := range w.pending.List(pending.Identity) {
+		waits[waiting.Value.Alert.Rule.ID]++
 	}
 	if waits["100618"] != 10 || waits["100611"] != 1 || waits["100617"] != maxLate-11 {
 		t.Errorf("wait by rule: %v", waits)
 	}
 	r.away.Store(false)
 	w.again(t, true)
-	if n := len(w.late.all()); n != 0 {
+	if n := len(w.pending.List(pending.Identity)); n != 0 {
 		t.Errorf("%d still wait", n)
 	}
 }
@@ -210,7 +211,7 @@ func TestWhatWasKnownWellDoesNotWait(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.handle(t, lineOf("1", "100617", 14, "bob"), echoOf("e"))
-	if n := len(w.late.all()); n != 0 {
+	if n := len(w.pending.List(pending.Identity)); n != 0 {
 		t.Errorf("%d alerts wait", n)
 	}
 }
@@ -228,7 +229,7 @@ func TestAHashedAccessorIsAskedAboutOnlyOnASignal(t *testing.T) {
 	if n := asked.times.Load(); n != first {
 		t.Errorf("asked %d times more at a tick", n-first)
 	}
-	if n := len(w.late.all()); n != 1 {
+	if n := len(w.pending.List(pending.Identity)); n != 1 {
 		t.Errorf("%d alerts wait", n)
 	}
 	w.again(t, true)
@@ -242,7 +243,7 @@ func TestAHashedAccessorWaitsForNothingWhereThereIsNoIndex(t *testing.T) {
 	w := newWorld(t)
 	w.deps.Resolver = &hashedOnly{}
 	w.handle(t, lineOf("1", "100611", 3, "bob"))
-	if n := len(w.late.all()); n != 0 {
+	if n := len(w.pending.List(pending.Identity)); n != 0 {
 		t.Errorf("%d alerts wait", n)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/respond/response"
 )
 
@@ -93,7 +94,7 @@ func TestAnAlertThatWasLeftToAResponseIsNotLost(t *testing.T) {
 				events := len(w.outbox(t))
 				w.decideLeft(t.Context())
 				w.decideLeft(t.Context())
-				if n := len(w.intents(t)); n != c.seals || w.waits(t) != 0 || len(w.left) != 0 {
+				if n := len(w.intents(t)); n != c.seals || w.waits(t) != 0 || len(w.pending.List(pending.Response)) != 0 {
 					t.Errorf("%d more seals, want %d; %d wait", n, c.seals, w.waits(t))
 				}
 				if n := len(w.outbox(t)) - events; n != c.seals {
@@ -119,16 +120,16 @@ func TestOneSealFollowsForAllThatWereLeft(t *testing.T) {
 		lines = append(lines, readsAt(fmt.Sprint("a", i), fmt.Sprint("thief-", i), 43), readsAt(fmt.Sprint("b", i), fmt.Sprint("thief-", i), 42))
 	}
 	w.handle(t, lines...)
-	if n := w.waits(t); n != maxLeft || len(w.left) != maxLeft {
-		t.Errorf("%d and %d wait, at most %d may", n, len(w.left), maxLeft)
+	if n := w.waits(t); n != maxLeft || len(w.pending.List(pending.Response)) != maxLeft {
+		t.Errorf("%d and %d wait, at most %d may", n, len(w.pending.List(pending.Response)), maxLeft)
 	}
 	w.endPlan(t, plan, response.PlanFailed, w.clock.now())
 	w.store.mu.Lock()
 	w.store.commits = 1
 	w.store.mu.Unlock()
 	w.decideLeft(t.Context())
-	if n := len(w.intents(t)); n != 1 || len(w.left) != maxLeft-1 {
-		t.Errorf("%d seals at once, %d wait on", n, len(w.left))
+	if n := len(w.intents(t)); n != 1 || len(w.pending.List(pending.Response)) != maxLeft-1 {
+		t.Errorf("%d seals at once, %d wait on", n, len(w.pending.List(pending.Response)))
 	}
 }
 
@@ -189,7 +190,7 @@ func TestAnAlertIsNotLeftToItsOwnResponse(t *testing.T) {
 	w.beginPlan(t)
 	r.away.Store(false)
 	w.again(t, true)
-	if len(w.left) != 0 || w.waits(t) != 0 {
-		t.Errorf("%d wait for the response, %d in all", len(w.left), w.waits(t))
+	if len(w.pending.List(pending.Response)) != 0 || w.waits(t) != 0 {
+		t.Errorf("%d wait for the response, %d in all", len(w.pending.List(pending.Response)), w.waits(t))
 	}
 }

@@ -5,8 +5,10 @@ import (
 	"io"
 	"time"
 
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
 )
@@ -20,11 +22,8 @@ type Memory struct {
 	windows  *observe.Windows
 	fired    map[string]time.Time // by what records have in common: when a frequency rule last fired for them
 	findings *observe.Findings
-	late     late
-	unproved []Decided // alerts that wait for records that prove their claim, the latest last
-	proving  waits     // those of them that the store does not know as they are
-	left     []Decided // alerts that were left to a response under way, the latest evidence last
-	leaving  waits     // those of them that the store does not know as they are
+	pending  *pending.Queue[*Decided]
+	evicted  evictions // of alerts that waited for a better identity
 
 	intruders *screen.Intruders
 	foreign   *screen.ForeignLines
@@ -33,6 +32,13 @@ type Memory struct {
 
 	unstored []store.Commit // what the pipeline before could not store, in its order; see TakeOver
 	restored []store.Wait   // alerts that waited when the process before ended; taken by the first pipeline
+}
+
+// evictions are those since they were last reported.
+type evictions struct {
+	count    int
+	first    alert.Key
+	reported time.Time
 }
 
 // Restore remembers alerts that waited when the process before ended, before the first pipeline is made.
@@ -55,6 +61,7 @@ func NewMemory() *Memory {
 	return &Memory{
 		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
 		intruders: screen.NewIntruders(), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
+		pending: pending.New[*Decided](),
 	}
 }
 

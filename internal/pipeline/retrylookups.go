@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -16,9 +17,8 @@ const lateAtOnce = 64
 
 // answer is what was found out later about an alert that waits for it.
 type answer struct {
-	alert *alert.Alert
-	rule  string
-	who   identity.Identity
+	key alert.Key
+	who identity.Identity
 }
 
 // retryLookups asks once more about the alerts that wait, at each tick, and at each signal that answers may be better.
@@ -47,17 +47,17 @@ func (p *Pipeline) retryLookups(ctx context.Context, better chan<- []answer) err
 // retryOnce goes once through the list, some alerts at a time. Without a signal that answers may be better, alerts with
 // a hashed accessor are not asked about: nothing but the index, which signals, can make theirs better.
 func (p *Pipeline) retryOnce(ctx context.Context, signalled bool, hand func([]answer)) {
-	list := slices.DeleteFunc(p.late.all(), func(w waiting) bool {
-		return !signalled && w.decided.Identity.Why == identity.ReasonHashed
+	list := slices.DeleteFunc(p.pending.List(pending.Identity), func(w waiting) bool {
+		return !signalled && w.Value.Identity.Why == identity.ReasonHashed
 	})
 	for some := range slices.Chunk(list, lateAtOnce) {
 		var asking sync.WaitGroup
 		found := make([]answer, len(some))
 		for i, w := range some {
 			asking.Go(func() {
-				d := &w.decided
+				d := w.Value
 				who := p.deps.Resolver.Ask(ctx, d.Cluster, d.Alert, vaultlookup.Purpose{Rule: d.Rule, Patient: true})
-				found[i] = answer{alert: d.Alert, rule: d.Rule, who: who}
+				found[i] = answer{w.Key, who}
 			})
 		}
 		asking.Wait()
@@ -78,32 +78,26 @@ func (p *Pipeline) selectBetter(asked []waiting, answers []answer) []answer {
 	for i, w := range asked {
 		found := answers[i]
 		switch {
-		case found.who.Better(w.decided.Identity):
+		case found.who.Better(w.Value.Identity):
 			better = append(better, found)
-		case !found.who.MayImprove() || now.Sub(w.since) >= lateTime:
-			p.late.done(found.alert, found.rule)
+		case !found.who.MayImprove() || now.Sub(w.Since) >= lateTime:
+			p.pending.Remove(pending.Identity, w.Key)
 		}
 	}
 	return better
 }
 
-// decideAgain decides anew about alerts with a better answer. Each is decided again but once, and upwards only; until
-// that is kept, it stays on the list.
+// decideAgain decides anew about alerts with a better answer.
 func (p *Pipeline) decideAgain(ctx context.Context, found []answer) {
 	j := &job{step: stepIdentified}
 	for _, f := range found {
-		before, ok := p.late.find(f.alert, f.rule)
-		if !ok || !f.who.Better(before.Identity) {
-			continue
+		if before := p.pending.Get(pending.Identity, f.key); before != nil && f.who.Better(before.Identity) {
+			in := before.again(pending.Identity)
+			in.Identity = f.who
+			j.identified = append(j.identified, in)
 		}
-		in := before.Identified
-		in.Identity, in.before, in.awaited = f.who, &before, awaitsIdentity
-		j.identified = append(j.identified, in)
 	}
-	if len(j.identified) == 0 || !p.processWithRetry(ctx, j) {
-		return
-	}
-	for _, f := range found {
-		p.late.done(f.alert, f.rule)
+	if len(j.identified) > 0 {
+		p.processWithRetry(ctx, j)
 	}
 }

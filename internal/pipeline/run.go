@@ -83,12 +83,11 @@ func (p *Pipeline) Run(ctx context.Context, sources ...source.Source) error {
 
 // processWithRetry goes on with a batch until it is stored or ctx ends. If it is decided by then, the next pipeline
 // stores it. After a restart it is read again.
-func (p *Pipeline) processWithRetry(ctx context.Context, j *job) (decided bool) {
+func (p *Pipeline) processWithRetry(ctx context.Context, j *job) {
 	err := p.retry(ctx, func() error { return p.process(ctx, j) })
 	if err != nil && j.step == stepDecided {
 		p.unstored = append(p.unstored, j.commit)
 	}
-	return j.step == stepDecided
 }
 
 // retry tries something with the store until it succeeds or ctx ends.

@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 )
 
@@ -29,8 +30,8 @@ type (
 	Identified struct {
 		Accepted
 		Identity identity.Identity
-		before   *Decided // what was decided when less was known; nil the first time
-		awaited  string   // what the alert has waited for since then; empty the first time
+		before   *Decided       // what was decided when less was known; nil the first time
+		awaited  pending.Reason // what the alert has waited for since then; empty the first time
 	}
 	// Observed is an alert with what its subject did lately.
 	Observed struct {

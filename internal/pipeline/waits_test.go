@@ -1,14 +1,25 @@
 package pipeline
 
 import (
+	"encoding/hex"
+	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"testing"
 	"time"
 
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/pipeline/pending"
+	"custom-vault/internal/store"
 )
+
+var maxLate, maxLeft = pending.Identity.Limit(), pending.Response.Limit()
 
 // restart ends the process: what follows knows only what is in the store.
 func (w *world) restart(t *testing.T) {
@@ -85,8 +96,8 @@ func TestAClaimIsProvedAfterARestart(t *testing.T) {
 	w.handle(t, slices.Concat(apart(20, time.Second).arrive(20)[19:])...) // known already
 	w.clock.pass(2 * time.Hour)
 	w.restart(t)
-	if len(w.unproved) != 0 {
-		t.Errorf("%d wait that are too old to act on", len(w.unproved))
+	if len(w.pending.List(pending.Proof)) != 0 {
+		t.Errorf("%d wait that are too old to act on", len(w.pending.List(pending.Proof)))
 	}
 }
 
@@ -99,14 +110,82 @@ func TestTheStoreKeepsNoMoreThanMayWait(t *testing.T) {
 			lines = append(lines, lineOf(fmt.Sprint(i, "-", j), "100601", 3, "bob"))
 		}
 		w.handle(t, lines...)
-		w.clock.pass(keepInforming)
+		w.clock.pass(pending.FlushUngrouped)
 	}
 	w.handle(t)
 	if n := w.waits(t); n != maxLate {
 		t.Errorf("%d are kept, at most %d may wait", n, maxLate)
 	}
 	w.restart(t)
-	if n := len(w.late.all()); n != maxLate {
+	if n := len(w.pending.List(pending.Identity)); n != maxLate {
 		t.Errorf("%d wait after the restart", n)
+	}
+}
+
+func TestATokenKeepsItsMakersProtectionOverARestart(t *testing.T) {
+	t.Parallel()
+	w, r := awayWorld(t, func(c *config.Config) { c.Declared.Protected = []declared.Who{"11111111-2222-3333-4444-555555555555"} })
+	rules, err := escalation.Compile("test", []escalation.Rule{
+		{Name: "known", When: `rule.id == "100611" and actor.rung == "accessor"`, Action: escalation.Seal, Alone: true},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.deps.Rules = rules
+	w.windows.Add(observe.Doing{
+		Cluster: "prod", Subject: "entity:" + string(w.cfg.Declared.Protected[0]), Accepted: w.accepted(recordedAt),
+		Record: &alert.Record{
+			Type: "response", Time: recordedAt.Add(-time.Minute), RequestID: "r", Operation: "update", Path: "auth/token/create",
+			Response: alert.Response{AuthAccessor: "child"},
+		},
+	})
+	if first := w.handle(t, readAt("1", "child", 39)).Decided[0]; !first.Input.Declared.Protected || w.waits(t) != 1 {
+		t.Fatalf("%+v, %d wait", first.Input.Declared, w.waits(t))
+	}
+	w.restart(t)
+	r.away.Store(false)
+	var again escalation.Decision
+	w.deps.OnDecided = func(d *Decided) { again = d.Decision }
+	w.again(t, true)
+	if held := again.HeldOn(escalation.Seal); len(w.intents(t)) != 0 || len(held) != 1 || held[0].Guard != "protected" {
+		t.Errorf("%+v", again)
+	}
+}
+
+// 0.1.0 wrote the file, about the same lines as the tests above have.
+func TestWaitsOfTheLastReleaseGoOn(t *testing.T) {
+	t.Parallel()
+	var stored map[string]struct {
+		Key, Awaits string
+		Since       time.Time
+		Detail      json.RawMessage
+	}
+	if text, err := os.ReadFile("testdata/waits-0.1.0.json"); err != nil || json.Unmarshal(text, &stored) != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		next func(*world)
+		want escalation.Action
+	}{
+		"identity":   {func(w *world) { w.again(t, true) }, escalation.Revoke},
+		"proof":      {func(w *world) { w.handle(t, apart(20, time.Second).arrive(20)[:19]...) }, escalation.Seal},
+		"seal":       {func(w *world) { w.decideLeft(t.Context()) }, escalation.Seal},
+		"revocation": {func(w *world) { w.handle(t, readsAt("1", "bob", 39)); w.decideLeft(t.Context()) }, escalation.Revoke}, // beside a seal
+	} {
+		w, old := newWorld(t), stored[name]
+		if c.want == escalation.Revoke {
+			w = newWorld(t, revokesReaders(t, config.ModeArmed))
+		}
+		wait := store.Wait{Awaits: old.Awaits, Since: old.Since, Detail: string(old.Detail)}
+		hex.Decode(wait.Key[:], []byte(old.Key))
+		if err := w.store.Commit(t.Context(), store.Commit{Waits: []store.Wait{wait}}); err != nil {
+			t.Fatal(err)
+		}
+		w.restart(t)
+		w.deps.Tuned = func(string) bool { return true }
+		c.next(w)
+		if n := len(w.intentsTo(t, c.want)); n != 1 || w.waits(t) != 0 {
+			t.Errorf("%s: %d intents, %d still wait", name, n, w.waits(t))
+		}
 	}
 }

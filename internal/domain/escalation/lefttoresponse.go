@@ -22,6 +22,11 @@ func LeftToResponse(rules *RuleSet, in Input, d Decision) bool {
 	return otherwise.Action == Seal || otherwise.Asks == Seal
 }
 
+// DelayedBySeal reports whether a revocation or a disable waits for the end of a seal. Only 0.1.0 has decided so.
+func (d Decision) DelayedBySeal() bool {
+	return slices.ContainsFunc(slices.Concat(d.HeldOn(Revoke), d.HeldOn(Disable)), func(h Held) bool { return h.Guard == planRunning })
+}
+
 // sealFails is the past as it will be if the seal under way comes to nothing.
 type sealFails struct{ Past }
 

@@ -141,6 +141,11 @@ func (w *Windows) Add(d Doing) Observations {
 	return seen
 }
 
+// MakerOf is Observations.Maker by what is known now. The record may be nil.
+func (w *Windows) MakerOf(cluster, subject string, record *alert.Record) string {
+	return w.shared.makerOf(Doing{Cluster: cluster, Subject: subject, Record: record})
+}
+
 func (w *Windows) touch(name [2]string) *subject {
 	if s, ok := w.subjects[name]; ok {
 		s.pool.idle.MoveToFront(s.idle)

@@ -150,7 +150,7 @@ func (s *shared) failed(key uint64, address uint32, end int64, within time.Durat
 
 // makerOf is the subject that made the token of a record, if it was another one.
 func (s *shared) makerOf(d Doing) string {
-	if len(s.Makers.Kept) == 0 || d.Record.Auth.Accessor == "" {
+	if len(s.Makers.Kept) == 0 || d.Record == nil || d.Record.Auth.Accessor == "" {
 		return ""
 	}
 	if maker := s.Makers.Kept[sumOf(d.Cluster, d.Record.Auth.Accessor)]; maker != d.Subject {

@@ -24,14 +24,14 @@ import (
 // notFilled are fields that stand beside the grounds, that Decide sets itself, or that no decision goes by. Past has a
 // test of its own.
 var notFilled = []string{
-	".Alert.Key", ".Identity", ".Past", ".Asking", ".Approved", ".Seen.Maker", ".Seen.Lately",
+	".Alert.Key", ".Identity", ".Past", ".Asking", ".Approved",
 	".Again.Cooling", ".Again.Besides", ".Again.Found.Age", ".Again.Found.Same",
 }
 
 // later are fields that came after testdata/form-2 was written. Name each new field here.
 var later = []string{
 	".Alert.Record.OpenBao", ".Alert.Record.Forwarded", ".Alert.Record.MaybeForwarded", ".Alert.Record.Undated", ".Declared.Misnamed", ".Evidence.Own",
-	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below",
+	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below", ".Seen.Maker", ".Seen.Lately",
 }
 
 // filled gives most fields a value that depends only on the seed and on the name of the field.

@@ -2,6 +2,7 @@ package grounds
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/json"
 	"fmt"
@@ -27,13 +28,9 @@ var withDictionary = s2.MakeDict(dictionary, nil)
 // document is formJSON. A new field in it, or in a type below it, needs no new form; a renamed or retyped one does, and
 // testdata/form-1 fails then.
 type document struct {
-	Rules    string
-	Alert    *alert.Alert
-	Seen     observe.Observations
-	Recent   [4]observe.Span      // what the JSON form of Seen leaves out
-	Usual    observe.Usual        `json:",omitzero"`
-	New      observe.Novelty      `json:",omitzero"`
-	Pattern  observe.Pattern      `json:",omitzero"`
+	Rules string
+	Alert *alert.Alert
+	observe.Stored
 	Place    declared.Place       `json:",omitzero"`
 	Declared declared.Known       `json:",omitzero"`
 	Evidence *escalation.Evidence `json:",omitzero"`
@@ -46,11 +43,10 @@ type document struct {
 
 // Write encodes what a decision went by, and the hash of the rules. It only reads in.
 func Write(in *escalation.Input, rules string) ([]byte, error) {
-	keyless, seen := *in.Alert, &in.Seen
+	keyless := *in.Alert
 	keyless.Key = alert.Key{} // the row has it, and it does not compress
 	doc := document{
-		Rules: rules, Alert: &keyless, Seen: *seen, Recent: [4]observe.Span{seen.Last1m, seen.Last5m, seen.Last10m, seen.Last1h},
-		Usual: seen.Usual, New: seen.New, Pattern: seen.Pattern, Place: in.Place, Declared: in.Declared, Evidence: in.Evidence,
+		Rules: rules, Alert: &keyless, Stored: in.Seen.Store(), Place: in.Place, Declared: in.Declared, Evidence: in.Evidence,
 		State: in.State, Now: in.Now, Waited: in.Waited, Again: in.Again,
 	}
 	if noted, ok := in.Past.(*Past); ok {
@@ -80,11 +76,9 @@ func readJSON(packed []byte) (Grounds, error) {
 	if err == nil {
 		err = json.Unmarshal(text, &w)
 	}
-	seen := w.Seen
-	seen.Last1m, seen.Last5m, seen.Last10m, seen.Last1h = w.Recent[0], w.Recent[1], w.Recent[2], w.Recent[3]
-	seen.Usual, seen.New, seen.Pattern = w.Usual, w.New, w.Pattern
+	seen, unknown := w.Observations()
 	return Grounds{Rules: w.Rules, Input: escalation.Input{
 		Alert: w.Alert, Seen: seen, Place: w.Place, Declared: w.Declared, Evidence: w.Evidence,
 		State: w.State, Now: w.Now, Waited: w.Waited, Past: w.Past.read(), Again: w.Again,
-	}}, err
+	}}, cmp.Or(err, unknown)
 }
