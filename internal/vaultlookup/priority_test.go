@@ -31,6 +31,7 @@ func TestARateLimitIsLeftToAlertsThatMayAct(t *testing.T) {
 	if n := fake.Count(vaultcluster.LookupAccessor); n != 1 {
 		t.Errorf("%d lookups that only inform", n)
 	}
+	fake.Next(vaultcluster.LookupAccessor, vaultfake.Status(429, "quota"))
 	if who := r.ResolveFor(t.Context(), read(bob, ""), Purpose{Rule: "bait"}); who.Why != identity.ReasonNone || who.Reach == nil {
 		t.Errorf("%+v", who)
 	}

@@ -132,7 +132,7 @@ func (r *Resolver) ResolveFor(ctx context.Context, a *alert.Alert, purpose Purpo
 	ctx, cancel := context.WithTimeout(ctx, r.opts.Deadline)
 	defer cancel()
 	if purpose.Rule != "" {
-		ctx = vaultcluster.Needed(ctx)
+		ctx = vaultcluster.Deciding(ctx)
 	}
 	paid, leave := r.budget.acquire(ctx, purpose)
 	defer leave()

@@ -13,18 +13,18 @@ import (
 
 // Read reads a path. An answer without data is a failure: vault/api gives nil, nil for a 404.
 func (c *Client) Read(ctx context.Context, path string) (*api.Secret, error) {
-	return c.read(ctx, path, nil)
+	return c.read(ctx, "read", path, nil)
 }
 
 // Knock reads a path as a test. The audit record has the parameter, by which rule 100809 knows the test.
 func (c *Client) Knock(ctx context.Context, path string) (*api.Secret, error) {
-	return c.read(ctx, path, map[string][]string{"custom_vault_test": {"true"}})
+	return c.read(ctx, "read", path, map[string][]string{"custom_vault_test": {"true"}})
 }
 
-func (c *Client) read(ctx context.Context, path string, query map[string][]string) (*api.Secret, error) {
+func (c *Client) read(ctx context.Context, verb, path string, query map[string][]string) (*api.Secret, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	op := "read " + clip(path)
+	op := verb + " " + clip(path)
 	// The raw form, because the other swallows the 404.
 	response, err := c.api.Logical().ReadRawWithDataWithContext(ctx, path, query)
 	if response != nil {
@@ -82,12 +82,9 @@ func (c *Client) Remove(ctx context.Context, path string) error {
 	return nil
 }
 
-// List lists a path.
+// List lists a path. Vault answers 404 for an empty list.
 func (c *Client) List(ctx context.Context, path string) (*api.Secret, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
-	defer cancel()
-	answer, err := c.api.Logical().ListWithContext(ctx, path)
-	return c.whole(ctx, "list "+clip(path), answer, err)
+	return c.read(ctx, "list", path, map[string][]string{"list": {"true"}})
 }
 
 // whole insists on an answer: nil without an error happens with 204, with 3xx and with empty bodies.

@@ -15,9 +15,9 @@ const (
 	firstPause, longestPause = time.Second, 30 * time.Second
 	// calm is how long after a pause the next 429 begins with the shortest one again.
 	calm = time.Minute
-	// Without Retry-After, which Vault sends only if told to, an urgent call is repeated at this pace.
+	// Without Retry-After, which Vault sends only if told to, a call is repeated at this pace.
 	firstRepeat, longestRepeat = 50 * time.Millisecond, 400 * time.Millisecond
-	// longestWait bounds an urgent call whose context has no deadline.
+	// longestWait bounds such a call if its context has no deadline.
 	longestWait = time.Minute
 )
 
@@ -52,17 +52,28 @@ func (b *Backoff) throttled(now time.Time, retryAfter time.Duration) {
 
 // call asks the cluster as the priority of ctx allows.
 func (c *Cluster) call(ctx context.Context, q question) (Answer, vaultclient.Failure) {
-	priority := priorityOf(ctx)
-	if priority == informing && c.backoff.holds(c.now()) {
+	switch priority := priorityOf(ctx); {
+	case priority == informing && c.backoff.holds(c.now()):
 		return Answer{}, vaultclient.Throttled
+	case priority < deciding:
+		return c.callNodes(ctx, &q)
 	}
+	answer, failure := c.waitOut(ctx, q)
+	if failure == vaultclient.Throttled {
+		c.gaveUp.Give()
+	}
+	return answer, failure
+}
+
+// waitOut repeats a call for as long as a rate limit refuses it.
+func (c *Cluster) waitOut(ctx context.Context, q question) (Answer, vaultclient.Failure) {
 	var repeat time.Duration
 	for begun := time.Now(); ; {
 		answer, failure := c.callNodes(ctx, &q)
 		if failure != vaultclient.None && repeat > 0 && ctx.Err() != nil {
 			return Answer{}, vaultclient.Throttled // which has taken the time
 		}
-		if failure != vaultclient.Throttled || priority != urgent {
+		if failure != vaultclient.Throttled {
 			return answer, failure
 		}
 		repeat = wait.Pace{First: firstRepeat, Most: longestRepeat}.Next(repeat)

@@ -79,6 +79,27 @@ func TestAnUrgentCallWaitsOutARateLimit(t *testing.T) {
 	}
 }
 
+func TestALookupThatARateLimitOutlastsIsCalledForAgain(t *testing.T) {
+	t.Parallel()
+	fake, again := start(t), make(chan struct{})
+	c := cluster(t, Options{OnRecovery: sync.OnceFunc(func() { close(again) })}, fake)
+	running, stop := context.WithTimeout(t.Context(), testbed.Patience)
+	var run sync.WaitGroup
+	run.Go(func() { c.Run(running) })
+	defer func() { stop(); run.Wait() }()
+	fake.Always(LookupAccessor, quota("30"))
+	ctx, cancel := context.WithTimeout(Deciding(t.Context()), time.Second)
+	defer cancel()
+	if failure := lookupWith(ctx, c); failure != vaultclient.Throttled {
+		t.Fatal(failure)
+	}
+	select {
+	case <-again:
+	case <-running.Done():
+		t.Error("nobody is told to ask again")
+	}
+}
+
 func TestUrgentCallsKeepTheirConnections(t *testing.T) {
 	t.Parallel()
 	const atOnce = 16

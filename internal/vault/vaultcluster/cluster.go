@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/vault/vaultclient"
 
 	"github.com/failsafe-go/failsafe-go"
@@ -41,7 +42,7 @@ type Options struct {
 	Backoff    *Backoff // shared with the cluster's other connections
 	Now        func() time.Time
 	Report     report.Func // told when a node gives no answers, and when it is over
-	OnRecovery func()      // called when a node answers again
+	OnRecovery func()      // called when a node answers again, or a rate limit may be over
 }
 
 // Cluster asks the nodes of one cluster, with one token for all. It is safe for concurrent use.
@@ -57,6 +58,9 @@ type Cluster struct {
 	invalid atomic.Bool  // Vault said so of our token: asking on would only fill the audit log
 	held    atomic.Bool  // our token is new, and only Call may ask yet
 	hung    hung
+
+	gaveUp     wait.Signal // a rate limit has outlasted a call that waited for it
+	onRecovery func()
 
 	namespaces namespaceCache
 	// onInvalidToken is called once for a token that turns out to be invalid.
@@ -97,6 +101,7 @@ func New(opts Options) *Cluster {
 	}
 	c := &Cluster{
 		trace: opts.Trace, backoff: opts.Backoff, now: opts.Now, onInvalidToken: func() {},
+		gaveUp: wait.NewSignal(), onRecovery: opts.OnRecovery,
 		calls: make(map[string]int64), failures: make(map[vaultclient.Failure]int64),
 	}
 	c.namespaces.all = append([]string{""}, opts.Namespaces...)

@@ -9,7 +9,8 @@ type priority int
 const (
 	informing priority = iota // held back after a 429
 	needed                    // always sent, once
-	urgent                    // repeated until Vault takes it
+	deciding                  // repeated until Vault takes it
+	urgent                    // the same, and no bound of a resolver applies
 )
 
 type priorityKey struct{}
@@ -28,7 +29,13 @@ func Urgent(ctx context.Context) context.Context {
 // IsUrgent reports whether ctx descends from one that Urgent returned.
 func IsUrgent(ctx context.Context) bool { return priorityOf(ctx) == urgent }
 
-// Needed marks calls on which a decision may depend. No backoff holds them, but a 429 ends them. Urgent ones stay urgent.
+// Deciding marks lookups on whose answer a rule could act. They wait out a rate limit until the context's deadline. If that
+// is too short, Options.OnRecovery is called a little later, so that they are made again.
+func Deciding(ctx context.Context) context.Context {
+	return context.WithValue(ctx, priorityKey{}, max(priorityOf(ctx), deciding))
+}
+
+// Needed marks calls that no backoff holds, and that must not wait: a 429 ends them. It lowers no priority.
 func Needed(ctx context.Context) context.Context {
 	return context.WithValue(ctx, priorityKey{}, max(priorityOf(ctx), needed))
 }

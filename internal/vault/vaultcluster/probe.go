@@ -3,6 +3,8 @@ package vaultcluster
 import (
 	"context"
 	"time"
+
+	"custom-vault/internal/platform/wait"
 )
 
 const (
@@ -17,12 +19,16 @@ func (c *Cluster) Run(ctx context.Context) {
 	defer c.probing.Store(false)
 	tick := time.NewTicker(probeEvery)
 	defer tick.Stop()
-	for {
-		c.probe(ctx)
+	for c.probe(ctx); ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
+			c.probe(ctx)
+		case <-c.gaveUp:
+			if wait.For(ctx, firstPause) {
+				c.onRecovery()
+			}
 		}
 	}
 }
