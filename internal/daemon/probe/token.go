@@ -104,7 +104,8 @@ func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fie
 		}
 	}
 	devices, err := auditDevices(ctx, cluster, s.nodes, rights)
-	return append(found, devices...), err
+	limits, unseen := quotas(ctx, cluster.Name, responsePaths(v.Config, cluster), s.nodes, rights)
+	return slices.Concat(found, devices, limits), errors.Join(err, unseen)
 }
 
 // sealPolicy is the policy of the tokens on the nodes.
@@ -190,7 +191,7 @@ var dangerous = []string{"sys/seal", "sys/raw/x", "sys/audit/x", "sys/auth/x", "
 // pathsToAsk are all paths at which the token's rights matter.
 func pathsToAsk(cluster config.Cluster) []string {
 	paths := append(forbidden(cluster), vaultcluster.AuditDevices, rekeyStatus, sealPolicy)
-	for _, r := range slices.Concat(rightsNeeded(cluster, true), changing) {
+	for _, r := range slices.Concat(rightsNeeded(cluster, true), changing, quotaRights) {
 		paths = append(paths, r.path)
 	}
 	return paths

@@ -160,6 +160,14 @@ var (
 		Do:   "write the policy again; the tokens of the nodes stay valid",
 		Run:  writePolicy,
 	})
+	QuotaCoversResponses = vaults.fault(Fault{
+		Code: "vault-quota-covers-responses", Severity: Warning,
+		What: "a rate limit of Vault covers sys/seal, or the requests that revoke and disable",
+		Why:  "once other requests from the same address have used it up, a response has to wait",
+		Do:   "exempt these paths; the command repeats the present settings, because Vault resets those that it is not given",
+		Run:  "echo {quotas} | vault write sys/quotas/config -",
+		Or:   "vault read sys/quotas/config",
+	})
 	TokenTooStrong = vaults.fault(Fault{
 		Code: "vault-token-too-strong", Severity: Warning,
 		What: "the daemon's Vault token may do more than it needs",

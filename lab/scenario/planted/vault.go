@@ -3,6 +3,7 @@ package planted
 import (
 	"context"
 	"errors"
+	"net/http"
 	"os"
 
 	"custom-vault/lab/scenario/site"
@@ -10,6 +11,7 @@ import (
 
 const (
 	periodic   = "-orphan -no-default-policy -period=24h"
+	quota      = "sys/quotas/rate-limit/all"
 	policyFile = " /usr/share/custom-vault/vault-policies/wazuh-lookup.hcl"
 	enable     = "vault audit enable -path=file file file_path=" + site.AuditLocation + " hmac_accessor=false elide_list_responses=true"
 )
@@ -46,6 +48,15 @@ func tokens() []Fault {
 		{Code: "vault-token-not-orphan", What: "the daemon's token is the child of an administrator's", Plant: giveToken("-no-default-policy -period=24h -policy=wazuh-lookup"), By: Command},
 		{Code: "seal-policy-too-weak", What: "the policy of the nodes has no sudo", By: Command,
 			Plant: run(`echo 'path "sys/seal" { capabilities = ["update"] }' >policy.hcl && vault policy write wazuh-seal "$PWD/policy.hcl"`)},
+		{Code: "vault-quota-covers-responses", What: "a rate limit covers all paths",
+			Plant: func(ctx context.Context, s *Stage) error {
+				_, err := s.Vault.Root().Write(ctx, quota, map[string]any{"rate": 10_000})
+				return err
+			},
+			Undo: func(ctx context.Context, s *Stage) error {
+				_, err := s.Vault.Root().Do(ctx, http.MethodDelete, quota, nil)
+				return err
+			}},
 		{Code: "vault-token-expiring", What: "the daemon's token ends in two hours", Plant: giveToken("-orphan -no-default-policy -ttl=2h -renewable=false -policy=wazuh-lookup"), By: Command},
 	}
 }
