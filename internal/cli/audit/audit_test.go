@@ -329,3 +329,16 @@ func TestActsWithoutAnEndAreInDoubt(t *testing.T) {
 		t.Errorf("%+v", r.Open)
 	}
 }
+
+// 0.1.0 wrote it so when people unsealed without enrich release.
+func TestAnUnsealOpensNoAct(t *testing.T) {
+	t.Parallel()
+	b := newBook(t)
+	b.write(
+		ledger.Entry{Kind: ledger.Proved, Act: "plan-1", Text: "It is sealed", Ends: true},
+		ledger.Entry{Kind: ledger.Reopened, Act: "plan-1", ID: "reopened plan-1 vault-1", Text: "vault-1 serves again"},
+	)
+	if r := b.verify(false); len(r.Open)+len(r.Problems) > 0 {
+		t.Errorf("%+v", r)
+	}
+}

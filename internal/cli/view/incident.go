@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/terminal"
+	"custom-vault/internal/respond/response"
 )
 
 const (
@@ -264,6 +265,12 @@ func (n Incident) why() fact {
 	}
 	held := strings.Join(w.Held, "; ")
 	switch {
+	case w.State == response.PlanClosed, w.State == response.PlanFound:
+		why.After = []string{"custom-vault has advised to " + casefile.Doing[n.Asked] + ", and that is done"}
+	case w.State == response.PlanRunning:
+		why.After = []string{"custom-vault has begun to " + casefile.Doing[n.Asked]}
+	case w.State != "":
+		why.After = []string{"custom-vault has tried to " + casefile.Doing[n.Asked] + ". That is NOT done, or not all of it: see below"}
 	case held == "":
 	case w.Unsure:
 		why.After = []string{"It is too early to " + casefile.Doing[n.Asked] + ". " + casefile.Capitalized(held)}

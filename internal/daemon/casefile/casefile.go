@@ -100,6 +100,7 @@ type Why struct {
 	Signs   []string          `json:"signs,omitempty"` // what was found besides, and earlier
 	Decided escalation.Action `json:"decided"`
 	Held    []string          `json:"held,omitempty"`     // why not more
+	State   string            `json:"state,omitempty"`    // of the last plan for what was asked; empty: there is none
 	Silent  []string          `json:"silenced,omitempty"` // by whom, until when and why, for some of its alerts
 
 	At     []time.Time `json:"-"` // of each sign

@@ -31,7 +31,7 @@ func ReadChecklist(ctx context.Context, from Store, id string, gone Gone) (c Che
 	if err != nil {
 		return c, err
 	}
-	c = Checklist{Incident: m.row.ID, Cluster: m.row.Cluster, Items: itemsOf(m.alerts), Notes: notes}
+	c = Checklist{Incident: m.row.ID, Cluster: m.row.Cluster, Items: itemsOf(m.ofActor()), Notes: notes}
 	if len(m.alerts) == 0 && len(notes) == 0 {
 		c.Notes = []string{"the store has no alert of this incident any more"}
 	}

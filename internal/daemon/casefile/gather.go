@@ -20,17 +20,19 @@ type material struct {
 	row     incident.Incident
 	alerts  []seen // by their time
 	entries []ledger.Entry
+	goals   []goal // the oldest first
 
 	certified bool // there is a certificate that the cluster was closed
 }
 
 // gather puts an incident together. It is pure.
 func gather(m material, now time.Time) *Incident {
+	m.alerts = m.ofActor()
 	requests := requestsOf(m.alerts)
 	own := slices.DeleteFunc(slices.Clone(requests), func(r request) bool { return r.before })
 	n := &Incident{
 		ID: m.row.ID, Cluster: m.row.Cluster, Subject: m.row.Subject, Asked: m.row.Highest, Begin: m.row.Opened.UTC(), End: m.row.Last.UTC(), Alerts: m.row.Alerts,
-		Actor: Actor{Name: m.row.Name}, Places: placesOf(own), Tokens: familyOf(requests), Timeline: timelineOf(m.alerts, requests, m.entries),
+		Actor: Actor{Name: m.row.Name}, Places: placesOf(own), Tokens: familyOf(requests), Timeline: timelineOf(m, requests),
 	}
 	n.Paths, n.Requests = pathsOf(own)
 	told := make([]event.Call, len(own))
@@ -48,6 +50,9 @@ func gather(m material, now time.Time) *Incident {
 		n.Alert, n.Asked = gravest.AlertID, max(n.Asked, gravest.decision.Wanted)
 		n.Actor = actorOf(m.alerts, gravest)
 		n.Why = whyOf(m.alerts, gravest)
+		if g := lastGoal(m.goals, n.Asked); g != nil { // what has held one alert back did not hold another, or people approved
+			n.Why.State, n.Why.Held, n.Why.Unsure, n.Why.Undone = g.State, nil, false, false
+		}
 		n.UsedBy, n.misused = userOf(m.alerts, n.Actor)
 	}
 	if len(own) > 0 { // by Vault's clock
@@ -59,12 +64,12 @@ func gather(m material, now time.Time) *Incident {
 			Gravest: gravest.in, Asked: n.Asked, Who: n.Actor.Identity, Activities: n.activities, Span: n.End.Sub(n.Begin), From: n.fromText(),
 		}.Sentence()
 	}
-	n.Done = doneOf(m.entries, gravest)
+	n.Done = doneOf(m.told(), gravest)
 	if m.certified {
 		n.Done = append(n.Done, Step{Text: "That is certified. This prints the signed proof: enrich incident certificate " + n.ID})
 	}
 	n.Verdict = verdictOf(m)
-	n.Next = n.nextOf(gravest, m.entries, now)
+	n.Next = n.nextOf(gravest, m, now)
 	return n
 }
 

@@ -2,7 +2,6 @@ package casefile
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/respond/response"
 )
 
 // stepsOf takes what an event says is to be done apart: each step ends with its commands, which stand in backticks.
@@ -80,26 +78,28 @@ func Capitalized(text string) string {
 }
 
 // nextOf says what is left to do.
-func (n *Incident) nextOf(gravest *seen, entries []ledger.Entry, now time.Time) []Step {
+func (n *Incident) nextOf(gravest *seen, m material, now time.Time) []Step {
 	if n.Verdict != nil && n.Verdict.More == 0 {
 		return nil
 	}
-	steps, sealed := openSteps(entries, now)
+	steps, seal := append(questionSteps(m.entries, now), goalSteps(m.goals)...), lastGoal(m.goals, escalation.Seal)
 	from := ""
 	if gravest != nil {
 		from = event.SourceOf(gravest.in.Alert.Record)
 	}
-	done := accessTaken(entries)
 	switch {
-	case sealed:
+	case seal != nil && seal.met() && !seal.over:
 		steps = append(steps, stepsOf(event.BeforeUnsealing(from))...)
 	case gravest != nil:
 		byHand := gravest.decision // what Vault has not confirmed is left to people, whatever was decided
 		byHand.Action = min(byHand.Action, escalation.Notify)
+		if seal != nil { // people have answered
+			byHand.Asks = escalation.Record
+		}
 		steps = append(steps, n.stop(stepsOf(event.Enriched(gravest.in, byHand, n.ID).Do))...)
 	}
 	steps = append(steps, n.orphans()...)
-	steps = n.withoutDone(steps, done)
+	steps = n.withoutDone(steps, m.goals)
 	if n.Asked >= escalation.Notify {
 		for _, r := range event.Remedies(n.activities) {
 			steps = append(steps, Step{Text: r.Text, Commands: r.Commands, Note: r.Note})
@@ -136,65 +136,52 @@ func (n *Incident) stop(steps []Step) []Step {
 	return steps
 }
 
-// openSteps are those that acts of custom-vault leave to people: each by the last thing that the ledger says of it.
-func openSteps(entries []ledger.Entry, now time.Time) (steps []Step, sealed bool) {
+// questionSteps are the approvals that wait: each by the last thing that the ledger says of it.
+func questionSteps(entries []ledger.Entry, now time.Time) (steps []Step) {
 	last := make(map[string]int)
 	for i, e := range entries {
 		last[e.Act] = i
 	}
 	for i, e := range entries {
-		if e.Act == "" || last[e.Act] != i {
-			continue
-		}
-		switch e.Kind {
-		case ledger.Asked, ledger.Answered:
-			if action, _ := escalation.ParseAction(e.Action); !e.Ends && now.Before(e.Due) {
-				steps = append(steps, Step{
-					Text:     fmt.Sprintf("Say whether custom-vault may %s, before %s: after that the answer is no", event.ActionText(action, e.Cluster), e.Due.UTC().Format("15:04:05 UTC")),
-					Commands: []string{"enrich approve " + e.Act, "enrich deny " + e.Act + " --why REASON"},
-				})
-			}
-		case ledger.Proved:
-			sealed = sealed || e.Action == escalation.Seal.String()
-		case ledger.Planned, ledger.Sent, ledger.Unproved:
-			if e.Action != escalation.Seal.String() { // what is left of it stands among the other steps
-				steps = append(steps, Step{Text: "See what is left of this: " + display.Clip(e.Text, 3*maxText)})
-				continue
-			}
-			text := "Not every node is known to be sealed. Ask each one. Seal the active one by hand, and restart or stop Vault on a standby"
-			if !e.Ends && now.Before(e.Due) {
-				text = "custom-vault seals Vault now. See whether each node is sealed"
-			}
-			steps = append(steps, Step{Text: text, Commands: []string{"vault status -address=https://NODE:8200", "vault operator seal -address=https://NODE:8200"}})
-		default:
+		if action, _ := escalation.ParseAction(e.Action); (e.Kind == ledger.Asked || e.Kind == ledger.Answered) && last[e.Act] == i &&
+			!e.Ends && now.Before(e.Due) {
+			steps = append(steps, Step{
+				Text: fmt.Sprintf("Say whether custom-vault may %s, before %s: after that the answer is no",
+					event.ActionText(action, e.Cluster), e.Due.UTC().Format("15:04:05 UTC")),
+				Commands: []string{"enrich approve " + e.Act, "enrich deny " + e.Act + " --why REASON"},
+			})
 		}
 	}
-	return steps, sealed
+	return steps
 }
 
-// accessTaken is what Vault has confirmed of tokens and entities that custom-vault was to revoke or to disable, and
-// that nobody has undone since.
-func accessTaken(entries []ledger.Entry) string {
-	last := make(map[string]string)
-	for _, e := range entries {
-		if e.Action == escalation.Revoke.String() || e.Action == escalation.Disable.String() {
-			last[e.Act] = ""
-			if e.Kind == ledger.Proved && e.Outcome == response.PlanClosed {
-				last[e.Act] = e.Text
-			}
+// goalSteps are those that goals leave to people. Of seals only the last one counts.
+func goalSteps(goals []goal) (steps []Step) {
+	for _, g := range goals {
+		if g.Action != escalation.Seal && !g.met() { // what is left of it stands among the other steps
+			steps = append(steps, Step{Text: "See what is left of this: " + g.text()})
 		}
 	}
-	return strings.Join(slices.Collect(maps.Values(last)), "\n")
+	if seal := lastGoal(goals, escalation.Seal); seal != nil && !seal.met() {
+		text := "Not every node is known to be sealed. Ask each one. Seal the active one by hand, and restart or stop Vault on a standby"
+		if !seal.Over() {
+			text = "custom-vault seals Vault now. See whether each node is sealed"
+		}
+		steps = append(steps, Step{
+			Text: text, Commands: []string{"vault status -address=https://NODE:8200", "vault operator seal -address=https://NODE:8200"},
+		})
+	}
+	return steps
 }
 
 // whose finds whom a command is about that takes access away.
 var whose = regexp.MustCompile(`^vault (token revoke .*-accessor|write .*identity/entity/id/) ?([A-Za-z0-9._-]+)`)
 
 // withoutDone leaves out what custom-vault has done itself, and says how access is given back.
-func (n *Incident) withoutDone(steps []Step, done string) []Step {
+func (n *Incident) withoutDone(steps []Step, goals []goal) []Step {
 	isDone := func(command string) bool {
 		about := whose.FindStringSubmatch(command)
-		return about != nil && (strings.Contains(done, "token "+about[2]+": done") || strings.Contains(done, "entity "+about[2]+": done"))
+		return about != nil && (confirms(goals, "token "+about[2]) || confirms(goals, "entity "+about[2]))
 	}
 	var left []Step
 	for _, step := range steps {
@@ -203,7 +190,10 @@ func (n *Incident) withoutDone(steps []Step, done string) []Step {
 			left = append(left, step)
 		}
 	}
-	if strings.Contains(done, "entity ") && strings.Contains(done, ": done") && n.ID != "" {
+	disabled := func(g goal) bool {
+		return g.Action == escalation.Disable && len(g.Nodes) > 0 && confirms([]goal{g}, g.Nodes[0].Name)
+	}
+	if slices.ContainsFunc(goals, disabled) && n.ID != "" {
 		left = append(left, Step{Text: "When the attacker has no login of this user any more, enable the user again, on the Wazuh manager", Commands: []string{"enrich undo " + n.ID}})
 	}
 	return left

@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/grounds"
 )
@@ -47,6 +48,7 @@ type Store interface {
 	Losses(ctx context.Context, since time.Time) ([]loss.Loss, error)
 	Ledger(ctx context.Context, from int64, yield func(ledger.Row) bool) error
 	LedgerOf(ctx context.Context, incident string) ([]ledger.Row, error)
+	PlansOf(ctx context.Context, cluster, incident string) ([]response.Plan, error)
 	Entries(ctx context.Context, kinds ...ledger.Kind) ([]ledger.Entry, error)
 	Certificate(ctx context.Context, plan string) (string, error)
 }
@@ -84,7 +86,7 @@ func readAlert(ctx context.Context, from Store, id string, now time.Time) (*Inci
 	}
 	m.alerts = []seen{s}
 	if row.Incident != "" {
-		if m.entries, err = entriesOf(ctx, from, row.Incident); err != nil {
+		if err := m.readResponses(ctx, from); err != nil {
 			return nil, err
 		}
 	}
@@ -95,7 +97,7 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	if m.row, err = Find(ctx, from, id); err != nil {
 		return m, nil, err
 	}
-	if m.entries, err = entriesOf(ctx, from, m.row.ID); err != nil {
+	if err := m.readResponses(ctx, from); err != nil {
 		return m, nil, err
 	}
 	for _, plan := range closedBy(m.entries) {
@@ -147,6 +149,16 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	slices.SortStableFunc(m.alerts, func(a, b seen) int { return a.at().Compare(b.at()) })
 	leadUp(m.alerts)
 	return m, notes, nil
+}
+
+// readResponses reads what the ledger and the plans say of the incident.
+func (m *material) readResponses(ctx context.Context, from Store) (err error) {
+	if m.entries, err = entriesOf(ctx, from, m.row.ID); err != nil {
+		return err
+	}
+	plans, err := from.PlansOf(ctx, m.row.Cluster, m.row.ID)
+	m.goals = goalsOf(plans, m.entries)
+	return err
 }
 
 // Find finds an incident by its id, the beginning of it, or last. One that the store has forgotten may still be in the

@@ -28,10 +28,10 @@ const (
 )
 
 // timelineOf tells what happened, in order. Requests that follow each other and are alike are one moment.
-func timelineOf(alerts []seen, requests []request, entries []ledger.Entry) []Moment {
-	decisions := decisionMoments(alerts)
+func timelineOf(m material, requests []request) []Moment {
+	decisions := decisionMoments(m.alerts, m.goals)
 	moments := append(requestMoments(requests, decisions), decisions...)
-	for _, e := range entries {
+	for _, e := range m.told() {
 		if e.Kind == ledger.Decided { // told by the alert
 			continue
 		}
@@ -124,7 +124,7 @@ func didText(requests []request) string {
 }
 
 // decisionMoments are the alerts with which custom-vault came to a graver decision, or a rule asked for a graver act.
-func decisionMoments(alerts []seen) []Moment {
+func decisionMoments(alerts []seen, goals []goal) []Moment {
 	var moments []Moment
 	decided, wanted := escalation.Record, escalation.Record
 	for i := range alerts {
@@ -133,7 +133,7 @@ func decisionMoments(alerts []seen) []Moment {
 			continue
 		}
 		decided, wanted = max(decided, s.decision.Action), max(wanted, s.decision.Wanted)
-		moments = append(moments, Moment{Kind: KindDecision, Begin: s.at(), End: s.at(), Alert: s.AlertID, Text: decidedText(s.decision)})
+		moments = append(moments, Moment{Kind: KindDecision, Begin: s.at(), End: s.at(), Alert: s.AlertID, Text: decidedText(s.decision, goals)})
 	}
 	return moments
 }
@@ -144,13 +144,16 @@ var Doing = map[escalation.Action]string{
 	escalation.Disable: "disable the entity", escalation.Seal: "seal Vault",
 }
 
-func decidedText(d escalation.Decision) string {
+func decidedText(d escalation.Decision, goals []goal) string {
 	if d.Wanted <= escalation.Notify {
 		return fmt.Sprintf("begins to %s (rule %s)", Doing[d.Wanted], d.Rule)
 	}
 	text := fmt.Sprintf("advises to %s (rule %s)", Doing[d.Wanted], d.Rule)
-	if d.Action < d.Wanted {
-		text += "; not done (" + strings.Join(guardsOf(d), ", ") + ")"
+	if held := "not done"; d.Action < d.Wanted {
+		if lastGoal(goals, d.Wanted) != nil {
+			held = "held back at first"
+		}
+		text += "; " + held + " (" + strings.Join(guardsOf(d), ", ") + ")"
 	}
 	return text
 }

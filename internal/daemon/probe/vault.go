@@ -65,6 +65,9 @@ func (v *vault) probe(ctx context.Context) ([]catalog.Finding, error) {
 			v.resolveNames(ctx, s)
 		}
 	}
+	if has(found, catalog.VaultSealed) && v.reportOwnSeal(ctx, &r) { // nobody is to be told to unseal, then
+		found = slices.DeleteFunc(found, func(f catalog.Finding) bool { return f.Code == catalog.VaultSealed })
+	}
 	if len(nodes) > 0 && !slices.ContainsFunc(nodes, func(n nodeSeen) bool { return n.err != nil || !n.status.Sealed }) {
 		sealwatch.ReportSealed(&r, cluster.Name)
 	} else {

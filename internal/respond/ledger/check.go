@@ -148,7 +148,7 @@ func (c *Check) take(seq int64, e Entry) {
 		c.began = append(c.began, Act{Since: e.At, Seq: seq, Text: e.Text})
 	}
 	switch {
-	case e.Act == "":
+	case e.Act == "", e.Kind == Reopened: // 0.1.0 has named the act there, which had ended
 	case e.Ends:
 		delete(c.open, e.Act)
 	default:

@@ -72,3 +72,6 @@ func mergedClusters(base any, changes []any) []any {
 	}
 	return out
 }
+
+// ConfigFile is the path of the daemon's configuration.
+func (s *Service) ConfigFile() string { return s.config }

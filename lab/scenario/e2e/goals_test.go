@@ -1,0 +1,134 @@
+package e2e
+
+import (
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"custom-vault/lab/scenario/site"
+)
+
+// baited is an installation whose rules ask for each act when somebody reads the bait. take does that, and works tells
+// whether Vault still accepts the token that did it.
+func baited(t *testing.T, settings map[string]any) (s installation, take func(), works func() bool) {
+	t.Helper()
+	s = install(t, site.Config{}, "observe")
+	root, rules := s.Vault.Root(), s.Path("secrets", "rules.yml")
+	s.respondsWithToken(t)
+	text := "rules:\n"
+	for name, action := range map[string]string{"revokes": "revoke", "disables": "disable, for: 2s", "seals": "seal, alone: true"} {
+		text += "  - {name: " + name + `, when: 'path == "secret/data/bait"', cooldown: 10m, action: ` + action + "}\n"
+	}
+	must(t, os.WriteFile(rules, []byte(text), 0o640))
+	must(t, s.Configure(settings, map[string]any{
+		"clusters": []any{map[string]any{"responder_token_file": s.Path("secrets", "responder")}},
+		"decide":   map[string]any{"rules": rules, "wait_after_change": "0s"},
+	}))
+	ahead := time.Now().Add(time.Hour) // as if the clock was set back since
+	must(t, os.Chtimes(s.ConfigFile(), ahead, ahead))
+	must(t, root.WriteSecret(t.Context(), "secret", "bait", map[string]string{"a": "b"}))
+	must(t, root.WritePolicy(t.Context(), "thief", `path "secret/*" { capabilities = ["read"] }`))
+	account, err := root.AddPerson(t.Context(), "mallory", "thief")
+	must(t, err)
+	must(t, s.Daemon.Start(t.Context()))
+	login, err := account.Login(t.Context())
+	must(t, err)
+	thief := root.WithToken(login.ClientToken)
+	return s, func() { _, _ = thief.Read(t.Context(), "secret/data/bait") }, func() bool {
+		answer, err := thief.Do(t.Context(), http.MethodGet, "auth/token/lookup-self", nil)
+		must(t, err)
+		return answer.Status == http.StatusOK
+	}
+}
+
+// question waits until people are asked, and returns the approval's id.
+func (s installation) question(t *testing.T) (id string) {
+	t.Helper()
+	awaitFor(t, patience, "people are asked", func() bool {
+		for _, e := range s.All() {
+			if id = e.Ours().Get("approval.id").String(); id != "" {
+				return true
+			}
+		}
+		return false
+	})
+	return id
+}
+
+func TestTheTokenStaysDeadWhenADisableHasEnded(t *testing.T) {
+	t.Parallel()
+	s, take, works := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "disable": "armed"}})
+	take()
+	s.responded(t, "enabled")
+	if works() {
+		t.Error("the stolen token works again")
+	}
+}
+
+// People approve a seal beside a revocation, and unseal without enrich release.
+func TestAllViewsTellOfAnApprovedSeal(t *testing.T) {
+	t.Parallel()
+	s, take, works := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "seal": "approve"}})
+	take()
+	s.responded(t, "proved")
+	s.enrich(t, 0, "approve", s.question(t))
+	incident := s.responded(t, "sealed").Ours().Get("incident").String()
+	must(t, s.Idle(t.Context()))
+
+	check := func() {
+		t.Helper()
+		said := s.enrich(t, 1, "check", "--json")
+		if !gjson.Get(said, `faults.#(code=="sealed-by-us")`).Exists() || strings.Contains(said, "operator unseal") || strings.Contains(said, "did not seal") {
+			t.Errorf("check: %s", said)
+		}
+	}
+	check()
+	must(t, s.Daemon.Stop())
+	check()
+	must(t, s.Daemon.Start(t.Context()))
+	if said := strings.Join(strings.Fields(s.enrich(t, 0, "incident", "show", incident)), " "); strings.Contains(said, "NOT done") ||
+		strings.Contains(said, "sys/seal") || strings.Contains(said, "sealed Vault,") || !strings.Contains(said, "that is done") {
+		t.Errorf("incident show: %s", said)
+	}
+	if said := gjson.Get(s.enrich(t, 0, "incident", "show", incident, "--json"), "paths").Raw; strings.Contains(said, "sys/seal") {
+		t.Errorf("the thief's requests: %s", said)
+	}
+
+	s.unseal(t)
+	s.responded(t, "reopened")
+	s.enrich(t, 0, "ledger", "verify")
+	if works() {
+		t.Error("the stolen token works after the unseal")
+	}
+}
+
+func TestTheFirstOfTwoTakesBackAYes(t *testing.T) {
+	t.Parallel()
+	s, take, _ := baited(t, map[string]any{
+		"decide": map[string]any{"seal": "approve"}, "access": map[string]any{"approvers": map[string]any{"seal": 2}},
+	})
+	take()
+	id := s.question(t)
+	as := func(login, answer string) (string, error) {
+		said, err := exec.CommandContext(t.Context(), "sh", "-c", `echo "$0" >/proc/self/loginuid && exec "$@"`,
+			login, s.Enrich(), answer, id, "--why", "a test", "--config", s.ConfigFile()).CombinedOutput()
+		return string(said), err
+	}
+	said, err := as("64341", "approve")
+	if err != nil && (os.Geteuid() != 0 || strings.Contains(said, "loginuid")) {
+		t.Skipf("only root can be several people, where the kernel knows logins: %s", said)
+	}
+	must(t, err)
+	if said, err := as("64341", "deny"); err != nil {
+		t.Fatalf("%v: %s", err, said)
+	}
+	if said, err := as("64342", "approve"); err == nil || !strings.Contains(said, "denied") {
+		t.Errorf("%v: %s", err, said)
+	}
+	s.wantSealed(t, false)
+}
