@@ -268,7 +268,6 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	}
 	running.Go(func() error { return inst.responder.Run(ctx) })
 	running.Go(func() error { return inst.approvals.Run(ctx) })
-	running.Go(func() error { return inst.revoker.Run(ctx) })
 	running.Go(func() error { inst.seals.Run(ctx); return nil })
 	running.Go(func() error { inst.hosts.Run(ctx, inst.api, inst.cfg); return nil })
 	running.Go(func() error { inst.keepLosses(ctx); return nil })

@@ -26,6 +26,7 @@ import (
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/vault/sealwatch"
@@ -44,7 +45,7 @@ type instance struct {
 	pipeline   *pipeline.Pipeline
 	sources    []source.Source
 	publishers map[event.Destination]*publish.Publisher
-	responder  *response.Responder
+	responder  *responder.Responder
 	trial      *watch.Trial     // of the rules; nil in a dry run
 	seals      *sealwatch.Watch // nil in a dry run
 	members    vaults.Members
@@ -54,7 +55,7 @@ type instance struct {
 	drills     *drill.Drills
 	service    *service.Service
 	receivers  []*notify.Destination
-	revoker    *revoke.Desk
+	revoker    *revoke.Driver
 	closers    []func() error
 	inspection probe.Inspection
 	agents     *watch.Agents
@@ -170,20 +171,11 @@ func (inst *instance) workers() error {
 	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.api}
 	failed := slices.ContainsFunc(inst.monitor.faults.Faults(), func(f health.Fault) bool { return f.Code.OfCanary() })
 	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.api, inst.progress.alertsReadUntil, failed)
-	var carrier response.Carrier // nil: there is no way to tell an agent
 	if inst.api != nil {
-		carrier = inst.newCarrier()
 		inst.closers = append(inst.closers, func() error { inst.api.Close(); return nil })
 	}
 	inst.revoker = inst.newRevoker()
-	inst.responder = response.New(response.Config{
-		Acts: map[escalation.Action]response.Act{
-			escalation.Revoke: revoke.Revoke{Desk: inst.revoker}, escalation.Disable: revoke.Disable{Desk: inst.revoker},
-		},
-		Store: inst.store, Carrier: carrier, Prober: inst.seals, Targets: pipeline.TargetsOf(inst.cfg), Unlisted: inst.members.Unlisted,
-		State: inst.pipeline.State, ClusterState: inst.pipeline.ClusterState, Budgets: pipeline.Budgets(inst.cfg.Decide),
-		Report: inst.report, EventsWritten: inst.stepWritten, PredatesReset: inst.history.PredatesReset,
-	})
+	inst.responder = inst.newResponder()
 	inst.approvals = approval.NewDesk(approval.Config{
 		Store: inst.store, Targets: pipeline.TargetsOf(inst.cfg), Report: inst.report,
 		Terms:        func(act escalation.Action) approval.Terms { return pipeline.TermsOf(inst.cfg, act) },

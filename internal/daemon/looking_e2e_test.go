@@ -24,6 +24,7 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/storetest"
 	"custom-vault/test/vaultfake"
 )
 
@@ -62,14 +63,10 @@ func interrupt(t *testing.T, dir string) {
 		commit.Intents = append(commit.Intents, response.Intent{ID: id, Cluster: "prod", Action: escalation.Seal, Severity: 14, Created: now, Detail: ground}.Summed())
 	}
 	must(t, s.Commit(t.Context(), commit))
-	refusal, err := s.BeginPlan(t.Context(), response.Plan{
+	storetest.SavePlan(t, s, response.Plan{
 		ID: "plan-1", Intent: "int-1", Cluster: "prod", Action: escalation.Seal, Started: now, Deadline: now.Add(time.Hour),
 		Detail: `{"ground":` + ground + `,"ordered_by":"rule article-exfiltration","nodes":[{"name":"vault-1","agent":"001","state":"unknown"}]}`,
-	}.Summed(), escalation.Budget{Hour: 1, Day: 1})
-	must(t, err)
-	if refusal != "" {
-		t.Fatal(refusal)
-	}
+	}.Summed())
 	must(t, s.Close())
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -72,9 +71,8 @@ func (m *monitor) setCurrent(inst *instance) {
 		workers = append(workers, health.Worker{Name: publisherWorker(to), Within: time.Minute})
 	}
 	m.watchdog.Watch(workers, func() (runners []health.Worker) {
-		for cluster, last := range inst.responder.Progress() {
-			name := strings.TrimSuffix("responder of cluster "+cluster, " of cluster ")
-			runners = append(runners, health.Worker{Name: name, Last: last, Within: time.Minute})
+		if last, runs := inst.responder.LastActive(); runs {
+			runners = append(runners, health.Worker{Name: "responder", Last: last, Within: time.Minute})
 		}
 		return runners
 	})
@@ -124,7 +122,7 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	inst.agents.Report(r)
 	m.sealers.Report(r, cfg)
 	inst.trial.Report(r, cfg.Decide)
-	inst.revoker.ReportFaults(r)
+	inst.responder.ReportFaults(r)
 	m.watchdog.Report(r)
 	inst.inspection.Report(r)
 	inst.canaries.Report(r, inst.seals)

@@ -6,7 +6,6 @@ import (
 
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/daemon/vaults"
-	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vault/vaultcluster"
 )
 
@@ -16,7 +15,7 @@ func (inst *instance) serviceDeps() service.Deps {
 		Config: inst.cfg, Rules: inst.ruleList, Store: inst.store, Silences: inst.store, Records: inst.store.Reader(),
 		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker,
 		Vault:     operatorVault{inst.vaults, inst},
-		Receivers: inst.receivers, Status: inst.status, Begin: func(response.Intent) { inst.responder.Wake() },
+		Receivers: inst.receivers, Status: inst.status, OnOrder: func() {},
 		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, Report: inst.report,
 	}
 }

@@ -2,16 +2,17 @@ package daemon
 
 import (
 	"context"
-	"slices"
-	"time"
 
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/pipeline"
 	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/respond/order"
 	"custom-vault/internal/respond/orderkey"
+	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
-	"custom-vault/internal/store"
 )
 
 // newCarrier returns the way to the agents. Each order expires by the clock of the host that gets it.
@@ -37,7 +38,7 @@ func (inst *instance) forNodeClock(o order.Order) order.Order {
 }
 
 // newRevoker makes what revokes, disables, and enables again.
-func (inst *instance) newRevoker() *revoke.Desk {
+func (inst *instance) newRevoker() *revoke.Driver {
 	clusters := make(map[string]revoke.Cluster)
 	for _, cluster := range inst.cfg.Clusters {
 		v := inst.vaults.Clusters[cluster.Name]
@@ -48,9 +49,7 @@ func (inst *instance) newRevoker() *revoke.Desk {
 			Lookups: v.Nodes, Responder: v.Responder.Nodes, Namespaces: cluster.NamespacePaths(),
 			Who:   revoke.Confirming(v.Lookup, inst.cfg.Declared),
 			Ready: v.Responder.Ready, Changed: v.ForgetEntity,
-			Ours: func(accessor string) bool {
-				return slices.Contains(inst.vaults.Self(cluster.Name).Accessors, accessor)
-			},
+			Ours: func() []string { return inst.vaults.Self(cluster.Name).Accessors },
 			Spares: func(who identity.Identity) string {
 				self := inst.vaults.Self(cluster.Name)
 				return revoke.Protection{
@@ -60,21 +59,28 @@ func (inst *instance) newRevoker() *revoke.Desk {
 			},
 		}
 	}
-	return revoke.New(revoke.Config{
-		Store: inst.store, Clusters: clusters, ObserveOnly: inst.cfg.Decide.ObserveOnly, Took: inst.revocations.Add,
-		Again: inst.revokeAgain, Report: inst.report, EventsWritten: inst.stepWritten,
-	})
+	return &revoke.Driver{Store: inst.store, Clusters: clusters}
 }
 
-// revokeAgain has a plan to revoke repeated.
-func (inst *instance) revokeAgain(ctx context.Context, plan response.Plan) error {
-	now := time.Now()
-	intent, err := response.Again(plan, now)
-	if err == nil {
-		err = inst.store.Commit(ctx, store.Commit{At: now, Intents: []response.Intent{intent}})
+// newResponder makes what pursues goals.
+func (inst *instance) newResponder() *responder.Responder {
+	decide := inst.cfg.Decide
+	cfg := responder.Config{
+		Site: response.Site{
+			Targets: pipeline.TargetsOf(inst.cfg), Budgets: pipeline.Budgets(decide), StaleAfter: decide.StaleAfter,
+			NoCarrier: inst.api == nil, ObserveOnly: decide.ObserveOnly,
+		},
+		Store: inst.store, Memory: &inst.goals, Prober: inst.seals, Unlisted: inst.members.Unlisted, Vault: inst.revoker.Do,
+		Guards: func(ctx context.Context, cluster string, evidence *alert.Alert) (escalation.State, error) {
+			if evidence == nil {
+				return inst.pipeline.ClusterState(ctx, cluster)
+			}
+			return inst.pipeline.State(ctx, evidence)
+		},
+		PredatesReset: inst.history.PredatesReset, Took: inst.revocations.Add, Stored: inst.stepWritten, Report: inst.report,
 	}
-	if err == nil {
-		inst.responder.Wake()
+	if inst.api != nil {
+		cfg.Carrier = inst.newCarrier()
 	}
-	return err
+	return responder.New(cfg)
 }

@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
+	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
@@ -39,6 +40,7 @@ type sharedState struct {
 	monitor       *monitor                   // nil in a dry run
 	history       history
 	revocations   revoke.Recent
+	goals         responder.Memory
 	recorder      *recorder.Recorder // nil in a dry run
 	hosts         watch.Hosts
 	restarts      vaults.Restarts
@@ -127,11 +129,6 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	if err := s.restoreLosses(ctx, now); err != nil {
 		return err
 	}
-	revoked, err := s.store.Revocations(ctx, now.Add(-observe.RevocationFor))
-	if err != nil {
-		return err
-	}
-	s.revocations.Restore(revoked)
 	findings, err := s.store.Memories(ctx, pipeline.MemoryOfFindings, now.Add(-observe.Memory))
 	if unread := s.memory.RestoreFindings(findings); unread > 0 {
 		log.WithField("subjects", unread).Error("rules: earlier signals about some actors cannot be read; the rules decide without them")

@@ -10,7 +10,6 @@ import (
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/platform/wait"
-	"custom-vault/internal/respond/response"
 )
 
 // leaveFor is how long a command that has done the daemon's work waits until its events have left. What has not is sent
@@ -39,9 +38,11 @@ func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Cl
 	working, stop := context.WithCancel(ctx)
 	defer running.Wait()
 	defer stop()
+	inst.responder.Site.StandIn = true
+	running.Go(func() { _ = inst.responder.Run(working) })
 	begun := false
 	deps := inst.serviceDeps()
-	deps.Begin = func(intent response.Intent) {
+	deps.OnOrder = func() {
 		if !begun {
 			begun = true
 			running.Go(func() { inst.seals.Run(working) })
@@ -49,7 +50,6 @@ func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Cl
 				running.Go(func() { _ = publisher.Run(working) }) // what it cannot send stays in the store
 			}
 		}
-		running.Go(func() { inst.responder.CarryOut(working, intent) })
 	}
 	err := do(api.Within(service.New(deps), d.auth.Principal(who)))
 	if begun {

@@ -25,6 +25,7 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/storetest"
 )
 
 // statusSays runs enrich status as a command, and gives its exit code and all that it prints.
@@ -72,10 +73,8 @@ func (m *machine) planned(id, cluster, state string, ended time.Time, nodes stri
 	detail := `{"ground":{"name":"bob\u001b[2J","incident":"inc-7","alert_id":"1.7"},"ordered_by":"rule leaver","nodes":[` + nodes + `]}`
 	plan := response.Plan{ID: id, Intent: "int-" + id, Cluster: cluster, Action: escalation.Seal, Started: ended.Add(-time.Minute), Deadline: ended, Detail: detail}
 	must(m.t, s.Commit(m.t.Context(), store.Commit{At: ended, Intents: []response.Intent{{ID: plan.Intent, Cluster: cluster, Action: escalation.Seal, Created: ended}}}))
-	_, err = s.BeginPlan(m.t.Context(), plan, escalation.Budget{Hour: 9, Day: 9})
-	must(m.t, err)
 	plan.State, plan.Ended = state, ended
-	must(m.t, s.SavePlan(m.t.Context(), plan, ended))
+	storetest.SavePlan(m.t, s, plan)
 	must(m.t, s.Close())
 }
 

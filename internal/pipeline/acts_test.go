@@ -51,7 +51,8 @@ func TestEachActHasItsOwnIntentOrApproval(t *testing.T) {
 			intents, asked := w.intentsTo(t, act), 0
 			for _, intent := range intents {
 				var trigger response.Trigger
-				if _, err := response.ByArmedDecision(intent); err != nil || json.Unmarshal([]byte(intent.Detail), &trigger) != nil {
+				unread := json.Unmarshal([]byte(intent.Detail), &trigger)
+				if _, err := response.Authorise(intent, trigger, response.Target{}); err != nil || unread != nil {
 					t.Fatalf("%v: %v", modes, err)
 				}
 				if got := trigger.Decision.Acts()[0]; got != (escalation.Act{Action: act, Rule: rule, For: lasts}) {

@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store/storetest"
 )
 
 // readsAt are ten reads by an accessor at a second of the minute in which lineOf's are.
@@ -24,26 +25,22 @@ func readsAt(name, accessor string, second int) string {
 // beginPlan takes the next intent, as the responder does.
 func (w *world) beginPlan(t *testing.T) response.Plan {
 	t.Helper()
-	intent, ok, err := w.store.NextIntent(t.Context(), response.SealsOf("prod"))
-	if err != nil || !ok {
-		t.Fatalf("no intent: %v", err)
+	intent, ok := storetest.NextIntent(t, w.store.Store, "prod", escalation.Seal)
+	if !ok {
+		t.Fatalf("the intent is missing or wrong: %+v", intent)
 	}
 	plan := response.Plan{
 		ID: "plan-" + intent.ID, Intent: intent.ID, Cluster: "prod", Action: intent.Action, State: response.PlanRunning,
 		Started: w.clock.now(), Deadline: w.clock.now().Add(time.Minute), Detail: "{}",
 	}
-	if refusal, err := w.store.BeginPlan(t.Context(), plan, escalation.Budget{Hour: 100, Day: 100}); err != nil || refusal != "" {
-		t.Fatal(refusal, err)
-	}
+	storetest.SavePlan(t, w.store.Store, plan)
 	return plan
 }
 
 func (w *world) endPlan(t *testing.T, plan response.Plan, state string, at time.Time) {
 	t.Helper()
 	plan.State, plan.Ended = state, at
-	if err := w.store.SavePlan(t.Context(), plan, w.clock.now()); err != nil {
-		t.Fatal(err)
-	}
+	storetest.SavePlan(t, w.store.Store, plan)
 }
 
 // Vault was sealed and unsealed, and is robbed again, while the plan still counts as running. Or the plan seals

@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store/storetest"
 )
 
 // from is the line with another place that it came from.
@@ -215,13 +216,11 @@ func TestOurOwnPlansAreNoOtherManagers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.handle(t, lineOf("1", "100617", 14, "bob"))
-	intent, ok, err := w.store.NextIntent(t.Context(), response.SealsOf("prod"))
-	if err != nil || !ok {
-		t.Fatal(ok, err)
+	intent, ok := storetest.NextIntent(t, w.store.Store, "prod", escalation.Seal)
+	if !ok {
+		t.Fatalf("the intent is missing or wrong: %+v", intent)
 	}
-	if refusal, err := w.store.BeginPlan(t.Context(), response.Plan{ID: "plan-1", Intent: intent.ID, Cluster: "prod", Action: escalation.Seal}, escalation.Budget{Hour: 1, Day: 1}); err != nil || refusal != "" {
-		t.Fatal(refusal, err)
-	}
+	storetest.SavePlan(t, w.store.Store, response.Plan{ID: "plan-1", Intent: intent.ID, Cluster: "prod", Action: escalation.Seal})
 	w.handle(t, reported("plan-1"), answered("plan-1"), answered(intent.ID), reported(""))
 	if kinds := w.kinds(t); kinds["other-manager"] != 0 {
 		t.Errorf("events %v", kinds)

@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store/storetest"
 )
 
 // sealedLines are the alerts that a seal leads to: the sealer's request, Vault's own words, the sealer's report.
@@ -48,17 +49,15 @@ func TestOurOwnSealBelongsToTheIncidentThatCausedIt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.handle(t, bobsLines(t)...)
-	intent, ok, err := w.store.NextIntent(t.Context(), response.SealsOf("prod"))
-	if err != nil || !ok {
-		t.Fatalf("no intent: %v", err)
+	intent, ok := storetest.NextIntent(t, w.store.Store, "prod", escalation.Seal)
+	if !ok {
+		t.Fatalf("the intent is missing or wrong: %+v", intent)
 	}
 	plan := response.Plan{
 		ID: "plan-1", Intent: intent.ID, Cluster: "prod", Action: intent.Action, Started: w.clock.now(), Deadline: w.clock.now().Add(time.Minute),
 		Detail: `{"ground":` + intent.Detail + `}`,
 	}
-	if refusal, err := w.store.BeginPlan(t.Context(), plan, escalation.Budget{Hour: 1, Day: 1}); refusal != "" || err != nil {
-		t.Fatal(refusal, err)
-	}
+	storetest.SavePlan(t, w.store.Store, plan)
 	caused := w.handle(t, sealedLines(t)...).Decided
 	_, misuses := w.incidentsOf(t)
 	want := gjson.Get(intent.Detail, "incident").String()
@@ -120,15 +119,12 @@ func TestASealThatVaultSealReportsIsFollowed(t *testing.T) {
 	if _, misuses := w.incidentsOf(t); len(misuses) != 0 {
 		t.Errorf("vault-seal is taken for an intruder: %s", misuses)
 	}
-	lane := response.Lane{Cluster: "prod", Action: escalation.Follow.String()}
-	intent, ok, err := w.store.NextIntent(t.Context(), lane)
-	if err != nil || !ok || gjson.Get(intent.Detail, "incident").String() == "" {
-		t.Fatalf("%+v, %t, %v", intent, ok, err)
+	intent, ok := storetest.NextIntent(t, w.store.Store, "prod", escalation.Follow)
+	if !ok || gjson.Get(intent.Detail, "incident").String() == "" {
+		t.Fatalf("the intent is missing or wrong: %+v", intent)
 	}
-	if err := w.store.DropIntent(t.Context(), intent.ID, "seen", w.clock.now()); err != nil {
-		t.Fatal(err)
-	}
-	if _, again, _ := w.store.NextIntent(t.Context(), lane); again {
+	storetest.DropIntent(t, w.store.Store, intent.ID)
+	if _, again := storetest.NextIntent(t, w.store.Store, "prod", escalation.Follow); again {
 		t.Error("it is followed twice")
 	}
 }

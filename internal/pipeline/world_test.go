@@ -25,6 +25,7 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/storetest"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vaultlookup"
 	"custom-vault/internal/wazuh/source"
@@ -361,17 +362,12 @@ func (w *world) intentsTo(t testing.TB, act escalation.Action) []response.Intent
 	t.Helper()
 	var all []response.Intent
 	for {
-		intent, ok, err := w.store.NextIntent(t.Context(), response.Lane{Cluster: "prod", Action: act.String()})
-		if err != nil {
-			t.Fatal(err)
-		}
+		intent, ok := storetest.NextIntent(t, w.store.Store, "prod", act)
 		if !ok {
 			return all
 		}
 		all = append(all, intent)
-		if err := w.store.DropIntent(t.Context(), intent.ID, "taken by the test", w.clock.now()); err != nil {
-			t.Fatal(err)
-		}
+		storetest.DropIntent(t, w.store.Store, intent.ID)
 	}
 }
 

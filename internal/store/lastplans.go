@@ -2,13 +2,10 @@ package store
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/domain/event"
-	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
 )
 
@@ -36,25 +33,5 @@ func (s *Store) Reopened(ctx context.Context, plan string, at time.Time) error {
 			return fmt.Errorf("note that the cluster of plan %s serves again: %w", plan, err)
 		}
 		return nil
-	})
-}
-
-// ClosedPlans returns the plans that ended with a closed cluster since a time, and after which no plan has sent orders.
-// Released ones are left out. They are sorted by cluster, the oldest first.
-func (s *Store) ClosedPlans(ctx context.Context, since time.Time) ([]response.Plan, error) {
-	return list(ctx, s, "closed plans", planFields, `SELECT `+planColumns+`
-  FROM plans AS p WHERE action='seal' AND state IN ('closed','found') AND ended>=$1
-  AND NOT EXISTS (SELECT 1 FROM plans WHERE cluster=p.cluster AND action='seal' AND started>p.started AND state IN ('running','closed','partly'))
-  AND NOT EXISTS (SELECT 1 FROM ledger WHERE id='released '||p.id AND id<>'')
-  ORDER BY cluster, started`, millis(since))
-}
-
-// Reopen keeps that the cluster of a plan serves again, and the intents that follow from that.
-func (s *Store) Reopen(ctx context.Context, plan string, at time.Time, entry ledger.Entry, again []response.Intent, events ...event.Message) error {
-	return s.write(ctx, func(w *transaction) error {
-		if err := w.exec(noteReopened, plan, millis(at)); err != nil {
-			return fmt.Errorf("note that a node of plan %s serves again: %w", plan, err)
-		}
-		return errors.Join(w.record(entry), w.intents(again), w.events(events, at))
 	})
 }

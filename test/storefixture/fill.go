@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
@@ -12,7 +11,6 @@ import (
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/sealwatch"
 )
@@ -30,7 +28,9 @@ func fill(ctx context.Context, s *store.Store) error {
 		func() error { return s.Commit(ctx, store.Commit{At: now, Bookmarks: bookmarks}) },
 		func() error { return begin(ctx, s, "planned") },
 		func() error { return end(ctx, s, "ended") },
-		func() error { return s.DropIntent(ctx, "int-dropped", "the halt file exists", now) },
+		func() error {
+			return s.SaveGoals(ctx, response.Change{At: now, Dropped: []response.Dropped{{Intent: "int-dropped", Reason: "the halt file exists"}}})
+		},
 		func() error {
 			return s.Outbox(event.Analysisd).MarkSent(ctx, []string{"event-planned", "event-ended"}, now, now.Add(time.Minute))
 		},
@@ -48,7 +48,8 @@ func fill(ctx context.Context, s *store.Store) error {
 			return s.Commit(ctx, store.Commit{At: now, Events: []event.Message{told}})
 		},
 		func() error {
-			return s.KeepDisabled(ctx, revoke.Disabled{Plan: "plan-disabled", Cluster: "prod", Entity: "e-1", Until: now.Add(time.Hour), Changed: "2026-11-24T14:00:00Z"})
+			hold := response.Hold{Plan: "plan-disabled", Cluster: "prod", Entity: "e-1", Until: now.Add(time.Hour), Changed: "2026-11-24T14:00:00Z"}
+			return s.SaveGoals(ctx, response.Change{At: now, Holds: []response.Hold{hold}})
 		},
 		func() error {
 			return s.KeepSeals(ctx, sealwatch.Seal{Cluster: "prod", Witness: sealwatch.Nodes, At: now})
@@ -83,17 +84,14 @@ func commitOf(id string) store.Commit {
 }
 
 func planOf(id string) response.Plan {
-	return response.Plan{ID: "plan-" + id, Intent: "int-" + id, Cluster: "cluster-" + id, Action: escalation.Seal, Started: now, Deadline: now.Add(time.Minute), Detail: "{}"}
+	return response.Plan{ID: "plan-" + id, Intent: "int-" + id, Cluster: "cluster-" + id, Action: escalation.Seal,
+		State: response.PlanRunning, Started: now, Deadline: now.Add(time.Minute), Detail: "{}"}
 }
 
 // begin begins the plan of an intent.
 func begin(ctx context.Context, s *store.Store, id string) error {
 	ev := event.Message{Destination: event.Analysisd, EventID: "begun-" + id, Body: []byte(`{"a":1}`)}
-	refusal, err := s.BeginPlan(ctx, planOf(id), escalation.Budget{Hour: 2, Day: 2}, ev)
-	if err == nil && refusal != "" {
-		err = errors.New(refusal)
-	}
-	return err
+	return s.SaveGoals(ctx, response.Change{At: now, Plans: []response.Plan{planOf(id)}, Events: []event.Message{ev}})
 }
 
 // end begins the plan of an intent, and ends it.
@@ -103,5 +101,5 @@ func end(ctx context.Context, s *store.Store, id string) error {
 	}
 	plan := planOf(id)
 	plan.State, plan.Ended = "closed", now.Add(time.Second)
-	return s.SavePlan(ctx, plan, now.Add(time.Second))
+	return s.SaveGoals(ctx, response.Change{At: plan.Ended, Plans: []response.Plan{plan}})
 }

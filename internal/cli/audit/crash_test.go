@@ -24,6 +24,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
@@ -75,11 +76,13 @@ func sealClusters(dir string) error {
 		return err
 	}
 	v, ended := &vault{witness: witness}, make(chan string, 10)
-	r := response.New(response.Config{
-		Store: s, Carrier: v, Prober: v, ProbeEvery: time.Millisecond, RepeatAfter: 10 * time.Millisecond,
-		Targets: []response.Target{{Name: "prod", Nodes: []response.TargetNode{{Name: "vault-1", Agent: "001"}}}},
-		Budgets: map[escalation.Action]escalation.Budget{escalation.Seal: {Hour: 1 << 30, Day: 1 << 30}},
-		State: func(context.Context, *alert.Alert) (escalation.State, error) {
+	r := responder.New(responder.Config{
+		Store: s, Carrier: v, Prober: v,
+		Site: response.Site{
+			Targets: []response.Target{{Name: "prod", Nodes: []response.TargetNode{{Name: "vault-1", Agent: "001"}}}},
+			Budgets: map[escalation.Action]escalation.Budget{escalation.Seal: {Hour: 1 << 30, Day: 1 << 30}},
+		},
+		Guards: func(context.Context, string, *alert.Alert) (escalation.State, error) {
 			return escalation.State{Cluster: "prod", Armed: map[escalation.Action]struct{}{escalation.Seal: {}}, SealBudget: 1 << 30, StaleAfter: time.Hour}, nil
 		},
 		Report: func(what any) {
@@ -91,12 +94,12 @@ func sealClusters(dir string) error {
 			}
 		},
 	})
-	left, err := s.Lanes(ctx)
+	left, err := s.Backlog(ctx)
 	if err != nil {
 		return err
 	}
 	go func() { _ = r.Run(ctx) }()
-	for range left { // what the process before has left is done first
+	for range left.Waiting + left.Running { // what the process before has left is done first
 		<-ended
 	}
 	for {

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/sealwatch"
@@ -30,7 +31,7 @@ type Store interface {
 type Drills struct {
 	Config    config.Config
 	Store     Store
-	Responder *response.Responder
+	Responder *responder.Responder
 	Seals     *sealwatch.Watch
 	API       *wazuhapi.Client // nil: none is configured
 	Report    report.Func

@@ -13,7 +13,7 @@ import (
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/activeresponse"
-	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/source"
 )
@@ -61,7 +61,7 @@ func (m *Metrics) declare() {
 	m.refusals = m.counter("socket_refusals_total", "Attempts to send an event that analysisd's socket refused.", label{"refusal", labelValues(analysisd.Refusals())})
 	m.outboxFailed = m.counter("outbox_failures_total", "Failed attempts to read or update the events that wait in the store. The daemon repeats them.", destinations)
 	m.plans = m.counter("responses_total", "Responses that began (dispatched), and how they ended. A held response never began.", label{"state", []string{"dispatched", "closed", "partly", "failed", "cancelled", "held"}})
-	m.lockouts = m.counter("disabled_ended_total", "Entities that the daemon had disabled, by how that has ended.", label{"how", revoke.Ends()})
+	m.lockouts = m.counter("disabled_ended_total", "Entities that the daemon had disabled, by how that has ended.", label{"how", response.HoldEnds()})
 	m.deliveries = m.counter("deliveries_total", "Orders to agents, by the answer of the Wazuh API.", label{"reason", activeresponse.Reasons()})
 	m.pruned = m.counter("forgotten_rows_total", "Old rows that the daemon has deleted from the store.", label{"table", store.Tables()})
 	m.reloads = m.counter("reloads_total", "Attempts to reload the configuration.", label{"outcome", []string{"applied", "refused"}})

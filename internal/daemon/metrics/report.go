@@ -5,7 +5,6 @@ import (
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/wazuh/source"
 )
 
@@ -71,7 +70,7 @@ func (m *Metrics) reportResponder(what any) {
 		m.plans.WithLabelValues("dispatched").Inc()
 	case response.Ended:
 		m.plans.WithLabelValues(what.Outcome).Inc()
-	case revoke.Enabled:
+	case response.Enabled:
 		m.lockouts.WithLabelValues(what.How).Inc()
 	case response.Carried:
 		m.deliveries.WithLabelValues(what.Receipt.Reason).Inc()

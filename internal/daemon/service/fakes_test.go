@@ -162,6 +162,15 @@ type readyCluster struct {
 	service.Responder
 	service.Readiness
 	service.Vault
+	store *memoryStore
+}
+
+func (c readyCluster) Order(ctx context.Context, intent response.Intent) error {
+	return c.store.Commit(ctx, store.Commit{Intents: []response.Intent{intent}})
+}
+
+func (readyCluster) Standing(context.Context, string) (s response.Standing, found bool, err error) {
+	return s, false, nil
 }
 
 func (readyCluster) Preview(_ context.Context, c response.Command) (response.Preview, error) {

@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 
@@ -71,15 +72,14 @@ func (s *Service) Release(ctx context.Context, who access.Principal, id string) 
 	if err != nil {
 		return list, err
 	}
-	release, err := s.deps.Responder.Release(ctx, list.Cluster, id, who.Name)
-	switch {
+	switch refusal, err := s.deps.Responder.Release(ctx, response.Released{Cluster: list.Cluster, Of: id, By: who.Name}); {
 	case err != nil:
 		return list, err
-	case release.Refused:
-		return list, held(errors.New(release.Text))
+	case refusal != "":
+		return list, held(errors.New(refusal))
 	}
-	list.Released = release.Text
-	return list, s.commit(ctx, store.Commit{At: time.Now(), Entries: release.Entries, Events: release.Events})
+	list.Released = "custom-vault watches no seal of Vault cluster " + list.Cluster + " any more. Only the key holders unseal it"
+	return list, nil
 }
 
 // Rotate ticks items off, if any are named, and returns the incident's checklist.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/store"
 )
 
 // Condition is something that an order needs.
@@ -29,8 +29,10 @@ func (s *Service) Preview(ctx context.Context, who access.Principal, c response.
 	if p, err = s.deps.Responder.Preview(ctx, c); err != nil {
 		return p, held(err)
 	}
-	p.Drilled, err = s.deps.Readiness.Drilled(ctx, p.Cluster)
-	return p, err
+	if p.Drilled, err = s.deps.Readiness.Drilled(ctx, p.Cluster); c.Action == escalation.Drill {
+		return p, err
+	}
+	return p, nil // a seal does not wait for the store
 }
 
 // Conditions says whether all is there that an order needs. It changes nothing.
@@ -57,15 +59,14 @@ func (s *Service) Order(ctx context.Context, who access.Principal, c response.Co
 
 func (s *Service) begin(ctx context.Context, who access.Principal, c response.Command, t response.Trigger) (response.Standing, error) {
 	c.By = who.Name
-	now := time.Now()
-	intent, err := response.NewCommanded(c, t, now)
+	intent, err := response.NewCommanded(c, t, time.Now())
 	if err == nil {
-		err = s.deps.Store.Commit(ctx, store.Commit{At: now, Intents: []response.Intent{intent}})
+		s.deps.OnOrder()
+		err = s.deps.Responder.Order(ctx, intent)
 	}
 	if err != nil {
 		return response.Standing{}, err
 	}
-	s.deps.Begin(intent)
 	return response.StandingOfIntent(intent, false, ""), nil
 }
 
@@ -74,7 +75,10 @@ func (s *Service) Ordered(ctx context.Context, who access.Principal, plan string
 	if err := who.Check(access.Look); err != nil {
 		return response.Standing{}, err
 	}
-	standing, found, err := s.deps.Store.Ordered(ctx, plan)
+	standing, found, err := s.deps.Responder.Standing(ctx, plan)
+	if err == nil && !found {
+		standing, found, err = s.deps.Store.Ordered(ctx, plan)
+	}
 	if err == nil && !found {
 		err = fmt.Errorf("%w: nobody has ordered %s", ErrUnknown, display.Word(plan, maxWhy))
 	}

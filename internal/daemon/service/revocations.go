@@ -102,7 +102,7 @@ func (s *Service) planRevocation(ctx context.Context, who access.Principal, aske
 	if err == nil && last != nil && time.Since(last.Last) < incidentAge {
 		r.trigger.Incident = last.ID
 	}
-	return r, err
+	return r, nil // without the store it belongs to no incident
 }
 
 func (s *Service) find(ctx context.Context, cluster, typed string) (revoke.Found, error) {
@@ -125,13 +125,13 @@ func (s *Service) Undo(ctx context.Context, who access.Principal, u Undoing) (Sa
 	if err := who.Check(access.Revoke); err != nil {
 		return Said{}, err
 	}
-	done, err := s.deps.Revoker.Undo(ctx, u.Of, who.Name)
+	done, err := s.deps.Responder.Undo(ctx, u.Of, who.Name)
 	for _, cluster := range s.deps.Config.Clusters {
 		if err != nil || len(done) > 0 {
 			break
 		}
 		if entity, unknown := s.deps.Vault.Resolve(ctx, cluster.Name, u.Of); unknown == nil { // it may be a name
-			done, err = s.deps.Revoker.Undo(ctx, entity, who.Name)
+			done, err = s.deps.Responder.Undo(ctx, entity, who.Name)
 		}
 	}
 	switch {

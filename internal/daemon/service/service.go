@@ -55,10 +55,14 @@ type Approvals interface {
 	Answer(ctx context.Context, who access.Principal, id string, yes bool, why string) (approval.Approval, error)
 }
 
-// Responder plans and watches responses.
+// Responder pursues goals, also while the store cannot be written.
 type Responder interface {
 	Preview(ctx context.Context, c response.Command) (response.Preview, error)
-	Release(ctx context.Context, cluster, id, by string) (response.Release, error)
+	Order(ctx context.Context, intent response.Intent) error
+	// Standing knows the goals that are open or have ended lately.
+	Standing(ctx context.Context, plan string) (s response.Standing, found bool, err error)
+	Release(ctx context.Context, r response.Released) (refusal string, err error)
+	Undo(ctx context.Context, of, by string) (done []string, err error)
 }
 
 // Readiness knows whether orders would reach the nodes of a cluster.
@@ -68,10 +72,9 @@ type Readiness interface {
 	Drilled(ctx context.Context, cluster string) (time.Time, error)
 }
 
-// Revoker takes access to Vault away and gives it back.
+// Revoker finds out whose access to Vault a person means.
 type Revoker interface {
 	Find(ctx context.Context, cluster, key string) (revoke.Found, error)
-	Undo(ctx context.Context, of, by string) (done []string, err error)
 }
 
 // Vault answers questions about the clusters.
@@ -99,9 +102,9 @@ type Deps struct {
 	Receivers []*notify.Destination
 
 	Status    func(context.Context) Status
-	Begin     func(response.Intent) // has a committed intent carried out; it must not block
-	Committed func()                // events or ledger entries are there to be sent
-	HaltLock  sync.Locker           // keeps a change of the halt files and its ledger entry together
+	OnOrder   func()      // comes before a person's order; it must not block
+	Committed func()      // events or ledger entries are there to be sent
+	HaltLock  sync.Locker // keeps a change of the halt files and its ledger entry together
 	Report    report.Func
 }
 

@@ -26,7 +26,6 @@ import (
 type world struct {
 	*service.Service
 	store *memoryStore
-	begun []response.Intent
 }
 
 // newWorld has an open incident inc-1, and a seal that waits for two people.
@@ -51,8 +50,8 @@ func newWorld(t *testing.T) (w *world, approvalID string) {
 			Store: w.store, Targets: []response.Target{target}, Terms: func(escalation.Action) approval.Terms { return terms },
 			ClusterState: func(context.Context, string) (escalation.State, error) { return escalation.State{}, nil },
 		}),
-		Responder: readyCluster{}, Readiness: readyCluster{}, Vault: readyCluster{}, HaltLock: new(sync.Mutex),
-		Begin: func(intent response.Intent) { w.begun = append(w.begun, intent) }, Committed: func() {},
+		Responder: readyCluster{store: w.store}, Readiness: readyCluster{}, Vault: readyCluster{}, HaltLock: new(sync.Mutex),
+		OnOrder: func() {}, Committed: func() {},
 		Report: func(what any) { t.Errorf("reported: %+v", what) },
 	})
 	return w, asked.ID
@@ -151,8 +150,8 @@ func TestAnOrderBearsThePrincipalsNameWhateverTheRequestSays(t *testing.T) {
 	}
 	begun, err := w.Order(t.Context(), ann, response.Command{Action: escalation.Seal, Why: "a theft", By: "eve"})
 	must(t, err)
-	if stored := fmt.Sprint(w.store.intents); len(w.begun) != 1 || !strings.Contains(stored, `"ann"`) || strings.Contains(stored, `"eve"`) {
-		t.Errorf("%d begun, stored %s", len(w.begun), stored)
+	if stored := fmt.Sprint(w.store.intents); len(w.store.intents) != 1 || !strings.Contains(stored, `"ann"`) || strings.Contains(stored, `"eve"`) {
+		t.Errorf("stored %s", stored)
 	}
 	if now, err := w.Ordered(t.Context(), ann, begun.Plan); err != nil || now.Cluster != "prod" {
 		t.Errorf("%+v, %v", now, err)

@@ -2,6 +2,7 @@ package approval_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -22,6 +23,7 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/storetest"
 )
 
 const aliceID, bobID, carolID, oncall = 1001, 1002, 1003, 500
@@ -115,11 +117,7 @@ func (w *world) asks(t *testing.T, subject string, by *Person) string {
 // intents are the responses that wait, as the responder finds them.
 func (w *world) intent(t *testing.T) (intent response.Intent, there bool) {
 	t.Helper()
-	intent, there, err := w.store.NextIntent(t.Context(), response.SealsOf("prod"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return intent, there
+	return storetest.NextIntent(t, w.store, "prod", escalation.Seal)
 }
 
 func (w *world) waiting(t *testing.T) (ids []string) {
@@ -164,14 +162,18 @@ func TestAnApprovedResponseIsCarriedOutExactlyAsItWasShown(t *testing.T) {
 	if !there {
 		t.Fatal("no response waits")
 	}
-	if _, err := response.ByApproval(intent, w.config.Targets[0]); err != nil {
+	var trigger response.Trigger
+	if err := json.Unmarshal([]byte(intent.Detail), &trigger); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := response.Authorise(intent, trigger, w.config.Targets[0]); err != nil {
 		t.Errorf("it has no authority: %v", err)
 	}
-	if _, err := response.ByArmedDecision(intent); err == nil {
+	if _, err := response.Authorise(intent, response.Trigger{Decision: trigger.Decision}, w.config.Targets[0]); err == nil {
 		t.Error("it has the authority of an armed decision")
 	}
 	other := response.Target{Name: "prod", Nodes: w.config.Targets[0].Nodes[:1]}
-	if _, err := response.ByApproval(intent, other); err == nil || !strings.Contains(err.Error(), "another plan") {
+	if _, err := response.Authorise(intent, trigger, other); err == nil || !strings.Contains(err.Error(), "another plan") {
 		t.Errorf("for other nodes: %v", err)
 	}
 	if waited := gjson.Get(intent.Detail, "evidence.waited_ms").Int(); waited != (10 * time.Minute).Milliseconds() {
@@ -514,9 +516,7 @@ func TestOneOutcomeHoweverManyAnswer(t *testing.T) {
 			t.Errorf("round %d: %s, and a response: %t", round, outcome, there)
 		}
 		if there {
-			if err := w.store.DropIntent(t.Context(), intent.ID, "next round", w.now); err != nil {
-				t.Fatal(err)
-			}
+			storetest.DropIntent(t, w.store, intent.ID)
 		}
 	}
 }

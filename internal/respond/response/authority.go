@@ -1,7 +1,3 @@
-// Package response carries a decision out: a plan, written before anything is sent; orders to the agents that are
-// named, and no others; and proof from each Vault node itself. It is the only place from which a response can leave.
-// What takes orders to agents, and what keeps plans, stands behind interfaces that are declared here. It must never
-// believe an answer of a carrier: only a node's own seal-status says that it is sealed.
 package response
 
 import (
@@ -15,7 +11,6 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/wazuh"
-	"custom-vault/internal/respond/order"
 )
 
 // Trigger is why there is a response: the decision, and the alert that it is about. It travels as the detail of an
@@ -27,7 +22,8 @@ type Trigger struct {
 	Agent    event.Agent         `json:"agent"`
 	Evidence Evidence            `json:"evidence"`
 	Subject  string              `json:"subject"`
-	Name     string              `json:"name"` // of the subject
+	Name     string              `json:"name"`            // of the subject
+	Maker    string              `json:"maker,omitempty"` // the subject that has made the token; they share a budget
 	Whom     Whom                `json:"whom,omitzero"`
 	Deed     string              `json:"deed,omitempty"` // who did what, in words; empty in what an earlier release has written
 	From     string              `json:"from,omitempty"` // the address to block
@@ -61,22 +57,25 @@ func (t Trigger) since(decided time.Time) Trigger {
 	return t
 }
 
-// Authority is the right to send one response. It cannot be made but by the constructors of this package, and nothing
-// is sent without one.
-type Authority struct {
-	action    escalation.Action
-	orderedBy string // by whom or what, in words
-	trigger   Trigger
+// Authority is the right to pursue one goal. Only Authorise gives it: to an armed decision, an approval, a person's order
+// or drill, and the report of somebody else's seal.
+type Authority struct{ orderedBy string }
+
+// Authorise gives an intent the authority that its trigger has.
+func Authorise(intent Intent, t Trigger, target Target) (Authority, error) {
+	switch {
+	case intent.Action == escalation.Follow && t.Followed: // it only looks
+		return Authority{"somebody else"}, nil
+	case t.Command != nil:
+		return byCommand(intent, t.Command)
+	case t.Consent != nil:
+		return byApproval(intent, t, target)
+	}
+	return byArmedDecision(intent, t.Decision)
 }
 
-// ByArmedDecision gives the authority of a decision that rules asked for, the configuration armed and no guard held
-// back.
-func ByArmedDecision(intent Intent) (Authority, error) {
-	trigger, err := checkedTrigger(intent)
-	if err != nil {
-		return Authority{}, err
-	}
-	d := trigger.Decision
+// byArmedDecision is the authority of a decision that rules asked for, the configuration armed and no guard held back.
+func byArmedDecision(intent Intent, d escalation.Decision) (Authority, error) {
 	switch {
 	case d.HeldBack() != "":
 		return Authority{}, fmt.Errorf("the decision is held back by guard %s", d.HeldBack())
@@ -85,44 +84,36 @@ func ByArmedDecision(intent Intent) (Authority, error) {
 	case intent.Action != d.Action:
 		return Authority{}, fmt.Errorf("the intent is to %s, its trigger is a decision to %s", intent.Action, d.Action)
 	}
-	return Authority{action: d.Action, orderedBy: "rule " + cmp.Or(d.By, d.Rule), trigger: trigger.since(intent.Created)}, nil
+	return Authority{"rule " + cmp.Or(d.By, d.Rule)}, nil
 }
 
-// ByApproval gives the authority of people who have approved exactly what would be done now.
-func ByApproval(intent Intent, target Target) (Authority, error) {
-	trigger, err := checkedTrigger(intent)
-	if err != nil {
-		return Authority{}, err
-	}
-	asked, consent := trigger.Decision.Asks, trigger.Consent
+// byApproval is the authority of people who have approved exactly what would be done now.
+func byApproval(intent Intent, t Trigger, target Target) (Authority, error) {
+	asked, consent := t.Decision.Asks, t.Consent
 	switch {
-	case consent == nil || len(consent.By) == 0:
+	case len(consent.By) == 0:
 		return Authority{}, errors.New("nobody has approved it")
 	case !escalation.Carries(asked) || intent.Action != asked:
 		return Authority{}, fmt.Errorf("people were asked about %s, the intent is to %s", asked, intent.Action)
-	case Propose(target, asked, trigger).Hash() != consent.Proposal:
-		return Authority{}, fmt.Errorf("people have approved another plan than it would be now (approval %s): the configuration of the cluster has changed", consent.Approval)
+	case Propose(target, asked, t).Hash() != consent.Proposal:
+		return Authority{}, fmt.Errorf("people have approved another plan than it would be now (approval %s): "+
+			"the configuration of the cluster has changed", consent.Approval)
 	}
-	by := fmt.Sprintf("rule %s, approved by %s", trigger.Decision.Rule, strings.Join(consent.By, " and "))
-	return Authority{action: asked, orderedBy: by, trigger: trigger}, nil
+	return Authority{fmt.Sprintf("rule %s, approved by %s", t.Decision.Rule, strings.Join(consent.By, " and "))}, nil
 }
 
-// authorise gives an intent the authority that it has.
-func authorise(intent Intent, target Target) (Authority, error) {
-	trigger, err := checkedTrigger(intent)
+// byCommand is the authority of a person who has ordered a response, or a drill, whose orders cannot seal.
+func byCommand(intent Intent, c *Command) (Authority, error) {
 	switch {
-	case err != nil:
-		return Authority{}, err
-	case intent.Action == escalation.Follow:
-		return byReport(intent)
-	case trigger.Command != nil && intent.Action == escalation.Drill:
-		return ByDrill(intent)
-	case trigger.Command != nil:
-		return ByCommand(intent)
-	case trigger.Consent != nil:
-		return ByApproval(intent, target)
+	case !escalation.Carries(intent.Action) && intent.Action != escalation.Drill:
+		return Authority{}, fmt.Errorf("the order is to %s, which is no response that can be sent", intent.Action)
+	case c.By == "" || c.Why == "":
+		return Authority{}, errors.New("the order does not say who gave it, and why")
+	case c.Action != intent.Action || c.Cluster != intent.Cluster:
+		return Authority{}, fmt.Errorf("the intent is to %s cluster %s, the order was to %s cluster %s",
+			intent.Action, intent.Cluster, c.Action, c.Cluster)
 	}
-	return ByArmedDecision(intent)
+	return Authority{c.By}, nil
 }
 
 // checkedTrigger reads why there is an intent, unless somebody has changed it.
@@ -134,30 +125,4 @@ func checkedTrigger(intent Intent) (trigger Trigger, err error) {
 		return trigger, fmt.Errorf("read the trigger of an intent: %w", err)
 	}
 	return trigger, nil
-}
-
-// ofPlan gives back the authority under which a plan was begun that a restart or a new configuration interrupted.
-func (r *Responder) ofPlan(plan Plan, work Work) (Authority, error) {
-	switch {
-	case plan.Summed().Sum != plan.Sum:
-		return Authority{}, fmt.Errorf("plan %s is not gone on with: %w", plan.ID, errChanged)
-	case !r.can(plan.Action):
-		return Authority{}, fmt.Errorf("plan %s is to %s, which this version cannot", plan.ID, plan.Action)
-	}
-	return Authority{action: plan.Action, orderedBy: work.OrderedBy, trigger: work.Trigger}, nil
-}
-
-// orderActions are those that agents are told.
-var orderActions = map[escalation.Action]string{escalation.Seal: order.Seal, escalation.Drill: order.Drill}
-
-// order makes the order of a plan to one of its agents. Without an authority it names nobody. It ends with the plan, so
-// that one that was held up on its way does nothing later.
-func (p *activePlan) order(agent wazuh.AgentID, at time.Time) Order {
-	action, ok := orderActions[p.authority.action]
-	if !ok {
-		return Order{}
-	}
-	return Order{order.Order{
-		Plan: p.ID, Step: at.UnixMilli(), Cluster: p.Cluster, Agent: agent, Action: action, Expires: p.Deadline, Fence: p.Work.Fence,
-	}}
 }

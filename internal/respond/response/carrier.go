@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"custom-vault/internal/domain/wazuh"
-	"custom-vault/internal/respond/order"
 )
 
 // Carrier takes orders to agents. How it does that, and what its answers are worth, is its own affair: that a node is
@@ -14,12 +13,6 @@ type Carrier interface {
 	// receipt, for the log.
 	Carry(ctx context.Context, order Order) (Receipt, error)
 }
-
-// Order is what an agent is to do. Only this package makes one; the zero value names no agent.
-type Order struct{ content order.Order }
-
-// Content is what the order says: it is to be signed.
-func (o Order) Content() order.Order { return o.content }
 
 // Delivery says whether an order went on its way to its agent.
 type Delivery string
@@ -31,8 +24,8 @@ const (
 	Unknown Delivery = "unknown" // it may have left
 )
 
-// unanswered is why a delivery is unknown whose carrier has not answered in time.
-const unanswered = "no-answer"
+// Unanswered is why a delivery is unknown whose carrier has not answered in time.
+const Unanswered = "no-answer"
 
 // Receipt is what a carrier says about an order.
 type Receipt struct {

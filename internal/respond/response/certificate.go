@@ -2,8 +2,6 @@ package response
 
 import (
 	"cmp"
-	"encoding/json"
-	"fmt"
 	"slices"
 
 	"custom-vault/internal/respond/ledger"
@@ -11,9 +9,9 @@ import (
 
 // Certificate says how a plan has closed its cluster. One that has not has none, which shows when it is to be signed.
 func Certificate(kept Plan, head ledger.Signed) (ledger.Certificate, error) {
-	plan := activePlan{Plan: kept}
-	if err := json.Unmarshal([]byte(kept.Detail), &plan.Work); err != nil {
-		return ledger.Certificate{}, fmt.Errorf("plan %s cannot be read: %w", kept.ID, err)
+	plan, err := decode(kept)
+	if err != nil {
+		return ledger.Certificate{}, err
 	}
 	trigger := plan.Work.Trigger
 	c := ledger.Certificate{

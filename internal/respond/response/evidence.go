@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
-	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/wazuh"
 )
 
@@ -29,7 +28,14 @@ func EvidenceOf(a *alert.Alert, waited time.Duration) Evidence {
 }
 
 // Time is when it happened.
-func (e Evidence) Time() time.Time { return escalation.EvidenceTime(e.alert()) }
+func (e Evidence) Time() time.Time {
+	if e.Kind == alert.KindAudit && !e.Recorded.IsZero() {
+		return e.Recorded
+	}
+	return e.Alerted
+}
+
+func (e Evidence) waited() time.Duration { return time.Duration(e.WaitedMS) * time.Millisecond }
 
 // alert is the alert as far as it was kept.
 func (e Evidence) alert() *alert.Alert {

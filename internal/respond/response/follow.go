@@ -1,7 +1,6 @@
 package response
 
 import (
-	"errors"
 	"fmt"
 	"time"
 
@@ -11,34 +10,15 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// followTime is how long somebody else's seal is followed: longer than vault-seal works on one.
-const followTime = 30 * time.Second
-
 // NewFollowed makes the intent to follow a seal that somebody else has ordered: no order leaves, and each node is asked
 // until all are sealed. The same report always has the same one.
 func NewFollowed(about alert.Key, cluster string, trigger Trigger, at time.Time) (Intent, error) {
 	trigger.Followed, trigger.Plan = true, NewPlanID()
-	detail, err := trigger.Detail()
-	if err != nil {
-		return Intent{}, err
-	}
-	return Intent{ID: "int-" + about.String()[:32], Alert: about, Cluster: cluster, Action: escalation.Follow, Created: at, Detail: detail}.Summed(), nil
-}
-
-// byReport gives the authority to look, and to do nothing else.
-func byReport(intent Intent) (Authority, error) {
-	trigger, err := checkedTrigger(intent)
-	if err != nil {
-		return Authority{}, err
-	}
-	if !trigger.Followed {
-		return Authority{}, errors.New("nobody has reported a seal")
-	}
-	return Authority{action: escalation.Follow, orderedBy: "somebody else", trigger: trigger}, nil
+	return newIntent(Intent{ID: "int-" + about.String()[:32], Alert: about, Cluster: cluster, Action: escalation.Follow}, trigger, at)
 }
 
 // followSentence is sentence for a seal that somebody else has ordered.
-func followSentence(plan *activePlan, state, reason string) (said, do string) {
+func followSentence(plan *Goal, state, reason string) (said, do string) {
 	const who = "find out who it was: /var/ossec/logs/api.log on the Wazuh manager names who has asked for an active response"
 	from := fmt.Sprintf("vault-seal has sealed Vault on agent %s, and custom-vault has not ordered that", display.Word(plan.Work.Trigger.Agent.Name, 100))
 	if state == stateSealed {

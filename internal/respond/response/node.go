@@ -44,12 +44,28 @@ type Node struct {
 	KeyServer    bool          `json:"auto_unseal,omitempty"`   // a key service unseals it whenever it is started
 	Unlisted     bool          `json:"unlisted,omitempty"`      // the cluster has it, and the configuration does not
 
-	Delivery  Delivery  `json:"delivery,omitempty"` // of the last order
+	Restarted   time.Time `json:"restarted,omitzero"`     // its last restart, as known when it last served
+	SeenClosing bool      `json:"seen_closing,omitempty"` // it has said that it serves, and then that it is sealed
+	Reopened    bool      `json:"reopened,omitempty"`     // it has served again after the goal was met
+
+	Orders
+	Said *Report `json:"said,omitempty"` // what its agent last reported about the plan
+
+	probing, looked bool // a question is under way; one has ended
+}
+
+// Orders is what became of the orders to a node's agent.
+type Orders struct {
+	Delivery  Delivery  `json:"delivery,omitempty"` // of the last one; empty: it is not known
 	Reason    string    `json:"reason,omitempty"`   // why it did not go out
 	Retry     bool      `json:"retry,omitempty"`
 	Reached   bool      `json:"reached,omitempty"` // some order may have arrived
-	OrderedAt time.Time `json:"told,omitzero"`     // when the agent last had an order
-	Said      *Report   `json:"said,omitempty"`    // what its agent last reported about the plan
+	Sending   bool      `json:"sending,omitempty"` // one is on its way
+	OrderedAt time.Time `json:"told,omitzero"`     // when the agent last had one
+}
+
+func (o *Orders) delivered(r Receipt) {
+	o.Delivery, o.Reason, o.Retry, o.Sending, o.Reached = r.Delivery, r.Reason, r.Retry, false, o.Reached || r.Delivery != Refused
 }
 
 // Report is what vault-seal has reported about a plan.
@@ -82,21 +98,44 @@ func (n *Node) closed() bool { return n.State == NodeSealed || n.State == NodeSt
 
 // answered enters a node's own word. A sealed node that cannot be asked any more counts as sealed, since only somebody
 // with the keys can change that. With auto-unseal it may be starting again, and is unknown.
-func (n *Node) answered(status sealwatch.NodeStatus, leads bool, err error, at time.Time) {
-	switch {
-	case err != nil && n.closed() && (!n.KeyServer || n.By != ""):
-	case err != nil:
-		n.State, n.Detail = NodeUnknown, err.Error()
+func (n *Node) answered(seen NodeSeen) {
+	switch status := seen.Status; {
+	case seen.Problem.Text != "" && n.closed() && (!n.KeyServer || n.By != ""):
+	case seen.Problem.Text != "":
+		n.State, n.Detail = NodeUnknown, seen.Problem.Text
 		n.believeAgent()
 	default:
-		n.Raft, n.KeyServer, n.Leads, n.Detail, n.By = status.Raft, status.AutoUnseal, leads, "", ""
-		n.StandbyReads = status.StandbyReads
+		n.Raft, n.KeyServer, n.Leads, n.Detail, n.By = status.Raft, status.AutoUnseal, !seen.Follows, "", ""
+		n.StandbyReads, n.SeenClosing = status.StandbyReads, status.Sealed && !n.Served.IsZero()
 		if status.Sealed {
-			n.State, n.Proved = NodeSealed, at
+			n.State, n.Proved = NodeSealed, seen.Asked
 		} else {
-			n.State, n.Served = NodeServing, at
+			n.State, n.Served, n.Restarted = NodeServing, seen.Asked, status.Restarted
 		}
 	}
+}
+
+// weigh tells a node that serves from one that cannot, since a raft cluster has no leader without a majority.
+func (n *Node) weigh(quorumLost bool) {
+	switch {
+	case n.State != NodeServing && n.State != NodeNoQuorum:
+	case quorumLost && n.needsQuorum() && !n.Leads:
+		n.State = NodeNoQuorum
+	default:
+		n.State = NodeServing
+	}
+}
+
+// startTime is how long a node may be sealed after its start, until its key service has answered.
+const startTime = 2 * time.Minute
+
+// unsealedByKeyService reports whether a closed node that serves now was started anew, and needed nobody's keys for it.
+// began is when its goal did.
+func (n *Node) unsealedByKeyService(now sealwatch.NodeStatus, began time.Time) bool {
+	if n.Served.IsZero() && n.State != NodeStopped { // it may have been starting
+		return now.AutoUnseal && now.Restarted.After(began.Add(-startTime))
+	}
+	return now.AutoUnseal && (n.State == NodeStopped || now.Restarted.After(n.Restarted))
 }
 
 // reported enters what the node's agent says.
@@ -141,15 +180,19 @@ func (n *Node) needsQuorum() bool {
 	return n.Raft && (!n.StandbyReads || n.Said.failed() && strings.Contains(n.Said.Text, "no quorum: "))
 }
 
-// stuck reports whether no further order closes the node.
-func (n *Node) stuck() bool {
-	return n.Agent == "" || n.Delivery == Refused && !n.Retry ||
-		n.Said.failed() && !n.Said.Doubted && (n.State == NodeNoQuorum || n.State == NodeUnready || n.Said.Level == alert.ReportRefused)
+// unclosable reports whether no order can ever close the node.
+func (n *Node) unclosable() bool {
+	return n.Agent == "" || n.Said.failed() && !n.Said.Doubted && (n.State == NodeNoQuorum || n.State == NodeUnready)
+}
+
+// needsPerson reports whether no order closes the node until somebody has mended something.
+func (n *Node) needsPerson() bool {
+	return n.unclosable() || n.Delivery == Refused && !n.Retry || n.Said.failed() && !n.Said.Doubted && n.Said.Level == alert.ReportRefused
 }
 
 // inTrouble reports whether a person should know of the node before the plan's time is over.
 func (n *Node) inTrouble() bool {
-	return n.stuck() || n.Said.failed() || n.Delivery == Refused || n.State == NodeUnknown
+	return n.needsPerson() || n.Said.failed() || n.Delivery == Refused || n.State == NodeUnknown
 }
 
 // maxReported is how much of an agent's report is shown, in bytes.

@@ -1,9 +1,6 @@
 package response
 
-import (
-	"encoding/json"
-	"time"
-)
+import "time"
 
 // Outcome is how a plan ended, for whoever looks at it later.
 type Outcome struct {
@@ -24,8 +21,8 @@ type Outcome struct {
 // OutcomeOf reads a plan that has ended. What cannot be read of it is left out.
 func OutcomeOf(kept Plan) Outcome {
 	o := Outcome{Plan: kept.ID, Cluster: kept.Cluster, Closed: kept.State == PlanClosed || kept.State == PlanFound, Found: kept.State == PlanFound, Ended: kept.Ended, Reopened: kept.Reopened}
-	plan := activePlan{Plan: kept}
-	if err := json.Unmarshal([]byte(kept.Detail), &plan.Work); err != nil {
+	plan, err := decode(kept)
+	if err != nil {
 		return o
 	}
 	o.Actor, o.OrderedBy, o.Incident = plan.Work.Trigger.Name, plan.Work.OrderedBy, plan.Work.Trigger.Incident
@@ -33,7 +30,7 @@ func OutcomeOf(kept Plan) Outcome {
 		o.Actor = "an order: " + c.Why
 	}
 	if !o.Closed {
-		o.Remaining = remaining(&plan)
+		o.Remaining = remaining(plan)
 		for _, node := range plan.Work.Nodes {
 			o.Unlisted = o.Unlisted || node.Unlisted
 			if node.Reached && node.Said == nil {

@@ -3,6 +3,7 @@ package response
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
@@ -28,25 +29,29 @@ const (
 )
 
 // eventState is how an event tells the end of the plan.
-func (p *activePlan) eventState(outcome string) string {
+func (g *Goal) eventState() string {
+	met := g.State == PlanClosed || g.State == PlanFound
 	switch {
-	case p.Action == escalation.Drill && outcome == PlanClosed:
+	case g.State == PlanCancelled:
+		return stateCancelled
+	case g.Action == escalation.Drill && met:
 		return stateDrilled
-	case p.Action == escalation.Drill && outcome != PlanCancelled:
+	case g.Action == escalation.Drill:
 		return stateUnready
-	case p.Action == escalation.Follow && outcome != PlanClosed:
-		return statePartly
-	case takesAccess(p.Action) && outcome == PlanClosed:
+	case takesAccess(g.Action) && met:
 		return stateProved
+	case met:
+		return stateSealed
+	case g.State == PlanFailed && g.Action != escalation.Follow:
+		return stateFailed
 	}
-	return map[string]string{PlanClosed: stateSealed, PlanPartly: statePartly, PlanFailed: stateFailed, PlanCancelled: stateCancelled}[outcome]
+	return statePartly
 }
 
-// planEvent makes the event that says how a plan stands. Its id depends on plan and state alone, so a repeated step
-// repeats the same event.
-func (r *Responder) planEvent(plan *activePlan, state, reason string) (event.Message, error) {
+// event says how a goal stands.
+func (g *Goal) event(state, reason string, at time.Time) event.Event {
 	say := actSentence
-	switch plan.Action {
+	switch g.Action {
 	case escalation.Seal:
 		say = sentence
 	case escalation.Drill:
@@ -55,22 +60,28 @@ func (r *Responder) planEvent(plan *activePlan, state, reason string) (event.Mes
 		say = followSentence
 	default:
 	}
-	said, do := say(plan, state, reason)
-	return r.eventOf(plan, state, plan.nodeStates(), reason, said, do)
+	said, do := say(g, state, reason)
+	return g.eventOf(state, g.nodeStates(), reason, said, do, at)
 }
 
-// eventOf makes an event about a plan. Its id depends on plan and state, and on what else is given.
-func (r *Responder) eventOf(plan *activePlan, state string, nodes []string, reason, said, do string, about ...string) (event.Message, error) {
-	trigger := plan.Work.Trigger
-	return event.MessageFor(event.Analysisd, event.Event{
-		V: event.Version, Kind: event.KindResponse, ID: event.IDOf(event.KindResponse, append([]string{plan.ID, state}, about...)...),
-		AlertID: trigger.AlertID, Agent: trigger.Agent, Cluster: plan.Cluster, Incident: trigger.Incident,
+// maxNodes bounds the lines about nodes or tokens in an event, which is one datagram.
+const maxNodes = 150
+
+// eventOf makes an event about a goal. Its id depends on plan and state, and on what else is given.
+func (g *Goal) eventOf(state string, nodes []string, reason, said, do string, at time.Time, about ...string) event.Event {
+	if len(nodes) > maxNodes {
+		nodes = append(nodes[:maxNodes-1], fmt.Sprintf("and %d more", len(nodes)-maxNodes+1))
+	}
+	t := &g.Work.Trigger
+	return event.Event{
+		V: event.Version, Kind: event.KindResponse, ID: event.IDOf(event.KindResponse, append([]string{g.ID, state}, about...)...),
+		AlertID: t.AlertID, Agent: t.Agent, Cluster: g.Cluster, Incident: t.Incident,
 		Sentence: display.Clip(display.Visible(said+" Next: "+do+"."), maxSentence), Do: do,
 		Response: &event.Response{
-			Plan: plan.ID, Action: plan.Action.String(), State: state, Nodes: nodes, Detail: reason,
-			TookMS: r.Now().Sub(plan.Started).Milliseconds(), Ordered: plan.Work.OrderedBy,
+			Plan: g.ID, Action: g.Action.String(), State: state, Nodes: nodes, Detail: reason,
+			TookMS: at.Sub(g.Started).Milliseconds(), Ordered: g.Work.OrderedBy,
 		},
-	})
+	}
 }
 
 // maxSentence is that of Wazuh's descriptions, less what stands around one.
@@ -80,11 +91,11 @@ const maxSentence = 1000
 const sealByHand = "log in to each Vault server that is still open, and run there, as a Vault administrator: `vault operator seal`"
 
 // closeByHand names no command that the open nodes would refuse: Vault seals only a node that leads.
-func (p *activePlan) closeByHand() string {
+func (g *Goal) closeByHand() string {
 	switch {
-	case p.servesNobody():
+	case g.servesNobody():
 		return "restart or stop Vault on each of these nodes, since Vault refuses to seal them"
-	case len(p.Work.Nodes) > 1:
+	case len(g.Work.Nodes) > 1:
 		return "on the active Vault node, as a Vault administrator: `vault operator seal`. Restart or stop Vault on each standby, since Vault refuses to seal those"
 	}
 	return sealByHand
@@ -106,15 +117,15 @@ func ByHand(action escalation.Action) string {
 }
 
 // sentence says how a plan stands, and what to do next.
-func sentence(plan *activePlan, state, reason string) (said, do string) {
+func sentence(plan *Goal, state, reason string) (said, do string) {
 	trigger, cause := plan.Work.Trigger, plan.Work.Trigger.cause()
 	confirmed := fmt.Sprintf("confirmed by %s", display.Count(len(plan.Work.Nodes), "node"))
 	const we = "custom-vault, the Wazuh integration for Vault,"
 	switch state {
 	case stateDispatched:
-		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).", plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the event that says how it ended; that takes about a minute at most"
+		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).", plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the next event: within seconds it says that Vault is sealed, or what is in the way"
 	case stateSealed:
-		if !plan.ordered() {
+		if plan.State == PlanFound {
 			return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. Somebody else sealed it. %s was about to do so %s.", plan.Cluster, confirmed, we, cause), event.BeforeUnsealing(trigger.From)
 		}
 		return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. %s sealed it %s (%s).", plan.Cluster, confirmed, we, cause, plan.Work.OrderedBy), event.BeforeUnsealing(trigger.From)
@@ -142,8 +153,8 @@ func sentence(plan *activePlan, state, reason string) (said, do string) {
 }
 
 // drillSentence is sentence for a drill, in which nothing is sealed.
-func drillSentence(plan *activePlan, state, reason string) (said, do string) {
-	ready := len(plan.Work.Nodes) - len(plan.open())
+func drillSentence(plan *Goal, state, reason string) (said, do string) {
+	ready := len(plan.Work.Nodes) - len(plan.openNodes())
 	about := fmt.Sprintf("A drill at Vault cluster %s, %s", plan.Cluster, plan.Work.Trigger.cause())
 	switch state {
 	case stateDrilled:
@@ -175,7 +186,7 @@ func because(reason string) string {
 }
 
 // remaining says what is left to do, node by node.
-func remaining(plan *activePlan) string {
+func remaining(plan *Goal) string {
 	if len(plan.Work.Nodes) == 0 {
 		return "look at each of its nodes"
 	}

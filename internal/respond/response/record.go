@@ -2,8 +2,6 @@ package response
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -14,9 +12,6 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 )
-
-// What the ledger says of intents and plans. The store writes it down wherever it keeps one, so that nobody can act and
-// leave it out.
 
 // entry is what all entries about a response have in common.
 func (t Trigger) entry(action escalation.Action, cluster string, at time.Time) ledger.Entry {
@@ -48,7 +43,7 @@ func triggerOf(detail, act string) (t Trigger) {
 
 // Entry is what the ledger says when the intent is kept.
 func (i Intent) Entry() ledger.Entry {
-	t := triggerOf(i.Detail, i.ID)
+	t := triggerOf(i.Detail, planIDOf(i.Summed()))
 	e := t.entry(i.Action, i.Cluster, i.Created)
 	e.Kind, e.ID, e.By = ledger.Decided, "decided "+i.ID, "rule "+t.Decision.Rule
 	e.Text = fmt.Sprintf("Decided to %s%s", t.Act(i.Action, i.Cluster), t.because())
@@ -61,71 +56,82 @@ func (i Intent) Entry() ledger.Entry {
 	return e
 }
 
-// DroppedEntry is what the ledger says when the intent is dropped.
-func (i Intent) DroppedEntry(reason string, at time.Time) ledger.Entry {
-	t := triggerOf(i.Detail, i.ID)
-	e := t.entry(i.Action, i.Cluster, at)
-	e.Kind, e.Ends, e.Outcome = ledger.Dropped, true, "held"
-	e.Text = fmt.Sprintf("custom-vault does not %s, though it had decided to: %s", t.Act(i.Action, i.Cluster), reason)
-	return e
-}
-
-// Entry is what the ledger says when the plan is kept in its present state.
-func (p Plan) Entry(at time.Time) ledger.Entry {
-	plan := activePlan{Plan: p}
-	_ = json.Unmarshal([]byte(p.Detail), &plan.Work) // as triggerOf
-	plan.Work.Trigger.Plan = p.ID
-	e := plan.Work.Trigger.entry(p.Action, p.Cluster, at)
-	e.By, e.Due = plan.Work.OrderedBy, p.Deadline
-	states := strings.Join(plan.nodeStates(), "; ")
-	act := plan.Work.Trigger.Act(p.Action, p.Cluster)
-	switch {
-	case p.Action == escalation.Follow && p.State == PlanRunning:
-		e.Kind, e.ID = ledger.Planned, "planned "+p.ID
-		e.Text = fmt.Sprintf("Somebody else has Vault cluster %s sealed, and custom-vault asks its nodes", p.Cluster)
-	case p.Action == escalation.Follow && p.State == PlanClosed:
-		e.Kind, e.Text = ledger.Proved, fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed; custom-vault has not ordered that", p.Cluster)
-	case p.Action == escalation.Follow:
-		e.Kind, e.Text = ledger.Unproved, fmt.Sprintf("Somebody else has had Vault cluster %s sealed, and not every node has confirmed it: %s", p.Cluster, states)
-	case plan.Work.Acted != nil && p.State == PlanRunning:
-		e.Kind, e.Text = ledger.Sent, fmt.Sprintf("custom-vault asks Vault to %s: %s", act, cmp.Or(states, "no answer yet"))
-		sum := sha256.Sum256([]byte(e.Text))
-		e.ID = "sent " + p.ID + " " + hex.EncodeToString(sum[:8])
-	case plan.Work.Acted != nil && p.State == PlanClosed:
-		e.Kind, e.Text = ledger.Proved, fmt.Sprintf("custom-vault was to %s, and Vault confirms that it is done: %s", act, states)
-	case plan.Work.Acted != nil:
-		e.Kind, e.Text = ledger.Unproved, fmt.Sprintf("custom-vault was to %s, and Vault does not confirm all of it: %s", act, cmp.Or(states, "nothing was done"))
-	case p.State == PlanRunning && takesAccess(p.Action):
-		e.Kind, e.Text, e.ID = ledger.Planned, "custom-vault begins to "+act, "planned "+p.ID
-	case p.State == PlanRunning && !plan.ordered():
-		e.Kind, e.Text = ledger.Planned, fmt.Sprintf("custom-vault begins to %s Vault cluster %s, by orders to %s", p.Action, p.Cluster, plan.agents())
-		e.ID = "planned " + p.ID
-	case p.State == PlanRunning:
-		e.Kind, e.Text = ledger.Sent, fmt.Sprintf("Orders to %s Vault cluster %s: %s", p.Action, p.Cluster, plan.deliveries())
-		sum := sha256.Sum256([]byte(e.Text))
-		e.ID = "sent " + p.ID + " " + hex.EncodeToString(sum[:8]) // what did not change is not told again
-	case p.Action == escalation.Drill:
-		e.Kind, e.Text = ledger.Unproved, fmt.Sprintf("A drill at Vault cluster %s, in which nothing was sealed: %s", p.Cluster, cmp.Or(states, "no agent has reported"))
-		if p.State == PlanClosed {
+// Entry is what the ledger says of a note; ok is false where that is nothing.
+func (n Note) Entry(at time.Time) (e ledger.Entry, ok bool) {
+	if h := n.Hold; h != nil {
+		said, _ := h.EndText()
+		return ledger.Entry{
+			Kind: ledger.Proved, ID: "enabled " + h.Plan + " " + h.How, At: at, Action: escalation.Disable.String(), Outcome: h.How, By: h.UndoneBy,
+			Cluster: h.Cluster, Incident: h.Incident, Subject: "entity:" + h.Entity, Text: said,
+		}, true
+	}
+	g := n.Goal
+	t := &g.Work.Trigger
+	e = t.entry(g.Action, g.Cluster, at)
+	e.Act, e.By, e.Due = g.ID, g.Work.OrderedBy, g.Deadline
+	switch n.Kind {
+	case NoteHeld:
+		e.Kind, e.ID, e.Act, e.Due, e.Ends, e.Outcome = ledger.Dropped, "dropped "+g.Intent, g.intent.Entry().Act, time.Time{}, true, "held"
+		e.Text = fmt.Sprintf("custom-vault does not %s, though it had decided to: %s", t.Act(g.Action, g.Cluster), g.Work.Stopped)
+	case NoteBegan:
+		e.Kind, e.ID, e.Text = ledger.Planned, "planned "+g.ID, g.plannedText()
+	case NoteSent:
+		if e.Kind = ledger.Sent; g.Work.Acted != nil {
+			e.ID, e.Text = "sent "+g.ID, "custom-vault asks Vault to "+t.Act(g.Action, g.Cluster)
+			break
+		}
+		e.Text = fmt.Sprintf("Orders to %s Vault cluster %s: %s", g.Action, g.Cluster, g.deliveries())
+		e.ID = "sent " + g.ID + " " + sumOf(e.Text)[:16]
+	case NoteEnded:
+		e.Kind, e.ID, e.Ends, e.Outcome, e.Text = ledger.Unproved, "ended "+g.ID, true, g.State, g.endedText()
+		if g.Work.Ending == Met {
 			e.Kind = ledger.Proved
 		}
-	case p.State == PlanCancelled:
-		e.Kind, e.Text = ledger.Unproved, fmt.Sprintf("custom-vault did not %s Vault cluster %s, and no order had left: %s", p.Action, p.Cluster, plan.Work.Stopped)
-	case p.State == PlanClosed, p.State == PlanFound:
-		e.Kind, e.Text = ledger.Proved, fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed: %s", p.Cluster, states)
-	default:
-		e.Kind, e.Text = ledger.Unproved, fmt.Sprintf("Not every node of Vault cluster %s has confirmed that it is sealed: %s", p.Cluster, cmp.Or(states, "no node has answered"))
+	case NoteReopened: // the goal's act has ended, and stays so
+		e.Kind, e.ID, e.Act, e.By, e.Due, e.Text = ledger.Reopened, "reopened "+g.ID+" "+n.Node, "", "", time.Time{}, n.Said
+	case NoteReleased: // the store knows Plan.Released by the id
+		e.Kind, e.ID, e.Act, e.By, e.Due, e.Text = ledger.Released, "released "+g.ID, "", n.By, time.Time{}, n.Said
+	case NoteTook, NoteStuck, NoteHoldEnded:
+		return e, false
 	}
-	if p.State != PlanRunning {
-		e.Ends, e.Outcome = true, p.State
+	return e, true
+}
+
+func (g *Goal) plannedText() string {
+	switch {
+	case g.Action == escalation.Follow:
+		return fmt.Sprintf("Somebody else has Vault cluster %s sealed, and custom-vault asks its nodes", g.Cluster)
+	case takesAccess(g.Action):
+		return "custom-vault begins to " + g.Work.Trigger.Act(g.Action, g.Cluster)
 	}
-	return e
+	return fmt.Sprintf("custom-vault begins to %s Vault cluster %s, by orders to %s", g.Action, g.Cluster, g.agents())
+}
+
+func (g *Goal) endedText() string {
+	states, met := strings.Join(g.nodeStates(), "; "), g.Work.Ending == Met
+	switch act := g.Work.Trigger.Act(g.Action, g.Cluster); {
+	case g.Action == escalation.Follow && met:
+		return fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed; custom-vault has not ordered that", g.Cluster)
+	case g.Action == escalation.Follow:
+		return fmt.Sprintf("Somebody else has had Vault cluster %s sealed, and not every node has confirmed it: %s", g.Cluster, states)
+	case takesAccess(g.Action) && met:
+		return fmt.Sprintf("custom-vault was to %s, and Vault confirms that it is done: %s", act, states)
+	case takesAccess(g.Action):
+		return fmt.Sprintf("custom-vault was to %s, and Vault does not confirm all of it: %s", act, cmp.Or(states, "nothing was done"))
+	case g.Action == escalation.Drill:
+		return fmt.Sprintf("A drill at Vault cluster %s, in which nothing was sealed: %s", g.Cluster, cmp.Or(states, "no agent has reported"))
+	case g.State == PlanCancelled:
+		return fmt.Sprintf("custom-vault did not %s Vault cluster %s, and no order had left: %s", g.Action, g.Cluster, g.Work.Stopped)
+	case met:
+		return fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed: %s", g.Cluster, states)
+	}
+	return fmt.Sprintf("Not every node of Vault cluster %s has confirmed that it is sealed: %s", g.Cluster, cmp.Or(states, "no node has answered"))
 }
 
 // agents names whom orders go to.
-func (p *activePlan) agents() string {
+func (g *Goal) agents() string {
 	var names []string
-	for _, n := range p.Work.Nodes {
+	for _, n := range g.Work.Nodes {
 		if name := "agent " + string(n.Agent); n.Agent != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -134,9 +140,9 @@ func (p *activePlan) agents() string {
 }
 
 // deliveries says what became of the last order to each agent.
-func (p *activePlan) deliveries() string {
+func (g *Goal) deliveries() string {
 	var lines []string
-	for _, n := range p.Work.Nodes {
+	for _, n := range g.Work.Nodes {
 		if n.OrderedAt.IsZero() {
 			continue
 		}

@@ -1,12 +1,14 @@
 package response
 
 import (
+	"strings"
+
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/platform/report"
 )
 
-// What the responder reports, from the goroutines of its runners.
+// What the responder reports.
 type (
 	// Held is a response that never began.
 	Held struct {
@@ -27,6 +29,8 @@ type (
 		Action                 escalation.Action
 	}
 
+	// Enabled is how a hold has ended.
+	Enabled struct{ Plan, Cluster, Entity, How string }
 	// Carried is what became of an order to one agent. Err is nil where the daemon ends meanwhile.
 	Carried struct {
 		Plan    string
@@ -82,4 +86,37 @@ func (c Carried) Entry() report.Entry {
 		return report.Entry{}
 	}
 	return report.Failure("response: an order to an agent failed", c.Err, report.Fields{"plan": c.Plan, "agent": c.Agent})
+}
+
+// Entry implements report.Logged.
+func (e Enabled) Entry() report.Entry {
+	fields := report.Fields{"plan": e.Plan, "cluster": e.Cluster, "entity": e.Entity, "outcome": e.How}
+	return report.Entry{Level: report.Warning, Text: "response: the time is over for which an entity was disabled", Fields: fields}
+}
+
+// Report is what the log and the metrics learn of a note; nil: nothing.
+func (n Note) Report() report.Logged {
+	switch g := n.Goal; n.Kind {
+	case NoteHeld:
+		return Held{g.Intent, g.Cluster, g.Work.Stopped, g.Action}
+	case NoteBegan:
+		return Began{g.ID, g.Cluster, g.Work.OrderedBy, g.Action}
+	case NoteEnded:
+		nodes := g.nodeStates()
+		return Ended{g.ID, g.Cluster, strings.Replace(g.State, PlanFound, PlanClosed, 1), nodes[:min(len(nodes), maxNodes)], g.Action}
+	case NoteHoldEnded:
+		return Enabled{n.Hold.Plan, n.Hold.Cluster, n.Hold.Entity, n.Hold.How}
+	case NoteReopened:
+		return reopened{g.ID, g.Cluster, n.Node}
+	case NoteSent, NoteTook, NoteStuck, NoteReleased:
+	}
+	return nil
+}
+
+type reopened struct{ plan, cluster, node string }
+
+// Entry implements report.Logged.
+func (r reopened) Entry() report.Entry {
+	fields := report.Fields{"plan": r.plan, "cluster": r.cluster, "node": r.node}
+	return report.Entry{Level: report.Warning, Text: "response: a node serves again that was sealed", Fields: fields}
 }

@@ -1,8 +1,6 @@
 package response
 
 import (
-	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -24,6 +22,7 @@ type Standing struct {
 	Action  escalation.Action `json:"action"`
 	Act     string            `json:"act"`              // what is done, in words
 	State   string            `json:"state"`            // StandingWaiting, StandingHeld, or that of the plan
+	Ending  Ending            `json:"ending,omitempty"` // empty: it has not ended, or has not begun
 	Reason  string            `json:"reason,omitempty"` // why it did not begin, or was not gone on with
 	Nodes   []NodeStanding    `json:"nodes"`
 	Began   time.Time         `json:"began,omitzero"`
@@ -53,25 +52,33 @@ func (s Standing) Over() bool { return s.State != StandingWaiting && s.State != 
 
 // StandingOf reads how a plan stands. What cannot be read of it is left out.
 func StandingOf(kept Plan) Standing {
-	s := Standing{Plan: kept.ID, Cluster: kept.Cluster, Action: kept.Action, State: kept.State, Nodes: []NodeStanding{}, Began: kept.Started}
-	if !kept.Ended.IsZero() {
-		s.TookMS = kept.Ended.Sub(kept.Started).Milliseconds()
+	g, _ := decode(kept)
+	return g.Standing()
+}
+
+// Standing is how the goal stands.
+func (g *Goal) Standing() Standing {
+	s := Standing{
+		Plan: g.ID, Cluster: g.Cluster, Action: g.Action, Act: g.Work.Trigger.Act(g.Action, g.Cluster), State: g.State, Reason: g.Work.Stopped,
 	}
-	plan := activePlan{Plan: kept}
-	if json.Unmarshal([]byte(kept.Detail), &plan.Work) == nil {
-		s.Act = plan.Work.Trigger.Act(kept.Action, kept.Cluster)
-		s.Reason, s.Nodes = plan.Work.Stopped, append(s.Nodes, plan.nodes()...)
+	if g.running() { // further than what is stored
+		g.listThings(false)
+	}
+	s.Nodes = g.nodes()
+	if g.State == StandingWaiting || g.State == StandingHeld {
+		return s
+	}
+	if s.Began = g.Started; !g.running() {
+		s.Ending, s.TookMS = g.Work.Ending, g.Ended.Sub(g.Started).Milliseconds()
 	}
 	return s
 }
 
 // AgentsOf are the agents that had orders of a plan.
 func AgentsOf(kept Plan) (agents []wazuh.AgentID) {
-	var work Work
-	if json.Unmarshal([]byte(kept.Detail), &work) == nil {
-		for _, node := range work.Nodes {
-			agents = append(agents, node.Agent)
-		}
+	g, _ := decode(kept)
+	for _, node := range g.Work.Nodes {
+		agents = append(agents, node.Agent)
 	}
 	return agents
 }
@@ -86,34 +93,27 @@ type Preview struct {
 }
 
 // Preview says what a person's order would lead to. Where the configuration has one cluster, it need not be named.
-func (r *Responder) Preview(ctx context.Context, c Command) (p Preview, err error) {
-	if c.Cluster == "" && len(r.Targets) == 1 {
-		c.Cluster = r.Targets[0].Name
+func (s Site) Preview(c Command, guards Guards) (p Preview, err error) {
+	if c.Cluster == "" && len(s.Targets) == 1 {
+		c.Cluster = s.Targets[0].Name
 	}
-	target, ok := r.target(c.Cluster)
+	target, ok := s.Target(c.Cluster)
 	if !ok {
-		return p, fmt.Errorf("say which cluster: %s", strings.Join(r.clusters(), ", "))
+		var names []string
+		for _, target := range s.Targets {
+			names = append(names, target.Name)
+		}
+		return p, fmt.Errorf("say which cluster: %s", strings.Join(names, ", "))
 	}
 	p = Preview{Cluster: target.Name, Action: c.Action, Nodes: []ProposedNode{}}
 	for _, node := range target.Nodes {
 		p.Nodes = append(p.Nodes, ProposedNode(node))
 	}
-	if !r.can(c.Action) {
-		p.Held = cannot(c.Action)
-		return p, nil
+	state, _ := guards(target.Name, nil) // a person needs no store
+	if p.Held = s.heldFromPeople(state, c.Action, false); !escalation.Carries(c.Action) && c.Action != escalation.Drill {
+		p.Held = fmt.Sprintf("this version cannot %s", c.Action)
 	}
-	plan := activePlan{Plan: Plan{Cluster: target.Name, Action: c.Action}, Work: Work{Trigger: Trigger{Command: &c}}}
-	p.Held, err = r.checkGuards(ctx, &plan, false)
-	return p, err
-}
-
-func cannot(action escalation.Action) string { return fmt.Sprintf("this version cannot %s", action) }
-
-func (r *Responder) clusters() (names []string) {
-	for _, target := range r.Targets {
-		names = append(names, target.Name)
-	}
-	return names
+	return p, nil
 }
 
 // StandingOfIntent is how a response stands that has no plan yet, or never will.

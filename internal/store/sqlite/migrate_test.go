@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store/storetest"
 )
 
@@ -109,12 +108,11 @@ func TestAnUpgradedStoreGoesOn(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, unpack(t, "schema-1.db.gz"))
 	ctx := t.Context()
-	plans, err := s.RunningPlans(ctx, response.SealsOf("cluster-planned"))
-	if err != nil || len(plans) != 1 || plans[0].ID != "plan-planned" {
-		t.Errorf("running plans %+v, %v", plans, err)
+	if plans := storetest.RunningPlans(t, s.Store); len(plans) != 1 || plans[0].ID != "plan-planned" {
+		t.Errorf("running plans %+v", plans)
 	}
-	if intent, ok, err := s.NextIntent(ctx, response.SealsOf("cluster-waiting")); err != nil || !ok || intent.ID != "int-waiting" {
-		t.Errorf("waiting intent %+v, %v, %v", intent, ok, err)
+	if intents, err := s.WaitingIntents(ctx); err != nil || len(intents) != 1 || intents[0].ID != "int-waiting" {
+		t.Errorf("waiting intents %+v, %v", intents, err)
 	}
 	for _, id := range []string{"waiting", "planned", "ended", "dropped"} {
 		for _, part := range []string{"alert", "incident", "event", "intent", "suspect"} {

@@ -118,17 +118,15 @@ func testTheSameCommitAgainChangesNothing(t *testing.T, open Open) {
 	if err := s.Outbox(event.Analysisd).MarkSent(ctx, []string{"event-a"}, now, now.Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.DropIntent(ctx, "int-a", "test", now); err != nil {
-		t.Fatal(err)
-	}
+	DropIntent(t, s.Store, "int-a")
 	if err := s.Commit(ctx, CommitOf("a")); err != nil {
 		t.Fatal(err)
 	}
 	if due, err := s.Outbox(event.Analysisd).Due(ctx, now, 10); err != nil || len(due) != 0 {
 		t.Errorf("due again: %v, %v", due, err)
 	}
-	if intent, ok, err := s.NextIntent(ctx, response.SealsOf("prod")); err != nil || ok {
-		t.Errorf("waits again: %+v, %v", intent, err)
+	if intent, ok := NextIntent(t, s.Store, "prod", escalation.Seal); ok {
+		t.Errorf("waits again: %+v", intent)
 	}
 }
 
@@ -156,8 +154,8 @@ func testAnAlertThatSomebodyHasTakenLeadsToNothingMore(t *testing.T, open Open) 
 		if got := DueIDs(t, s, now, 10); got != "of-b of-none" {
 			t.Errorf("events %s", got)
 		}
-		if lanes, err := s.Lanes(ctx); err != nil || !slices.Equal(lanes, []response.Lane{response.SealsOf("staging")}) {
-			t.Errorf("intents for %v, %v", lanes, err)
+		if intents, err := s.WaitingIntents(ctx); err != nil || len(intents) != 1 || intents[0].Cluster != "staging" {
+			t.Errorf("intents %v, %v", intents, err)
 		}
 		if waiting, err := s.Suspects(ctx); err != nil || len(waiting) != 1 {
 			t.Errorf("suspects %v, %v", waiting, err)

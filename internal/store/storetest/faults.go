@@ -60,14 +60,12 @@ func testTheLastPlanOfEachClusterIsKnown(t *testing.T, open Open) {
 		{"plan-1", "prod", "closed"}, {"plan-2", "prod", response.PlanFailed}, {"plan-3", "staging", "closed"}, {"plan-4", "staging", response.PlanRunning},
 	} {
 		plan := planOf(keepIntent(t, s, "int-"+c.id, c.cluster, 14, now), c.id)
-		begin(t, s, plan, 9)
+		begin(t, s, plan)
 		if c.state == response.PlanRunning {
 			continue
 		}
 		plan.State, plan.Ended = c.state, now.Add(time.Duration(i)*time.Minute)
-		if err := s.SavePlan(t.Context(), plan, plan.Ended); err != nil {
-			t.Fatal(err)
-		}
+		SavePlan(t, s.Store, plan)
 	}
 	for _, at := range []time.Time{now.Add(time.Hour), now.Add(2 * time.Hour)} { // the first time counts
 		if err := s.Reopened(t.Context(), "plan-3", at); err != nil {

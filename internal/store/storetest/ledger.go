@@ -3,6 +3,9 @@ package storetest
 import (
 	"strings"
 	"testing"
+
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 )
 
 // entriesOf tells the kinds of the entries that the store's ledger has about an incident.
@@ -33,9 +36,7 @@ func testWhatIsDoneIsInTheLedger(t *testing.T, open Open) {
 		t.Errorf("the ledger has %q", got)
 	}
 	for range 2 {
-		if err := s.DropIntent(t.Context(), "int-a", "the halt file is there", now); err != nil {
-			t.Fatal(err)
-		}
+		save(t, s.Store, response.Change{At: now, Entries: []ledger.Entry{{Kind: ledger.Dropped, ID: "dropped", Incident: "inc-a", At: now}}})
 	}
 	if got := entriesOf(t, s, "inc-a"); got != "decided dropped" {
 		t.Errorf("the ledger has %q", got)

@@ -1,11 +1,8 @@
 package storetest
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -34,8 +31,10 @@ func testGuardsSeeEachChangeOfPlansAndSilencesAtOnce(t *testing.T, open Open) {
 	check("at first", now, false, 0, 0)
 	intent := keepIntent(t, s, "i", "prod", 14, now)
 	check("with an intent", now, true, 0, 0)
-	begin(t, s, planOf(intent, "p"), 1)
-	check("with its plan", now, false, 1, 0)
+	begin(t, s, planOf(intent, "p"))
+	check("with its plan", now, false, 0, 0)
+	end(t, s, planOf(intent, "p"), response.PlanClosed)
+	check("with its effect", now, false, 1, 0)
 	if err := s.AddSilence(t.Context(), escalation.Silence{ID: "s", Begin: now, Until: now.Add(time.Hour)}, ledger.Entry{Kind: ledger.Silenced, At: now}); err != nil {
 		t.Fatal(err)
 	}
@@ -60,64 +59,31 @@ func planOf(intent response.Intent, id string) response.Plan {
 	}
 }
 
-func budget(max int) escalation.Budget {
-	return escalation.Budget{Hour: max, Day: max}
-}
-
 func eventOf(id string) event.Message {
 	return event.Message{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte("{}")}
 }
 
-func begin(t *testing.T, s DB, plan response.Plan, max int) string {
+func begin(t *testing.T, s DB, plan response.Plan) {
 	t.Helper()
-	refusal, err := s.BeginPlan(t.Context(), plan, budget(max), eventOf(plan.ID))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return refusal
+	SavePlan(t, s.Store, plan, eventOf(plan.ID))
 }
 
 func end(t *testing.T, s DB, plan response.Plan, state string) {
 	t.Helper()
 	plan.State, plan.Ended = state, now
-	if err := s.SavePlan(t.Context(), plan, now, eventOf(plan.ID+"-"+state)); err != nil {
-		t.Fatal(err)
-	}
+	SavePlan(t, s.Store, plan, eventOf(plan.ID+"-"+state))
 }
 
 func testTheGravestIntentComesFirstAmongEqualsTheOldest(t *testing.T, open Open) {
 	s := open(t)
-	keepIntent(t, s, "late", "prod", 14, now.Add(time.Second))
-	keepIntent(t, s, "mild", "prod", 9, now.Add(-time.Hour))
+	late := keepIntent(t, s, "late", "prod", 14, now.Add(time.Second))
+	mild := keepIntent(t, s, "mild", "prod", 9, now.Add(-time.Hour))
 	early := keepIntent(t, s, "early", "prod", 14, now)
-	keepIntent(t, s, "other", "staging", 15, now)
-	var order []string
-	for {
-		intent, ok, err := s.NextIntent(t.Context(), response.SealsOf("prod"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !ok {
-			break
-		}
-		if len(order) == 0 {
-			if diff := cmp.Diff(early, intent); diff != "" {
-				t.Error(diff)
-			}
-		}
-		order = append(order, intent.ID)
-		if err := s.DropIntent(t.Context(), intent.ID, "test", now, eventOf(intent.ID)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got := strings.Join(order, " "); got != "early late mild" {
-		t.Errorf("order: %s", got)
-	}
-	if got := DueIDs(t, s, now, 10); got != "event-early event-late event-mild" {
-		t.Errorf("events: %s", got)
-	}
-	if lanes, err := s.Lanes(t.Context()); err != nil || !slices.Equal(lanes, []response.Lane{response.SealsOf("staging")}) {
-		t.Errorf("to serve: %v, %v", lanes, err)
+	keepIntent(t, s, "dropped", "staging", 15, now)
+	DropIntent(t, s.Store, "dropped")
+	got, err := s.WaitingIntents(t.Context())
+	if diff := cmp.Diff([]response.Intent{early, late, mild}, got); err != nil || diff != "" {
+		t.Error(err, diff)
 	}
 }
 
@@ -136,16 +102,14 @@ func testABegunPlanTakesItsIntentAndTellsIt(t *testing.T, open Open) {
 	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Waiting: true}) {
 		t.Errorf("an intent waits: %+v", got)
 	}
-	if refusal := begin(t, s, plan, 1); refusal != "" {
-		t.Fatal(refusal)
-	}
-	if _, ok, err := s.NextIntent(t.Context(), response.SealsOf("prod")); ok || err != nil {
-		t.Errorf("the intent still waits: %t, %v", ok, err)
+	begin(t, s, plan)
+	if _, ok := NextIntent(t, s.Store, "prod", escalation.Seal); ok {
+		t.Error("the intent still waits")
 	}
 	if got := DueIDs(t, s, now, 10); got != "event-plan" {
 		t.Errorf("events: %s", got)
 	}
-	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Running: true, Used: 1, Began: now}) {
+	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Running: true, Began: now}) {
 		t.Errorf("it runs: %+v", got)
 	}
 	end(t, s, plan, "closed")
@@ -157,146 +121,57 @@ func testABegunPlanTakesItsIntentAndTellsIt(t *testing.T, open Open) {
 	}
 }
 
-func testAPlanIsRefusedWhileOneRunsOrTheBudgetIsUsedUp(t *testing.T, open Open) {
+// Orders may have left. If no node was seen to close, there was no outage: the next alert must not be refused for it.
+func testAPlanWithoutAnEffectTakesNothingOffTheBudget(t *testing.T, open Open) {
 	s := open(t)
-	first := planOf(keepIntent(t, s, "int-1", "prod", 14, now), "plan-1")
-	second := planOf(keepIntent(t, s, "int-2", "prod", 14, now), "plan-2")
-	if refusal := begin(t, s, first, 1); refusal != "" {
-		t.Fatal(refusal)
-	}
-	if refusal := begin(t, s, second, 9); refusal != response.RefusedRunning {
-		t.Errorf("while one runs: %q", refusal)
-	}
-	end(t, s, first, "partly")
-	if refusal := begin(t, s, second, 1); refusal != response.RefusedBudget {
-		t.Errorf("with the budget used up: %q", refusal)
-	}
-	if got := DueIDs(t, s, now, 10); got != "event-plan-1 event-plan-1-partly" {
-		t.Errorf("a refusal wrote something: %s", got)
-	}
-	later := second
-	later.Started = now.Add(24*time.Hour + time.Millisecond)
-	if refusal, err := s.BeginPlan(t.Context(), later, escalation.Budget{Hour: 1, Day: 1}); refusal != "" || err != nil {
-		t.Errorf("a day later: %q, %v", refusal, err)
-	}
-}
-
-// Where the API was away and nothing was sealed, there was no outage: the next alert must not be refused for it.
-func testAFailedPlanTakesNothingOffTheBudget(t *testing.T, open Open) {
-	s := open(t)
-	first := planOf(keepIntent(t, s, "int-1", "prod", 14, now), "plan-1")
-	begin(t, s, first, 1)
-	end(t, s, first, response.PlanFailed)
+	plan := planOf(keepIntent(t, s, "int-1", "prod", 14, now), "plan-1")
+	plan.State, plan.Ended = response.PlanPartly, now
+	save(t, s.Store, response.Change{At: now, Plans: []response.Plan{plan}})
 	if got := stateOfPlans(t, s, "prod"); got != (store.PlanState{Began: now}) {
 		t.Errorf("%+v", got)
-	}
-	if refusal := begin(t, s, planOf(keepIntent(t, s, "int-2", "prod", 14, now), "plan-2"), 1); refusal != "" {
-		t.Error(refusal)
 	}
 }
 
 func testAnIntentNeverGetsASecondPlan(t *testing.T, open Open) {
 	s := open(t)
 	intent := keepIntent(t, s, "int", "prod", 14, now)
-	plan := planOf(intent, "plan-1")
-	begin(t, s, plan, 9)
-	end(t, s, plan, response.PlanFailed)
-	dropped := keepIntent(t, s, "dropped", "prod", 14, now)
-	if err := s.DropIntent(t.Context(), dropped.ID, "test", now); err != nil {
-		t.Fatal(err)
+	var saving sync.WaitGroup
+	for i := range 16 {
+		saving.Go(func() {
+			_ = s.SaveGoals(t.Context(), response.Change{At: now, Plans: []response.Plan{planOf(intent, fmt.Sprint("plan-", i))}})
+		})
 	}
-	for _, again := range []response.Plan{planOf(intent, "plan-2"), planOf(dropped, "plan-3"), planOf(response.Intent{ID: "none", Cluster: "prod"}, "plan-4")} {
-		if _, err := s.BeginPlan(t.Context(), again, budget(9)); err == nil || !strings.Contains(err.Error(), "is not waiting") {
-			t.Errorf("%s: %v", again.ID, err)
-		}
-	}
-	if plans, err := s.RunningPlans(t.Context(), response.SealsOf("prod")); len(plans) != 0 || err != nil {
-		t.Errorf("running: %v, %v", plans, err)
+	saving.Wait()
+	if plans := RunningPlans(t, s.Store); len(plans) != 1 {
+		t.Errorf("running: %v", plans)
 	}
 }
 
-func testOfManyAtOnceExactlyOnePlanBegins(t *testing.T, open Open) {
+func testGoalsAreThereAfterAReopening(t *testing.T, open Open) {
 	s := open(t)
-	const many = 16
-	var intents []response.Intent
-	for i := range many {
-		intents = append(intents, keepIntent(t, s, fmt.Sprintf("int-%d", i), "prod", 14, now))
+	old := now.Add(-48 * time.Hour)
+	plan := func(id, state string, started, ended time.Time) response.Plan {
+		return response.Plan{ID: id, Intent: "int-" + id, Action: escalation.Seal, State: state, Started: started, Deadline: now, Ended: ended}
 	}
-	for round, want := range []string{response.RefusedRunning, response.RefusedBudget} {
-		var wait sync.WaitGroup
-		outcomes := make([]string, many)
-		for i, intent := range intents {
-			wait.Go(func() {
-				refusal, err := s.BeginPlan(context.Background(), planOf(intent, fmt.Sprintf("plan-%d-%d", round, i)), budget(1))
-				if outcomes[i] = refusal; err != nil {
-					outcomes[i] = err.Error()
-				}
-			})
-		}
-		wait.Wait()
-		plans, err := s.RunningPlans(t.Context(), response.SealsOf("prod"))
-		if err != nil || len(plans) != 1-round {
-			t.Fatalf("round %d: running %v, %v", round, plans, err)
-		}
-		var left []response.Intent
-		for i, outcome := range outcomes {
-			switch outcome {
-			case "":
-			case want:
-				left = append(left, intents[i])
-			default:
-				if !strings.Contains(outcome, "is not waiting") {
-					t.Errorf("round %d: %q", round, outcome)
-				}
-			}
-		}
-		if round == 0 {
-			if len(left) != many-1 {
-				t.Errorf("%d were refused", len(left))
-			}
-			end(t, s, plans[0], "closed")
-		}
+	want := response.Restored{
+		Plans: []response.Plan{plan("running", response.PlanRunning, old, time.Time{}), plan("released", response.PlanClosed, now, now)},
+		Holds: []response.Hold{{Plan: "for-good", Entity: "e-1"}, {Plan: "ended", Entity: "e-2", Until: now, Ended: now, How: "enabled"}},
+		Fence: 9_000,
 	}
-}
-
-func testRunningPlansAreThereAfterAReopening(t *testing.T, open Open) {
-	s := open(t)
-	want := planOf(keepIntent(t, s, "int", "prod", 14, now), "plan")
-	begin(t, s, want, 1)
-	want.Detail = `{"told":true}`
-	if err := s.SavePlan(t.Context(), want, now); err != nil {
-		t.Fatal(err)
+	change := response.Change{
+		At: now, Fence: want.Fence, Entries: []ledger.Entry{{Kind: ledger.Released, ID: "released released", At: now}},
+		Plans: append([]response.Plan{plan("old", response.PlanClosed, old, old)}, want.Plans...),
+		Holds: append([]response.Hold{{Plan: "old", Ended: old}}, want.Holds...),
 	}
+	save(t, s.Store, change)
+	save(t, s.Store, change) // its end may not have been known
+	save(t, s.Store, response.Change{At: now, Plans: []response.Plan{plan("released", response.PlanRunning, now, time.Time{})}})
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	s = s.Reopen(t)
-	plans, err := s.RunningPlans(t.Context(), response.SealsOf("prod"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff([]response.Plan{want}, plans); diff != "" {
+	want.Plans[1].Released = true
+	if diff := cmp.Diff(want, goals(t, s.Reopen(t).Store, now)); diff != "" {
 		t.Error(diff)
-	}
-	end(t, s, want, "closed")
-	if err := s.SavePlan(t.Context(), want, now); err == nil {
-		t.Error("a plan that had ended runs again")
-	}
-}
-
-func testTheFencingNumberRisesOverRestartsAndWhenTheClockIsPutBack(t *testing.T, open Open) {
-	s := open(t)
-	var last int64
-	for _, clock := range []int64{5_000, 5_000, 1_000, 9_000} {
-		next, err := s.NextFence(t.Context(), time.UnixMilli(clock))
-		if err != nil || next <= last || next < clock {
-			t.Errorf("at %d after %d: %d, %v", clock, last, next, err)
-		}
-		last = next
-		if err := s.Close(); err != nil {
-			t.Fatal(err)
-		}
-		s = s.Reopen(t)
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 
@@ -38,9 +38,7 @@ func testWhatIsDoneWithIsForgotten(t *testing.T, open Open) {
 		t.Fatal(err)
 	}
 	plan := planOf(old.Intents[0], "plan-old")
-	if refusal := begin(t, s, plan, 1); refusal != "" {
-		t.Fatal(refusal)
-	}
+	begin(t, s, plan)
 	end(t, s, plan, "closed")
 	sent(t, s, now, "event-old", "event-plan-old", "event-plan-old-closed")
 	seen(t, s, "event-old", "event-plan-old", "event-plan-old-closed")
@@ -69,9 +67,7 @@ func testNothingThatIsPendingIsForgotten(t *testing.T, open Open) {
 	sent(t, s, now, "sent")
 	keepIntent(t, s, "int-waiting", "prod", 14, now)
 	running := planOf(keepIntent(t, s, "int-running", "staging", 14, now), "plan-running")
-	if refusal := begin(t, s, running, 1); refusal != "" {
-		t.Fatal(refusal)
-	}
+	begin(t, s, running)
 	for table, n := range ForgetAll(t, s, now.Add(365*24*time.Hour)) {
 		if n != 0 {
 			t.Errorf("%d rows of %s were forgotten", n, table)
@@ -82,11 +78,11 @@ func testNothingThatIsPendingIsForgotten(t *testing.T, open Open) {
 			t.Errorf("event %s is %s", id, state)
 		}
 	}
-	if _, ok, err := s.NextIntent(t.Context(), response.SealsOf("prod")); !ok || err != nil {
-		t.Errorf("the waiting intent: %v, %v", ok, err)
+	if _, ok := NextIntent(t, s.Store, "prod", escalation.Seal); !ok {
+		t.Error("the waiting intent is gone")
 	}
-	if plans, err := s.RunningPlans(t.Context(), response.SealsOf("staging")); len(plans) != 1 || err != nil {
-		t.Errorf("running plans: %v, %v", plans, err)
+	if plans := RunningPlans(t, s.Store); len(plans) != 1 {
+		t.Errorf("running plans: %v", plans)
 	}
 }
 
@@ -155,9 +151,7 @@ func testBacklogCountsWhatWaits(t *testing.T, open Open) {
 		t.Fatal(err)
 	}
 	keepIntent(t, s, "int-w", "a", 14, now)
-	if refusal := begin(t, s, planOf(keepIntent(t, s, "int-r", "b", 14, now), "plan-r"), 1); refusal != "" {
-		t.Fatal(refusal)
-	}
+	begin(t, s, planOf(keepIntent(t, s, "int-r", "b", 14, now), "plan-r"))
 	got, err := s.Backlog(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -1,0 +1,85 @@
+package responder
+
+import (
+	"context"
+	"time"
+
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/response"
+)
+
+// How long an act waits for the store. Then that of a rule is not sent, and that of a person is.
+const (
+	ruleWaits   = 5 * time.Second
+	personWaits = 500 * time.Millisecond
+)
+
+// carryTime bounds one order. The carrier has shorter limits of its own.
+const carryTime = time.Minute
+
+// run runs a task, and hands its answer to the core. A look ends with ctx, and an act with acting. An act follows so many
+// outputs into the store.
+func (r *Responder) run(ctx, acting context.Context, task response.Task, outputs int) {
+	act, acts := task.(response.Act)
+	if !acts {
+		if fact := r.do(ctx, task); ctx.Err() == nil {
+			r.step(fact)
+		}
+		return
+	}
+	waits := ruleWaits
+	if act.ByHand() {
+		waits = personWaits
+	}
+	if !r.Memory.queue.await(acting, outputs, waits) && !act.ByHand() {
+		r.step(act.Unsent("the store cannot be written"))
+		return
+	}
+	r.step(r.do(acting, task))
+}
+
+func (r *Responder) do(ctx context.Context, task response.Task) response.Fact {
+	switch task := task.(type) {
+	case response.ProbeNode:
+		return r.probe(ctx, task)
+	case response.Survey:
+		found := response.Surveyed{Ref: task.Ref}
+		if r.Unlisted != nil {
+			found.Unlisted = r.Unlisted(ctx, task.Cluster)
+		}
+		return found
+	case response.Order:
+		return response.Delivered{Order: task, Receipt: r.carry(ctx, task)}
+	}
+	return r.Vault(ctx, task)
+}
+
+func (r *Responder) probe(ctx context.Context, task response.ProbeNode) response.NodeSeen {
+	ctx, cancel := context.WithTimeout(ctx, task.Within)
+	defer cancel()
+	seen := response.NodeSeen{Ref: task.Ref, Asked: time.Now()}
+	var err error
+	if seen.Status, err = r.Prober.Probe(ctx, task.Cluster, task.ID); err != nil {
+		seen.Problem.Text = err.Error()
+	} else if task.AskLeader && !seen.Status.Sealed && seen.Status.Raft {
+		leads, err := r.Prober.Leads(ctx, task.Cluster, task.ID)
+		seen.Follows = !leads && err == nil
+	}
+	return seen
+}
+
+func (r *Responder) carry(ctx context.Context, order response.Order) response.Receipt {
+	ctx, cancel := context.WithTimeout(ctx, carryTime)
+	defer cancel()
+	plan, agent := order.Content().Plan, order.Content().Agent
+	receipt, err := r.Carrier.Carry(ctx, order)
+	if ctx.Err() != nil {
+		err = nil
+	}
+	r.Report(response.Carried{Plan: plan, Agent: agent, Receipt: receipt, Err: err})
+	if len(receipt.Unasked) > 0 {
+		r.Report(report.Failure("response: the Wazuh API sent the order to agents that it was not meant for", nil,
+			report.Fields{"plan": plan, "agent": agent, "agents": receipt.Unasked}))
+	}
+	return receipt
+}

@@ -1,0 +1,119 @@
+package response
+
+import (
+	"time"
+
+	"custom-vault/internal/vault/sealwatch"
+)
+
+// Fact is something that has happened, or was observed.
+type Fact interface{ apply(*State) }
+
+// Facts that nobody has asked for.
+type (
+	// Configured is a start or a reload. The tasks from before it have ended.
+	Configured struct{ Site Site }
+	// Restored is what the store has at a start: plans that run, or have ended or had an effect within Remembered, the
+	// oldest first; and holds that last, or have ended within that time.
+	Restored struct {
+		Plans []Plan
+		Holds []Hold
+		Fence int64
+	}
+	// Tick lets time pass. Nothing else makes a task.
+	Tick struct{ Guards Guards }
+	// Requested asks for a goal. An intent that has one is ignored.
+	Requested struct{ Intent Intent }
+	// Undone is a person's wish to enable again whom an incident or a plan has disabled, or an entity by its id. The
+	// holds that it means are in the output.
+	Undone struct{ Of, By string }
+	// Released is a person's wish to end the watch over a sealed cluster. See State.RefusesRelease.
+	Released struct{ Cluster, Of, By string }
+	// NodesHeard is what the nodes of a cluster last said, by their names. It comes every second or so.
+	NodesHeard struct {
+		Cluster string
+		Words   map[string]sealwatch.Word
+	}
+)
+
+// Facts that answer a task. Report, which an agent sends, is one more.
+type (
+	// NodeSeen answers ProbeNode.
+	NodeSeen struct {
+		Ref
+		Asked   time.Time
+		Status  sealwatch.NodeStatus
+		Follows bool // it was asked whether it leads, and does not
+		Problem Problem
+	}
+	// Surveyed answers Survey.
+	Surveyed struct {
+		Ref
+		Unlisted []string
+	}
+	// Delivered answers Order.
+	Delivered struct {
+		Order   Order
+		Receipt Receipt
+	}
+	// OffspringListed answers ListOffspring.
+	OffspringListed struct {
+		Ref
+		All       []Offspring // a maker before what it has made
+		Ours      []string    // accessors among them that are custom-vault's own
+		Truncated bool
+		Problem   Problem
+	}
+	// CredentialSeen answers InspectToken and InspectLease.
+	CredentialSeen struct {
+		Ref
+		Gone     bool
+		Accessor string // raw; empty: it is not known
+		Name     string
+		Entity   string
+		Orphan   bool
+		Login    bool   // a login has made it, and no token
+		Spared   string // why custom-vault must not touch it
+		Problem  Problem
+	}
+	// Revoked answers RevokeToken. It proves nothing.
+	Revoked struct {
+		Ref
+		Problem Problem
+	}
+	// EntitySeen answers InspectEntity.
+	EntitySeen struct {
+		Ref
+		Gone, Disabled bool
+		Namespace      string
+		Stamp          string    // last_update_time, as Vault writes it
+		Changed        time.Time // the same; zero: it cannot be read
+		// Only for a goal.
+		Name       string
+		Spared     string
+		TokenWorks bool // Vault does not say that it refuses the token
+		Problem    Problem
+	}
+	// EntitySet answers SetEntity. It proves nothing.
+	EntitySet struct {
+		Ref
+		Problem Problem
+	}
+)
+
+// Problem is why a task has failed; the zero value is none.
+type Problem struct {
+	Text     string
+	Lasts    Lasting
+	NoEffect bool // the act surely had none
+}
+
+// Lasting is how long a problem lasts.
+type Lasting int
+
+// From the shortest to the longest.
+const (
+	Passing     Lasting = iota // an outage, a quota, a lost answer
+	UntilMended                // a missing right or token: a person gets that answer at once, and rules keep trying
+	ForGood                    // no retry can help
+)

@@ -1,0 +1,108 @@
+package response
+
+import (
+	"time"
+
+	"custom-vault/internal/respond/order"
+)
+
+// Task is a command to a driver. Each is answered by exactly one fact, within a deadline.
+type Task interface{ About() Ref }
+
+// Ref says what a task is about, and comes back in its answer.
+type Ref struct {
+	Plan    string // empty: an entity is looked at or enabled, for no goal
+	Cluster string
+	ID      string // of the node, entity or lease, or the accessor of the token as the audit log has it
+}
+
+// About implements Task.
+func (r Ref) About() Ref { return r }
+
+// Tasks that only look.
+type (
+	// ProbeNode asks a node whether it is sealed.
+	ProbeNode struct {
+		Ref
+		Within    time.Duration
+		AskLeader bool // and an open raft node whether it leads
+	}
+	// Survey asks which nodes a cluster has beyond its configuration.
+	Survey struct{ Ref }
+	// ListOffspring asks the store what was made with some tokens or those of an entity, and what with that, and so on.
+	ListOffspring struct {
+		Ref
+		Accessors []string
+		Entity    string
+	}
+	// InspectToken asks Vault whose a token is.
+	InspectToken struct {
+		Ref
+		Accessor string // raw; empty: it is not known yet
+	}
+	// InspectLease asks Vault whether a lease has ended.
+	InspectLease struct{ Ref }
+	// InspectEntity asks Vault whether an entity is disabled. For a goal it also asks who that is, and whether Vault
+	// refuses the token.
+	InspectEntity struct {
+		Ref
+		Namespace, Accessor string
+	}
+)
+
+// Act is a task that changes something. Only this package makes one that names a target.
+type Act interface {
+	Task
+	// ByHand reports whether a person has ordered it: then it leaves even if it cannot be stored.
+	ByHand() bool
+	// Unsent is the answer of a driver that has not sent it.
+	Unsent(why string) Fact
+}
+
+type act struct {
+	ref    Ref
+	byHand bool
+}
+
+func (a act) About() Ref   { return a.ref }
+func (a act) ByHand() bool { return a.byHand }
+
+// RevokeToken ends a token.
+type RevokeToken struct {
+	act
+	accessor string
+}
+
+// Accessor is the token's raw one.
+func (r RevokeToken) Accessor() string { return r.accessor }
+
+// Unsent implements Act.
+func (r RevokeToken) Unsent(why string) Fact {
+	return Revoked{r.ref, Problem{Text: why, NoEffect: true}}
+}
+
+// SetEntity disables or enables an entity.
+type SetEntity struct {
+	act
+	Namespace string
+	Disabled  bool
+}
+
+// Unsent implements Act.
+func (e SetEntity) Unsent(why string) Fact {
+	return EntitySet{e.ref, Problem{Text: why, NoEffect: true}}
+}
+
+// Order is what an agent is to do.
+type Order struct {
+	act
+	content order.Order
+}
+
+// Content is what the order says: it is to be signed.
+func (o Order) Content() order.Order { return o.content }
+
+// Unsent implements Act.
+func (o Order) Unsent(why string) Fact {
+	return Delivered{o, Receipt{Delivery: Refused, Reason: why, Retry: true}}
+}

@@ -1,0 +1,136 @@
+// Package revoke asks Vault about tokens, leases and entities for the core of package response, and has them revoked,
+// disabled and enabled. It remembers nothing, and must never act but on a task of that core.
+package revoke
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
+)
+
+// Store has what the audit log says of who made what.
+type Store interface {
+	// OffspringOf gives the newest that were made with any of the tokens, or with a token of the entity; the oldest first.
+	OffspringOf(ctx context.Context, cluster, entity string, accessors []string, limit int) ([]response.Offspring, error)
+}
+
+// Vault is a cluster that is asked with one token.
+type Vault interface {
+	ReadIn(ctx context.Context, namespace, path string) (vaultcluster.Fields, vaultclient.Failure)
+	Write(ctx context.Context, path string, body map[string]any) (vaultcluster.Fields, vaultclient.Failure)
+	Submit(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure
+}
+
+// Cluster is how a Vault cluster is asked.
+type Cluster struct {
+	Lookups   Vault // with the daemon's token, which can change nothing
+	Responder Vault // with the responder's token, which can see nobody
+	// Namespaces are those that entities can be in besides the root one, as the audit log has them: team1/.
+	Namespaces []string
+	// Who asks Vault anew whose an accessor, a hashed accessor or an entity is.
+	Who func(ctx context.Context, key string) (identity.Identity, error)
+	// Spares says why custom-vault must not touch somebody; empty: it may.
+	Spares func(identity.Identity) string
+	// Changed is told that an entity is not as it was, so that nothing is believed of it that was known before.
+	Changed func(entity string)
+	// Ours gives the accessors of custom-vault's own tokens, raw and hashed.
+	Ours func() []string
+	// Ready says why nothing can be asked with the responder's token now; nil: it can. It is ErrNotYet where that may
+	// pass by itself.
+	Ready func() error
+}
+
+// Why nothing can be asked with the responder's token.
+var (
+	ErrNoToken = errors.New("custom-vault has no Vault token for it (clusters[].responder_token_file)")
+	ErrNotYet  = errors.New("Vault has not said yet whether it accepts the responder's token") //nolint:staticcheck // a name
+)
+
+// Driver is safe for concurrent use.
+type Driver struct {
+	Store    Store
+	Clusters map[string]Cluster // those that have a token for it, or may get one
+}
+
+// taskTime bounds one task.
+const taskTime = 10 * time.Second
+
+// Do answers a task about a token, a lease or an entity.
+func (d *Driver) Do(ctx context.Context, task response.Task) response.Fact {
+	ctx, cancel := context.WithTimeout(vaultcluster.Urgent(ctx), taskTime)
+	defer cancel()
+	ref := task.About()
+	c, known := d.Clusters[ref.Cluster]
+	noWay := response.Problem{Text: ErrNoToken.Error(), Lasts: response.ForGood}
+	switch task := task.(type) {
+	case response.ListOffspring:
+		list, err := d.listOffspring(ctx, task)
+		list.Problem = problemOf(err)
+		return list
+	case response.InspectToken:
+		if !known {
+			return response.CredentialSeen{Ref: ref, Problem: noWay}
+		}
+		return c.inspectToken(ctx, task)
+	case response.InspectLease:
+		gone, err := d.LeaseGone(ctx, ref.Cluster, ref.ID)
+		return response.CredentialSeen{Ref: ref, Gone: gone, Problem: problemOf(err)}
+	case response.InspectEntity:
+		if !known {
+			return response.EntitySeen{Ref: ref, Problem: noWay}
+		}
+		return c.inspectEntity(ctx, task)
+	case response.RevokeToken:
+		body := map[string]any{"accessor": task.Accessor()}
+		return response.Revoked{Ref: ref, Problem: d.submit(ctx, ref.Cluster, "", vaultcluster.RevokeAccessor, body)}
+	case response.SetEntity:
+		if known {
+			defer c.Changed(ref.ID)
+		}
+		path, body := vaultcluster.EntityByID+"/"+ref.ID, map[string]any{"disabled": task.Disabled}
+		return response.EntitySet{Ref: ref, Problem: d.submit(ctx, ref.Cluster, task.Namespace, path, body)}
+	}
+	panic(fmt.Sprintf("revoke: %T is no task about a token, a lease or an entity", task))
+}
+
+func problemOf(err error) (p response.Problem) {
+	if err != nil {
+		p.Text = err.Error()
+	}
+	return p
+}
+
+// submit sends an act with the responder's token.
+func (d *Driver) submit(ctx context.Context, cluster, namespace, path string, body map[string]any) response.Problem {
+	c, err := d.cluster(cluster)
+	if errors.Is(err, ErrNotYet) {
+		return response.Problem{Text: err.Error(), NoEffect: true}
+	}
+	if err != nil {
+		return response.Problem{Text: err.Error(), NoEffect: true, Lasts: response.UntilMended}
+	}
+	switch failure := c.Responder.Submit(ctx, namespace, path, body); failure {
+	case vaultclient.None:
+		return response.Problem{}
+	case vaultclient.NotPermitted, vaultclient.OwnTokenInvalid, vaultclient.OwnTokenTooLong, vaultclient.Rejected:
+		return response.Problem{Lasts: response.UntilMended, NoEffect: true,
+			Text: fmt.Sprintf("Vault refuses the request with the responder's token (%s): compare its policy with wazuh-respond.hcl", failure)}
+	default: // an earlier try at another node may have had its effect
+		return problemOf(vaultcluster.ErrorOf(failure))
+	}
+}
+
+// cluster finds the way to ask a cluster, and says why there is none now.
+func (d *Driver) cluster(name string) (Cluster, error) {
+	c, ok := d.Clusters[name]
+	if !ok {
+		return c, ErrNoToken
+	}
+	return c, c.Ready()
+}
