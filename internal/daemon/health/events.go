@@ -18,9 +18,7 @@ const lasts = 3 * time.Minute
 // that lasts and follows from no other fault.
 func events(r *catalog.Report, cfg config.Config, faults []Fault) (events []event.Event) {
 	add := func(kind event.Kind, fault Fault) {
-		about := event.Fault{Code: string(fault.Code), Of: fault.Of, Run: fault.Run}
-		what, _, _ := strings.Cut(fault.Text, "\n") // further lines quote the configuration, and must not leave the machine
-		e := event.Unhealthy(kind, about, fault.Since, display.Line(strings.TrimSuffix(what, ":"), 500), fault.Why, fault.Do)
+		e := eventOf(kind, fault)
 		name, _, _ := strings.Cut(fault.Of, "/")
 		if slices.ContainsFunc(cfg.Clusters, func(c config.Cluster) bool { return c.Name == name && c.HasToken() }) {
 			e.Cluster = name
@@ -41,4 +39,10 @@ func events(r *catalog.Report, cfg config.Config, faults []Fault) (events []even
 		}
 	}
 	return events
+}
+
+func eventOf(kind event.Kind, fault Fault) event.Event {
+	about := event.Fault{Code: string(fault.Code), Of: fault.Of, Run: fault.Run}
+	what, _, _ := strings.Cut(fault.Text, "\n") // further lines quote the configuration, and must not leave the machine
+	return event.Unhealthy(kind, about, fault.Since, display.Line(strings.TrimSuffix(what, ":"), 500), fault.Why, fault.Do)
 }

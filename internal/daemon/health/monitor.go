@@ -6,12 +6,14 @@ package health
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/sirupsen/logrus"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/wait"
@@ -43,6 +45,7 @@ const (
 
 	checkingPoll     = 100 * time.Millisecond
 	inspectEvery     = time.Minute
+	writeEvery       = time.Minute // an idle daemon finds out so that its store cannot be written
 	inspectForPeople = time.Second // they may just have changed a file
 	lastRefresh      = time.Second // people and systemd wait for the daemon to end
 )
@@ -52,20 +55,22 @@ const (
 type Monitor struct {
 	Started time.Time
 
-	board *Board
-	store Store
-	log   logrus.FieldLogger
+	board      *Board
+	store      Store
+	log        logrus.FieldLogger
+	sendDirect func(context.Context, config.Wazuh, event.Event) error
 
 	mu      sync.Mutex
 	scope   *Scope // nil before the first configuration runs
 	loaded  time.Time
 	raised  map[place]string // the texts of Set
 	unsaved bool             // the store lacks the last change of the board
+	saveErr error            // why, unless it was for lack of time
 }
 
 // NewMonitor takes up the faults from before a restart.
 func NewMonitor(ctx context.Context, kept Store, log logrus.FieldLogger) *Monitor {
-	m := &Monitor{Started: time.Now(), board: NewBoard(), store: kept, log: log, raised: make(map[place]string)}
+	m := &Monitor{Started: time.Now(), board: NewBoard(), store: kept, log: log, sendDirect: sendDirect, raised: make(map[place]string)}
 	faults, err := kept.Faults(ctx)
 	if err != nil {
 		log.WithError(err).Warn("health: the faults from before the restart cannot be read")
@@ -115,11 +120,21 @@ func (m *Monitor) Current(ctx context.Context) []Fault {
 // Run keeps the board up to date until ctx ends.
 func (m *Monitor) Run(ctx context.Context) {
 	var published []string // ids of events; after a restart the store drops the repeats
-	wait.Every(ctx, RefreshEvery, func(time.Time) {
+	var alarm storeAlarm
+	written := time.Now()
+	wait.Every(ctx, RefreshEvery, func(now time.Time) {
+		if now.Sub(written) >= writeEvery {
+			written = now
+			m.save(ctx, true)
+		}
 		scope := m.inspect(ctx, inspectEvery)
 		r, faults := m.refresh(ctx)
 		if scope == nil {
 			return
+		}
+		send := func(e event.Event) error { return m.sendDirect(ctx, scope.Place.Config.Wazuh, e) }
+		if err := alarm.update(r.Now, faults, send); err != nil {
+			m.log.WithError(err).Error("fault event: analysisd does not take it; the daemon tries again")
 		}
 		var ids []string
 		for _, e := range events(r, scope.Place.Config, faults) {
@@ -161,6 +176,9 @@ func (m *Monitor) refresh(ctx context.Context) (*catalog.Report, []Fault) {
 	for at, text := range m.raised {
 		r.Add(at.code, at.of, "%s", text)
 	}
+	if m.saveErr != nil && !r.Has(catalog.StoreFailing, "") {
+		r.Add(catalog.StoreFailing, "", "the store cannot be written: %s", m.saveErr)
+	}
 	m.mu.Unlock()
 	if scope == nil {
 		r.Undecided(catalog.Any)
@@ -192,8 +210,11 @@ func (m *Monitor) save(ctx context.Context, changed bool) {
 	for _, f := range m.board.Save() {
 		faults = append(faults, store.Fault{Code: string(f.Code), Of: f.Of, Text: f.Text, Since: f.Since, Shown: f.Shown})
 	}
-	err := m.store.KeepFaults(ctx, faults) // a store that fails is a fault of its own
+	inTime := ctx.Err() == nil
+	err := m.store.KeepFaults(ctx, faults)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.unsaved = err != nil
+	if m.unsaved = err != nil; inTime && !errors.Is(err, context.Canceled) {
+		m.saveErr = err
+	}
 }

@@ -13,8 +13,8 @@ func log(code, what, why, do string) Text {
 var logs = []Text{
 	log("accept", "a line could not be read as an alert, or came from a place that clusters[].sources does not list",
 		"nobody watches what it reports", "look at the line: the fields file and offset say where it is"),
-	log("fault event", "the daemon could not write the event about a fault to the store, and tries again",
-		"analysts learn of the fault late", "look at the disk of store.dir"),
+	log("fault event", "the daemon could not write the event about a fault to the store or to analysisd, and tries again",
+		"analysts learn of the fault late", "look at the disk of store.dir, and whether analysisd runs"),
 	log("decide", "a rule could not be applied, or a cluster has no sources",
 		"an attack may lead to no response", "check the rules and the configuration: enrich rules lint FILE, enrich config check"),
 	log("follow", "alerts.json or the hook's journal cannot be read, or has lost lines",

@@ -2,6 +2,8 @@ package event
 
 import (
 	"time"
+
+	"custom-vault/internal/platform/display"
 )
 
 // Fault is a fault of the installation, as enrich check names it.
@@ -9,6 +11,7 @@ type Fault struct {
 	Code string `json:"code"`
 	Of   string `json:"of,omitempty"`
 	Run  string `json:"run,omitempty" doc:"the command that mends it"`
+	Over bool   `json:"over,omitempty" doc:"the fault has ended; only store-failing has such an event"`
 }
 
 // Unhealthy makes the event about a fault, with the words of the table of faults. Its id stays the same while the fault
@@ -17,6 +20,21 @@ func Unhealthy(kind Kind, fault Fault, since time.Time, what, why, do string) Ev
 	e := Event{V: Version, Kind: kind, ID: IDOf(kind, fault.Code, fault.Of, stamp(since)), Fault: &fault}
 	e.describe(account{did: "Fault " + fault.Code + ": " + what, why: why, next: do})
 	return e
+}
+
+// StillUnhealthy makes a reminder of the event about a fault.
+func StillUnhealthy(first Event, now time.Time) Event {
+	first.ID = IDOf(first.Kind, first.ID, stamp(now))
+	return first
+}
+
+// Recovered makes the event that the fault of another one has ended.
+func Recovered(first Event, lasted time.Duration) Event {
+	fault := Fault{Code: first.Fault.Code, Of: first.Fault.Of, Over: true}
+	return Event{
+		V: Version, Kind: first.Kind, ID: IDOf(first.Kind, first.ID, "over"), Fault: &fault,
+		Sentence: "Fault " + fault.Code + " is over, after " + display.Age(lasted) + ".",
+	}
 }
 
 // Canary makes the event that tests whether events arrive. The nonce keeps others from guessing its id.
