@@ -27,7 +27,8 @@ type waiting = pending.Entry[*Decided]
 // await lets a decided alert wait for whatever may still change the decision.
 func (p *Pipeline) await(d *Decided) {
 	// About a hashed accessor no better answer comes but from an index. Each alert gets one at most.
-	if who := d.Identity; d.before == nil && d.Alert.Record != nil && who.MayImprove() && (who.Why != identity.ReasonHashed || p.indexed[d.Cluster]) {
+	mayImprove := d.Identity.MayImprove() && (d.Identity.Why != identity.ReasonHashed || p.indexed[d.Cluster])
+	if d.before == nil && d.Alert.Record != nil && mayImprove {
 		p.enqueue(pending.Identity, *d, d.Input.Now)
 	}
 	if e := d.Input.Evidence; e != nil && e.Verdict() != escalation.Proved && d.common != "" && d.Decision.Wanted > escalation.Notify {

@@ -53,7 +53,9 @@ func TestABatchTokenIsNotedUnlessItSurelyDiesWithItsMaker(t *testing.T) {
 			t.Errorf("record %d: a batch orphan for %s, want %s", i, got, want)
 		}
 	}
-	for name, data := range map[string]string{"a flag as text": `"no_parent":"hmac-sha256:01"`, "an alias": `"entity_alias":"hmac-sha256:01"`} {
+	for name, data := range map[string]string{
+		"a flag as text": `"no_parent":"hmac-sha256:01"`, "an alias": `"entity_alias":"hmac-sha256:01"`,
+	} {
 		if made := w.offspringOf(t, name, strings.Replace(records[8], `"data":{`, `"data":{`+data+",", 1)); len(made) != 1 {
 			t.Errorf("%s: %+v", name, made)
 		}
@@ -63,7 +65,8 @@ func TestABatchTokenIsNotedUnlessItSurelyDiesWithItsMaker(t *testing.T) {
 func TestWhatABatchTokenGetsIsNotedUnderItsEntity(t *testing.T) {
 	t.Parallel()
 	made := newWorld(t).offspringOf(t, "1", `{"auth":{"entity_id":"bob","policies":["p"],"token_type":"batch"},"type":"response",`+
-		`"request":{"id":"r","operation":"read","path":"db/creds/x"},"response":{"secret":{"lease_id":"db/creds/x/1"}},"time":"2026-11-24T14:39:39Z"}`)
+		`"request":{"id":"r","operation":"read","path":"db/creds/x"},"response":{"secret":{"lease_id":"db/creds/x/1"}},`+
+		`"time":"2026-11-24T14:39:39Z"}`)
 	if len(made) != 1 || made[0].Entity != "bob" || made[0].Parent != "" || !made[0].Lease {
 		t.Errorf("%+v", made)
 	}
@@ -75,7 +78,8 @@ func TestAnApprovalShowsHowManyTokensWouldGo(t *testing.T) {
 	w := newWorld(t, allActs(t, config.ModeApprove, config.ModeApprove, config.ModeApprove))
 	w.deps.Resolver = entities{w.vault}
 	makes := func(parent, entity, child string) string {
-		return strings.Replace(alertAbout(child, fmt.Sprintf(`{"auth":{"accessor":%q,"entity_id":%q},"type":"response","time":"2026-11-24T14:39:30Z",`+
+		return strings.Replace(alertAbout(child, fmt.Sprintf(`{"auth":{"accessor":%q,"entity_id":%q},"type":"response",`+
+			`"time":"2026-11-24T14:39:30Z",`+
 			`"request":{"id":%q,"operation":"update","path":"auth/token/create-orphan"},"response":{"auth":{"accessor":%[3]q}}}`,
 			parent, entity, child)), "100611", "100601", 1)
 	}

@@ -170,7 +170,7 @@ func TestWaitsOfTheLastReleaseGoOn(t *testing.T) {
 		"identity":   {func(w *world) { w.again(t, true) }, escalation.Revoke},
 		"proof":      {func(w *world) { w.handle(t, apart(20, time.Second).arrive(20)[:19]...) }, escalation.Seal},
 		"seal":       {func(w *world) { w.decideLeft(t.Context()) }, escalation.Seal},
-		"revocation": {func(w *world) { w.handle(t, readsAt("1", "bob", 39)); w.decideLeft(t.Context()) }, escalation.Revoke}, // beside a seal
+		"revocation": {func(w *world) { w.handle(t, readsAt("1", "bob", 39)); w.decideLeft(t.Context()) }, escalation.Revoke},
 	} {
 		w, old := newWorld(t), stored[name]
 		if c.want == escalation.Revoke {

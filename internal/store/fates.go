@@ -30,9 +30,10 @@ func (s *Store) Fates(ctx context.Context, intents []string) (map[string]observe
 			switch {
 			case r.intent == "waiting" || r.plan == response.PlanRunning:
 				fates[r.id] = observe.Open
+			case r.effect == 0:
 			case r.plan == response.PlanClosed:
 				fates[r.id] = observe.Met
-			case r.effect != 0:
+			default:
 				fates[r.id] = observe.Partly
 			}
 		}

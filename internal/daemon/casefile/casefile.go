@@ -99,7 +99,7 @@ type Why struct {
 	Because string            `json:"because"`
 	Signs   []string          `json:"signs,omitempty"` // what was found besides, and earlier
 	Decided escalation.Action `json:"decided"`
-	Held    []string          `json:"held,omitempty"`     // why not more
+	Held    []string          `json:"held,omitempty"`     // what held the gravest alert back when it was decided
 	State   string            `json:"state,omitempty"`    // of the last plan for what was asked; empty: there is none
 	Silent  []string          `json:"silenced,omitempty"` // by whom, until when and why, for some of its alerts
 

@@ -51,7 +51,7 @@ func gather(m material, now time.Time) *Incident {
 		n.Actor = actorOf(m.alerts, gravest)
 		n.Why = whyOf(m.alerts, gravest)
 		if g := lastGoal(m.goals, n.Asked); g != nil { // what has held one alert back did not hold another, or people approved
-			n.Why.State, n.Why.Held, n.Why.Unsure, n.Why.Undone = g.State, nil, false, false
+			n.Why.State, n.Why.Unsure = g.State, false
 		}
 		n.UsedBy, n.misused = userOf(m.alerts, n.Actor)
 	}

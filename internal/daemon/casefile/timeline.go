@@ -133,7 +133,9 @@ func decisionMoments(alerts []seen, goals []goal) []Moment {
 			continue
 		}
 		decided, wanted = max(decided, s.decision.Action), max(wanted, s.decision.Wanted)
-		moments = append(moments, Moment{Kind: KindDecision, Begin: s.at(), End: s.at(), Alert: s.AlertID, Text: decidedText(s.decision, goals)})
+		moments = append(moments, Moment{
+			Kind: KindDecision, Begin: s.at(), End: s.at(), Alert: s.AlertID, Text: decidedText(s.decision, goals),
+		})
 	}
 	return moments
 }

@@ -34,5 +34,6 @@ func holdBudget(in Input, action Action) (string, bool) {
 	if hour < most.Hour && day < most.Day {
 		return "", false
 	}
-	return fmt.Sprintf("the cluster has had %d such responses within an hour and %d within a day, and the configuration allows no more (decide.%ss_per_hour, %[3]ss_per_day)", hour, day, action), true
+	return fmt.Sprintf("the cluster has had %d such responses within an hour and %d within a day, and the configuration allows "+
+		"no more (decide.%ss_per_hour, %[3]ss_per_day)", hour, day, action), true
 }

@@ -27,7 +27,8 @@ func holdCooldown(in Input, _ Action) (string, bool) {
 	if !in.Asking.Acted {
 		return "", false
 	}
-	return fmt.Sprintf("rule %s has already acted because of the same actor within its cooldown of %s", in.Asking.Rule, in.Asking.Cooldown), true
+	return fmt.Sprintf("rule %s has already acted because of the same actor within its cooldown of %s",
+		in.Asking.Rule, in.Asking.Cooldown), true
 }
 
 // backoff is how much newer evidence has to be to try again what has not come about, so that not every alert about a

@@ -25,5 +25,6 @@ func holdDrill(in Input, action Action) (string, bool) {
 	if in.Now.Sub(last) <= within {
 		return "", false
 	}
-	return fmt.Sprintf("the last drill that succeeded at the cluster was %s ago, and the configuration demands a younger one (decide.drilled_within)", in.Now.Sub(last).Round(time.Hour)), true
+	return fmt.Sprintf("the last drill that succeeded at the cluster was %s ago, and the configuration demands "+
+		"a younger one (decide.drilled_within)", in.Now.Sub(last).Round(time.Hour)), true
 }

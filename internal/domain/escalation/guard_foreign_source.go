@@ -16,5 +16,6 @@ func holdForeignSource(in Input, _ Action) (string, bool) {
 	if !in.State.ForeignSource {
 		return "", false
 	}
-	return fmt.Sprintf("custom-vault's configuration does not list %q on agent %s as a log of Vault cluster %s", in.Alert.Location, in.Alert.Agent.ID, in.State.Cluster), true
+	return fmt.Sprintf("custom-vault's configuration does not list %q on agent %s as a log of Vault cluster %s",
+		in.Alert.Location, in.Alert.Agent.ID, in.State.Cluster), true
 }

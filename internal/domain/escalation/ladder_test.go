@@ -506,7 +506,8 @@ func TestTheLongestDisableIsTaken(t *testing.T) {
 // Whoever arms an act after the alert knows what has happened, also if a graver act was taken then.
 func TestALowerActStaysHeldWhenAnAlertIsDecidedAgain(t *testing.T) {
 	t.Parallel()
-	set := compiledRules(t, Rule{Name: "seals", When: "true", Action: Seal, Alone: true}, Rule{Name: "revokes", When: "true", Action: Revoke})
+	set := compiledRules(t,
+		Rule{Name: "seals", When: "true", Action: Seal, Alone: true}, Rule{Name: "revokes", When: "true", Action: Revoke})
 	first, in := Decide(set, armedInput()), everythingArmed()
 	in.Again = &first
 	if d := Decide(set, in); d.Takes(Revoke) || len(d.HeldOn(Revoke)) != 1 {

@@ -33,6 +33,8 @@ type sealFails struct{ Past }
 // Of implements Past.
 func (p sealFails) Of(cluster, subject string, at time.Time) observe.Past {
 	past := p.Past.Of(cluster, subject, at)
-	past.Asked = slices.DeleteFunc(slices.Clone(past.Asked), func(a observe.Asked) bool { return a.Act == Seal.String() && a.Fate == observe.Open })
+	past.Asked = slices.DeleteFunc(slices.Clone(past.Asked), func(a observe.Asked) bool {
+		return a.Act == Seal.String() && a.Fate == observe.Open
+	})
 	return past
 }

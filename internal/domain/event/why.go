@@ -96,7 +96,8 @@ func responseText(in escalation.Input, d escalation.Decision) string {
 		case act.Carried():
 			said = append(said, fmt.Sprintf("It also %s (rule %s).", doingText(act.Action), act.Rule))
 		case !act.Asks:
-			said = append(said, fmt.Sprintf("Somebody also has to %s by hand (rule %s).", ActionText(act.Action, in.State.Cluster), act.Rule))
+			said = append(said, fmt.Sprintf("Somebody also has to %s by hand (rule %s).",
+				ActionText(act.Action, in.State.Cluster), act.Rule))
 		}
 	}
 	return strings.Join(said, " ")

@@ -13,7 +13,7 @@ type Fate string
 // The fates. Every act but a void one costs budget. Only an open or a met one keeps its rule from acting again.
 const (
 	Open   Fate = "open"   // its goal waits, or is worked on
-	Met    Fate = "met"    // its goal was reached
+	Met    Fate = "met"    // it had an effect, and reached its goal
 	Partly Fate = "partly" // it had an effect, and ended short of its goal
 	Void   Fate = "void"   // it was dropped, or ended without an effect
 )
@@ -41,7 +41,8 @@ func (f *Findings) charge(cluster, subject string, a Asked) {
 		f.open[a.Goal] = openAct{a, cluster, subject}
 	case a.Act != "" && a.Fate != Void:
 		what := [2]string{cluster, a.Act}
-		f.acts[what] = keep(f.acts[what], acted{a.At, cmp.Or(a.Maker, subject)}, maxActed, func(a, b acted) bool { return a.whose == b.whose })
+		f.acts[what] = keep(f.acts[what], acted{a.At, cmp.Or(a.Maker, subject)}, maxActed,
+			func(a, b acted) bool { return a.whose == b.whose })
 	}
 }
 

@@ -37,7 +37,8 @@ func TestTheStoreFollowsTheQueue(t *testing.T) {
 				flush(time.Second)
 			default:
 				slot := []string{"", "", fmt.Sprint(n % 5)}[n%3]
-				q.Put(Entry[int]{Reason: Response, Key: key, Group: []string{"", "a", "b", "b"}[n%4], Slot: slot, At: time.Unix(int64(n%53), 0), Value: i})
+				group := []string{"", "a", "b", "b"}[n%4]
+				q.Put(Entry[int]{Reason: Response, Key: key, Group: group, Slot: slot, At: time.Unix(int64(n%53), 0), Value: i})
 			}
 		}
 		flush(FlushUngrouped)

@@ -222,8 +222,10 @@ func (a Approval) intent() (response.Intent, error) {
 func (a Approval) Event(instead string) (event.Message, error) {
 	p := a.Proposal
 	q := event.Question{
-		Approval: event.Approval{ID: a.ID, Action: p.Action.String(), State: string(a.State), Needed: a.Needed, Made: p.Made, Plan: p.Hash()},
-		Act:      p.Action, Until: a.Deadline, AlertID: p.AlertID, Agent: a.Trigger.Agent, Cluster: p.Cluster, Incident: p.Incident,
+		Approval: event.Approval{
+			ID: a.ID, Action: p.Action.String(), State: string(a.State), Needed: a.Needed, Made: p.Made, Plan: p.Hash(),
+		},
+		Act: p.Action, Until: a.Deadline, AlertID: p.AlertID, Agent: a.Trigger.Agent, Cluster: p.Cluster, Incident: p.Incident,
 		Deed: p.Deed, Rule: p.Rule, Instead: instead, Unread: a.Unread,
 	}
 	for _, node := range p.Nodes {

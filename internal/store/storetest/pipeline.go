@@ -213,7 +213,8 @@ func testTokensAreListedWithTheirDescendants(t *testing.T, s PipelineStore) {
 		{Cluster: "prod", Parent: "b", Child: "c", At: now}, {Cluster: "prod", Parent: "a", Entity: "bob", Child: "b", At: now},
 		{Cluster: "prod", Parent: "c", Child: "b", At: now}, // forged
 		{Cluster: "prod", Entity: "bob", Child: "d", At: now}, {Cluster: "staging", Parent: "a", Entity: "bob", Child: "e", At: now},
-		{Cluster: "prod", Parent: "b", Child: "lease", Lease: true, At: now}, {Cluster: "prod", Parent: "a", Child: "batch", At: now, Expires: now},
+		{Cluster: "prod", Parent: "b", Child: "lease", Lease: true, At: now},
+		{Cluster: "prod", Parent: "a", Child: "batch", At: now, Expires: now},
 	}})
 	for _, c := range []struct{ accessor, entity, want string }{{"a", "", "[b c]"}, {"", "bob", "[b c d]"}, {"", "", "[]"}} {
 		if got, err := s.TokensMade(t.Context(), "prod", c.accessor, c.entity); fmt.Sprint(got) != c.want || err != nil {

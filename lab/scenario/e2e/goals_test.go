@@ -83,7 +83,8 @@ func TestAllViewsTellOfAnApprovedSeal(t *testing.T) {
 	check := func() {
 		t.Helper()
 		said := s.enrich(t, 1, "check", "--json")
-		if !gjson.Get(said, `faults.#(code=="sealed-by-us")`).Exists() || strings.Contains(said, "operator unseal") || strings.Contains(said, "did not seal") {
+		if !gjson.Get(said, `faults.#(code=="sealed-by-us")`).Exists() ||
+			strings.Contains(said, "operator unseal") || strings.Contains(said, "did not seal") {
 			t.Errorf("check: %s", said)
 		}
 	}
