@@ -13,6 +13,8 @@ const (
 	CredentialsAtOnce = 16
 	// freshFor is how long after a look an act may rest on it.
 	freshFor = 2 * time.Second
+	// listLasts is how long a list of offspring counts as complete. It is renewed sooner, unless the process was held up.
+	listLasts = 8 * time.Second
 	// patience is how long something may outlive its token before people are told. Vault ends leases one by one, and
 	// tries again for days where a database does not answer.
 	patience = 10 * time.Second
@@ -102,7 +104,7 @@ func (s *State) revoke(g *Goal, c *credential) {
 	if !s.permits(g) {
 		return
 	}
-	if _, armed := g.guards.Armed[escalation.Revoke]; g.Action == escalation.Disable && !armed && !g.byHand() && g.Work.Trigger.Consent == nil {
+	if g.Work.Trigger.unarmed(*g.guards, escalation.Revoke) != "" { // under a goal to disable
 		s.giveUp(g, c, "it has no entity to disable, and revoking is not armed: enrich revoke "+c.accessor)
 		return
 	}
@@ -160,6 +162,12 @@ func (s *State) decideBystanders(g *Goal) {
 	if count == 0 {
 		return
 	}
+	charged := s.charged(g.Cluster, time.Hour)
+	for _, c := range g.members {
+		if _, paid := charged[c.Name]; paid && c.stage == stageBystander {
+			count--
+		}
+	}
 	spent, free := s.room(g, escalation.Revoke, count)
 	take := g.Action == escalation.Revoke && spent == ""
 	for _, c := range g.members {
@@ -194,11 +202,11 @@ func (f OffspringListed) apply(s *State) {
 	for _, made := range f.All {
 		c := g.adopt(made)
 		switch {
-		case c == nil:
+		case c == nil, c.exempt():
 		case !made.Expires.IsZero() && made.Expires.After(s.now):
 			s.outlives(g, c, "it cannot be revoked, and works until "+made.Expires.UTC().Format(time.RFC3339)+
 				" unless its policies are deleted or Vault is sealed")
-		case !made.Expires.IsZero(), made.Lease && (!g.running() || g.Action == escalation.Disable && !c.suspect):
+		case !made.Expires.IsZero(), made.Lease && (g.Action == escalation.Revoke && !g.running() || g.Action == escalation.Disable && !c.suspect):
 			c.stage = stageExempt
 		default:
 			c.ours = slices.Contains(f.Ours, made.Child)
@@ -256,7 +264,7 @@ func (s *State) leaseLives(g *Goal, c *credential) {
 	c.problem = "Vault has not ended it yet"
 	switch {
 	case c.parent.stage != stageGone || c.parent == g.root && g.Action == escalation.Disable:
-		s.giveUp(g, c, "it ends only with its token: vault lease revoke "+c.Child)
+		s.outlives(g, c, "it ends only with its token: vault lease revoke "+c.Child)
 	case g.byHand() && s.since(c.parent.Proved) >= patience:
 		s.giveUp(g, c, c.problem)
 	}

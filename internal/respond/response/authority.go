@@ -33,6 +33,7 @@ type Trigger struct {
 	Consent  *Consent            `json:"consent,omitempty"`  // nil: nobody was asked
 	Command  *Command            `json:"command,omitempty"`  // nil: rules asked for it, and no person
 	Followed bool                `json:"followed,omitempty"` // somebody else has ordered the seal, and custom-vault only looks
+	Disabled time.Time           `json:"disabled,omitzero"`  // since when, by Vault's clock, the entity was found disabled
 	Again    string              `json:"again,omitempty"`    // the plan that is repeated, since what it closed was opened by no person
 }
 

@@ -36,23 +36,21 @@ func (s *State) room(g *Goal, action escalation.Action, more int) (spent string,
 // used counts the units of a cluster's budget within a time, with that of the goal which asks. A unit is a seal, an
 // actor however many tokens they lose, or an orphan that may be somebody else's.
 func (s *State) used(asking *Goal, action escalation.Action, within time.Duration) (spent, reserved int) {
+	if action == escalation.Revoke {
+		for _, gone := range s.charged(asking.Cluster, within) {
+			if gone {
+				spent++
+			} else {
+				reserved++
+			}
+		}
+	}
 	var paid, pending []string
 	younger := false
 	for _, g := range s.goals {
 		younger = younger || g == asking
 		if g.Cluster != asking.Cluster {
 			continue
-		}
-		if action == escalation.Revoke && g.Work.Acted != nil {
-			for _, thing := range g.Work.Acted.Things {
-				switch {
-				case !thing.Charged:
-				case thing.Tried && !thing.Proved.IsZero() && s.now.Sub(thing.Proved) < within:
-					spent++
-				case thing.Proved.IsZero() && g.running():
-					reserved++
-				}
-			}
 		}
 		switch unit := g.unit(); {
 		case g.Action != action || g.Commanded || slices.Contains(paid, unit):
@@ -65,6 +63,24 @@ func (s *State) used(asking *Goal, action escalation.Action, within time.Duratio
 	slices.Sort(pending)
 	pending = slices.DeleteFunc(slices.Compact(pending), func(unit string) bool { return slices.Contains(paid, unit) })
 	return spent + len(paid), reserved + len(pending)
+}
+
+// charged names the tokens that cost a unit of their own, each once however many goals are about it: true where it is gone,
+// false where it is about to go.
+func (s *State) charged(cluster string, within time.Duration) map[string]bool {
+	tokens := make(map[string]bool)
+	for _, g := range s.goals {
+		if g.Cluster != cluster || g.Work.Acted == nil {
+			continue
+		}
+		for _, thing := range g.Work.Acted.Things {
+			gone := thing.Tried && !thing.Proved.IsZero() && s.now.Sub(thing.Proved) < within
+			if thing.Charged && (gone || thing.Proved.IsZero() && g.running()) {
+				tokens[thing.Name] = tokens[thing.Name] || gone
+			}
+		}
+	}
+	return tokens
 }
 
 func (g *Goal) unit() string {

@@ -145,9 +145,7 @@ func (s *State) observeHold(h *Hold, seen EntitySeen) {
 	case h.Enabling:
 		s.endHold(h, endEnabled)
 	case h.Changed != "", sent && h.Before != "" && seen.Stamp != h.Before:
-		if h.Lifted = s.now; !seen.Changed.IsZero() && seen.Changed.Before(s.now) {
-			h.Lifted = seen.Changed
-		}
+		h.Lifted = cmp.Or(seen.Changed, s.now) // by Vault's clock, as evidence is
 		if s.endHold(h, endBefore); g != nil && g.running() {
 			g.root.Proved = time.Time{}
 			s.giveUp(g, g.root, enabledSince)
@@ -163,6 +161,9 @@ const enabledSince = "a person has enabled the entity since"
 func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
 	t, h := &g.Work.Trigger, e.hold(g.ID)
 	ours := slices.IndexFunc(e.holds, func(h *Hold) bool { return h.Ended.IsZero() && h.Changed != "" })
+	if seen.Disabled && t.Disabled.IsZero() {
+		t.Disabled = seen.Changed
+	}
 	if g.root.problem = ""; seen.Name != "" {
 		g.root.Detail = "of " + display.Word(seen.Name, maxName)
 	}
@@ -199,7 +200,7 @@ func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
 	if t.Decision.For > 0 {
 		h.Until = s.now.Add(time.Duration(t.Decision.For) * time.Second)
 	}
-	g.root.Tried, g.root.owed = true, true
+	g.root.Tried, g.root.owed = !seen.Disabled, true
 	s.markActing(g)
 	s.saveHold(h)
 	s.save(g)
@@ -268,12 +269,16 @@ func (f EntitySet) apply(s *State) {
 func (f Undone) apply(s *State) {
 	means := func(ids ...string) bool { return f.Of != "" && slices.Contains(ids, f.Of) }
 	for _, g := range s.goals {
-		if t := &g.Work.Trigger; g.Action == escalation.Disable && means(g.ID, t.Incident, t.Whom.Entity) {
-			if g.repeated = true; g.State == StandingWaiting {
+		if t := &g.Work.Trigger; g.Action == escalation.Disable && means(g.ID, t.Again, t.Incident, t.Whom.Entity) {
+			switch {
+			case g.State == StandingWaiting:
 				s.drop(g, enabledSince)
-			} else if g.running() {
+			case g.running():
 				g.stop(Withdrawn, enabledSince)
-				g.Work.Held = true
+				g.Work.Held, g.Work.Overruled = true, true
+				s.save(g)
+			case g.State != StandingHeld && !g.Work.Overruled:
+				g.Work.Overruled = true
 				s.save(g)
 			}
 		}

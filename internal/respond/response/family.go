@@ -116,9 +116,11 @@ func (g *Goal) adopt(made Offspring) *credential {
 		return nil
 	}
 	c := &credential{Offspring: made, parent: cmp.Or(g.byID[made.Parent], g.root)}
-	if c.suspect = c.parent.suspect; c.parent == g.root || made.Entity != "" && made.Entity == t.Whom.Entity && !c.suspect {
-		seen, sameAddress := t.Evidence.Time(), made.Address == t.From || made.Address == "" || t.From == ""
-		c.suspect = !made.At.Before(seen) || sameAddress && seen.Sub(made.At) < attackWindow
+	seen, direct := t.Evidence.Time(), c.parent == g.root || made.Entity != "" && made.Entity == t.Whom.Entity
+	sameAddress := t.From != "" && made.Address == t.From || direct && (made.Address == "" || t.From == "")
+	c.suspect = c.parent != g.root && c.parent.suspect || direct && !made.At.Before(seen) || sameAddress && seen.Sub(made.At) < attackWindow
+	if made.Entity != "" && made.Entity == t.Whom.Entity && !t.Disabled.IsZero() && made.At.After(t.Disabled) {
+		c.stage = stageExempt // the entity was enabled again, and this needs evidence of its own
 	}
 	switch {
 	case made.Lease:
@@ -206,7 +208,7 @@ func (g *Goal) listThings(end bool) {
 	switch {
 	case g.truncated:
 		things = append(things, Thing{Name: further, Detail: "there are too many descendants to follow them all, and orphans among them live on"})
-	case end && g.root.stage == stageGone && (!g.listed || g.listing || g.outdated):
+	case end && all && (!g.listed || g.outdated) || end && g.root.stage == stageGone && g.listing:
 		things = append(things, Thing{Name: further, Detail: cmp.Or(g.listProblem, "it was not checked what else was made with it")})
 	}
 	if g.Work.Acted = (&Progress{Things: things}); end {

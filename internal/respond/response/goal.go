@@ -27,13 +27,15 @@ type Work struct {
 	Trigger        Trigger   `json:"ground"`
 	OrderedBy      string    `json:"ordered_by"`
 	Nodes          []Node    `json:"nodes"`
-	Removed        []string  `json:"removed,omitempty"` // nodes that left the configuration meanwhile
-	Ordered        bool      `json:"ordered,omitempty"` // an act may have left
-	Ending         Ending    `json:"ending,omitempty"`  // once it is set, no act leaves
-	Stopped        string    `json:"stopped,omitempty"` // why it is not met
-	Held           bool      `json:"held,omitempty"`    // a guard has stopped it
-	StuckPublished bool      `json:"trouble,omitempty"` // people know that it does not go as it should
-	Acted          *Progress `json:"acted,omitempty"`   // nil: the goal is about nodes
+	Removed        []string  `json:"removed,omitempty"`   // nodes that left the configuration meanwhile
+	Ordered        bool      `json:"ordered,omitempty"`   // an act may have left
+	Reached        bool      `json:"reached,omitempty"`   // an order may have arrived, before the nodes were last configured
+	Ending         Ending    `json:"ending,omitempty"`    // once it is set, no act leaves
+	Stopped        string    `json:"stopped,omitempty"`   // why it is not met
+	Held           bool      `json:"held,omitempty"`      // a guard has stopped it
+	Overruled      bool      `json:"overruled,omitempty"` // a person has undone it, or unsealed a node since: it is not repeated
+	StuckPublished bool      `json:"trouble,omitempty"`   // people know that it does not go as it should
+	Acted          *Progress `json:"acted,omitempty"`     // nil: the goal is about nodes
 }
 
 const workVersion = 1
@@ -94,6 +96,10 @@ func (s *State) admit(g *Goal) {
 		s.drop(g, err.Error())
 		return
 	}
+	if g.Work.Trigger.settled() && s.since(g.intent.Created) > max(handTime, s.site.StaleAfter) { // no guard goes by its age
+		s.drop(g, timeOver)
+		return
+	}
 	if !s.readGuards(g) {
 		return
 	}
@@ -104,6 +110,7 @@ func (s *State) admit(g *Goal) {
 	g.State, g.Started, g.Work.OrderedBy = PlanRunning, s.now, authority.orderedBy
 	g.Deadline, g.reviewed = s.expiry(g), s.now
 	s.prepare(g, target)
+	g.inheritNodes(s.Goal(g.Work.Trigger.Again))
 	s.note(NoteBegan, g)
 }
 
@@ -127,10 +134,10 @@ func (s *State) expiry(g *Goal) time.Time {
 		return g.Started.Add(drillTime)
 	case g.Action == escalation.Follow:
 		return g.Started.Add(followTime)
+	case t.Again != "":
+		return g.intent.Created.Add(max(handTime, s.site.StaleAfter))
 	case g.byHand():
 		return g.Started.Add(handTime)
-	case t.Again != "":
-		return g.Started.Add(max(handTime, s.site.StaleAfter))
 	}
 	return later(g.Started.Add(handTime), t.Evidence.Time().Add(s.site.StaleAfter+t.Evidence.waited()))
 }
@@ -165,6 +172,7 @@ func (g *Goal) stop(how Ending, why string) {
 
 // end ends a goal with what is known now.
 func (s *State) end(g *Goal) {
+	g.outdated = g.outdated || s.since(g.listedAt) > listLasts
 	g.listThings(true)
 	g.State, g.Ended = g.outcome(), s.now
 	if g.State == PlanClosed {
@@ -222,6 +230,7 @@ func decode(kept Plan) (*Goal, error) {
 	if err := json.Unmarshal([]byte(kept.Detail), &g.Work); err != nil {
 		return g, fmt.Errorf("plan %s cannot be read: %w", g.ID, err)
 	}
+	g.Work.Reached = g.Work.Reached || g.Work.V == 0 && g.Work.Ordered // which 0.1.0 said of removed nodes
 	g.Work.Ordered = g.Work.Ordered || slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return !n.OrderedAt.IsZero() })
 	return g, nil
 }

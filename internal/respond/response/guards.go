@@ -66,9 +66,8 @@ func (s *State) review(g *Goal) {
 		return
 	}
 	g.reviewed = s.now
-	closed := g.guards.Closed
 	switch {
-	case g.Action == escalation.Seal && closed.Open && closed.After(g.Work.Trigger.Evidence.Time()) && s.now.Sub(closed.At) >= undoneAfter:
+	case g.unsealedSince() && s.now.Sub(g.guards.Closed.At) >= undoneAfter:
 		g.stop(Withdrawn, unsealed)
 		g.Work.Held = true
 	case s.since(g.acted) >= repeatAfter:
@@ -76,9 +75,15 @@ func (s *State) review(g *Goal) {
 	}
 }
 
+// unsealedSince reports whether the cluster was sealed after the evidence of a goal to seal it, and serves again.
+func (g *Goal) unsealedSince() bool {
+	closed := g.guards.Closed
+	return g.Action == escalation.Seal && closed.Open && closed.After(g.Work.Trigger.Evidence.Time())
+}
+
 // permits reports whether an act of a goal may leave now. A guard that holds it back stops the goal.
 func (s *State) permits(g *Goal) bool {
-	if g.Work.Ending != "" || !s.readGuards(g) {
+	if g.Work.Ending != "" || !s.readGuards(g) || g.unsealedSince() { // review withdraws it once that is sure
 		return false
 	}
 	if how, reason := s.held(g); reason != "" {
@@ -106,7 +111,7 @@ func (s *State) held(g *Goal) (how Ending, reason string) {
 	case g.Action == escalation.Follow: // which does nothing
 		return "", ""
 	case t.settled():
-		return Withdrawn, s.site.heldFromPeople(state, g.Action, t.Command == nil && t.Consent == nil)
+		return Withdrawn, cmp.Or(s.site.heldFromPeople(state, g.Action), t.unarmed(state, g.Action))
 	case s.site.NoCarrier && !takesAccess(g.Action):
 		return Withdrawn, noCarrier
 	}
@@ -132,15 +137,20 @@ func (s *State) held(g *Goal) (how Ending, reason string) {
 const noCarrier = "no wazuh.api is configured"
 
 // heldFromPeople says what holds an act back that needs no evidence: a person's order, or the repetition of a goal.
-func (s Site) heldFromPeople(state escalation.State, action escalation.Action, needsArming bool) string {
+func (s Site) heldFromPeople(state escalation.State, action escalation.Action) string {
 	if s.NoCarrier && !takesAccess(action) {
 		return noCarrier
 	}
-	held := escalation.HeldFromPeople(state, action)
-	if _, armed := state.Armed[action]; needsArming && !armed {
-		held = append(held, escalation.Held{Reason: fmt.Sprintf("%s is no longer armed", action)})
+	return reasons(escalation.HeldFromPeople(state, action))
+}
+
+// unarmed says why the mode of an action does not let a trigger take it; empty: it does.
+func (t *Trigger) unarmed(state escalation.State, action escalation.Action) string {
+	_, armed := state.Armed[action]
+	if _, asks := state.Approve[action]; armed || asks && t.Consent != nil || t.Command != nil {
+		return ""
 	}
-	return reasons(held)
+	return fmt.Sprintf("%s is no longer armed", action)
 }
 
 func reasons(held []escalation.Held) string {

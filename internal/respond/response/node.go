@@ -106,7 +106,7 @@ func (n *Node) answered(seen NodeSeen) {
 		n.believeAgent()
 	default:
 		n.Raft, n.KeyServer, n.Leads, n.Detail, n.By = status.Raft, status.AutoUnseal, !seen.Follows, "", ""
-		n.StandbyReads, n.SeenClosing = status.StandbyReads, status.Sealed && !n.Served.IsZero()
+		n.StandbyReads, n.SeenClosing = status.StandbyReads, status.Sealed && (n.SeenClosing || !n.Served.IsZero())
 		if status.Sealed {
 			n.State, n.Proved = NodeSealed, seen.Asked
 		} else {

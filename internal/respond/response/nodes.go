@@ -11,6 +11,7 @@ import (
 // setNodes makes the goal one for the nodes that the cluster has now. What became of an order stays with its agent.
 func (g *Goal) setNodes(target Target) {
 	before := g.Work.Nodes
+	g.Work.Reached = g.reached()
 	g.Work.Nodes = make([]Node, len(target.Nodes))
 	for i, now := range target.Nodes {
 		node := Node{Name: now.Name, State: NodeUnknown}
@@ -26,12 +27,30 @@ func (g *Goal) setNodes(target Target) {
 		if node.Sending || node.Delivery == "" && !node.OrderedAt.IsZero() { // nobody knows how it ended
 			node.delivered(Receipt{})
 		}
-		node.probing, node.looked = false, g.Action == escalation.Drill
+		node.probing, node.looked, node.Unlisted = false, g.Action == escalation.Drill, false
 		g.Work.Nodes[i] = node
 	}
+	listed := len(slices.DeleteFunc(slices.Clone(before), func(n Node) bool { return n.Unlisted }))
 	for _, old := range before {
-		if !old.Unlisted && !slices.ContainsFunc(target.Nodes, func(n TargetNode) bool { return n.Name == old.Name }) {
+		switch {
+		case slices.ContainsFunc(target.Nodes, func(n TargetNode) bool { return n.Name == old.Name }):
+		case !old.Unlisted:
 			g.Work.Removed = append(g.Work.Removed, old.Name)
+		case len(target.Nodes) <= listed || len(g.Work.Nodes) < len(before): // or it was added under another name
+			old.looked = true // a cluster that has lost its leader since names it no more
+			g.Work.Nodes = append(g.Work.Nodes, old)
+		}
+	}
+}
+
+// inheritNodes lets a goal that repeats a seal know which nodes that one has left sealed: whoever unseals these has the keys.
+func (g *Goal) inheritNodes(repeated *Goal) {
+	if repeated == nil {
+		return
+	}
+	for _, old := range repeated.Work.Nodes {
+		if i := slices.IndexFunc(g.Work.Nodes, func(n Node) bool { return n.Name == old.Name }); i >= 0 && old.State == NodeSealed && !old.Reopened {
+			g.Work.Nodes[i].SeenClosing, g.Work.Nodes[i].Served, g.Work.Nodes[i].Restarted = true, old.Served, old.Restarted
 		}
 	}
 }
@@ -66,7 +85,7 @@ func (g *Goal) closed() bool { return len(g.Work.Nodes) > 0 && len(g.openNodes()
 
 // reached reports whether an order may have arrived.
 func (g *Goal) reached() bool {
-	return g.Work.Ordered && len(g.Work.Removed) > 0 || slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return n.Reached || n.Sending })
+	return g.Work.Reached || slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return n.Reached || n.Sending })
 }
 
 // servesNobody reports whether all nodes that are open are without quorum.

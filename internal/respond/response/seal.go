@@ -198,7 +198,7 @@ func (s Site) RollCall(drill Plan, state escalation.State, now time.Time) (order
 	g, err := goalOf(drill)
 	target, ok := s.Target(drill.Cluster)
 	switch {
-	case err != nil || s.heldFromPeople(state, escalation.Drill, false) != "":
+	case err != nil || s.heldFromPeople(state, escalation.Drill) != "":
 		return nil, err
 	case !ok || drill.Action != escalation.Drill:
 		return nil, fmt.Errorf("plan %s is no drill of a configured cluster", drill.ID)
@@ -228,7 +228,10 @@ func (f Surveyed) apply(s *State) {
 	}
 	g.surveying = false
 	for _, name := range f.Unlisted { // the manager can neither ask nor order them, so the goal is not met
-		g.Work.Nodes = append(g.Work.Nodes, Node{Name: name, State: NodeUnknown, Since: s.now, Unlisted: true, looked: true})
+		if !slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return n.Name == name && n.Unlisted }) {
+			g.Work.Nodes = append(g.Work.Nodes, Node{Name: name, State: NodeUnknown, Since: s.now, Unlisted: true, looked: true})
+			s.save(g)
+		}
 	}
 }
 
@@ -242,11 +245,24 @@ func (f NodeSeen) apply(s *State) {
 			return
 		}
 		if f.Problem.Text == "" && !f.Status.Sealed && n.SeenClosing && !n.unsealedByKeyService(f.Status, g.Started) {
-			g.stop(Withdrawn, unsealed)
+			s.yieldToKeys(g)
+		}
+		if f.Problem.Text == "" && !f.Status.Sealed && n.Said != nil && n.Said.At.After(n.Served) {
+			s.save(g) // or the agent's word would count again after a crash
 		}
 		n.probing, n.looked = false, true
 		n.answered(f)
 	})
+}
+
+// yieldToKeys stops a goal one of whose nodes key holders have unsealed, and the older ones that wait for it.
+func (s *State) yieldToKeys(g *Goal) {
+	for _, other := range s.goals[:slices.Index(s.goals, g)+1] {
+		if other == g || other.running() && other.Action == escalation.Seal && other.Cluster == g.Cluster {
+			other.stop(Withdrawn, unsealed)
+			s.save(other)
+		}
+	}
 }
 
 // A report counts for each goal to seal the cluster, since only the youngest one sends orders.
@@ -300,7 +316,7 @@ func (s *State) observeNodes(g *Goal, at time.Time, enter func(*Node)) {
 		if n.weigh(lost); n.State == before[i] && !n.Since.IsZero() {
 			continue
 		}
-		if n.Since = at; g.Work.Ordered { // before that, a store's pace must not delay the first order
+		if n.Since = at; g.Work.Ordered || n.SeenClosing { // before that, a store's pace must not delay the first order
 			s.save(g)
 		}
 		if n.closed() && before[i] != NodeSealed && before[i] != NodeStopped {

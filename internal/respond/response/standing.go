@@ -110,7 +110,7 @@ func (s Site) Preview(c Command, guards Guards) (p Preview, err error) {
 		p.Nodes = append(p.Nodes, ProposedNode(node))
 	}
 	state, _ := guards(target.Name, nil) // a person needs no store
-	if p.Held = s.heldFromPeople(state, c.Action, false); !escalation.Carries(c.Action) && c.Action != escalation.Drill {
+	if p.Held = s.heldFromPeople(state, c.Action); !escalation.Carries(c.Action) && c.Action != escalation.Drill {
 		p.Held = fmt.Sprintf("this version cannot %s", c.Action)
 	}
 	return p, nil

@@ -20,7 +20,7 @@ func (s *State) watched(g *Goal) bool {
 		return false
 	}
 	if takesAccess(g.Action) {
-		return g.Work.Acted != nil && g.root.stage == stageGone && !g.repeated && !g.Work.Held
+		return g.Work.Acted != nil && g.root.stage == stageGone && !g.repeated && !g.Work.Held && !g.Work.Overruled
 	}
 	return g.Action == escalation.Seal && (g.State == PlanClosed || g.State == PlanFound) && !s.youngerSeal(g, func(other *Goal) bool {
 		return other.running() || other.State == PlanClosed || other.State == PlanPartly
@@ -38,6 +38,11 @@ func (f NodesHeard) apply(s *State) {
 		watches := s.watched(g) && (first == nil || !first.Reopened.IsZero() && first.Reopened.Before(g.Started))
 		if watches {
 			first = g
+		}
+		for _, n := range g.Work.Nodes { // first, since keys at one node say that people have opened the cluster
+			word := f.Words[n.Name]
+			g.Work.Overruled = g.Work.Overruled ||
+				watches && word.Asked.After(g.Ended) && !word.Sealed && !n.Reopened && !n.unsealedByKeyService(word.NodeStatus, g.Started)
 		}
 		for i := range g.Work.Nodes {
 			n := &g.Work.Nodes[i]
@@ -60,7 +65,7 @@ func (s *State) reopen(g *Goal, n *Node, at time.Time, autoUnseal, byKeyService 
 	said := fmt.Sprintf("%s of Vault cluster %s serves again, %s after the cluster was sealed. ",
 		display.Word(n.Name, 100), g.Cluster, at.Sub(g.Ended).Round(time.Second))
 	do := "find out who has unsealed it. If it was none of yours, seal it by hand, as a Vault administrator: `vault operator seal`"
-	if byKeyService {
+	if byKeyService && !g.Work.Overruled {
 		do = "stop Vault on that node, so that nothing can start it again"
 	}
 	switch {
@@ -68,6 +73,8 @@ func (s *State) reopen(g *Goal, n *Node, at time.Time, autoUnseal, byKeyService 
 		said += "Somebody has unsealed it with its keys, and custom-vault does not seal it again."
 	case !byKeyService:
 		said += "No restart was seen, so somebody has unsealed it with its recovery keys. custom-vault does not seal it again."
+	case g.Work.Overruled:
+		said += "A key service has unsealed it at its start, and key holders another node. custom-vault does not seal it again."
 	case g.Work.Trigger.Again != "":
 		said += "A key service has unsealed it at its start, for the second time. custom-vault does not seal it again."
 	default:
