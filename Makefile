@@ -195,6 +195,12 @@ torture: build lab-vault ## kill the daemon for 10 minutes, and check that no al
 	@cd lab && go build -o ../$(BIN)/torture ./cmd/torture
 	@$(BIN)/torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
 
+# RUNS has another default for demo-ha.
+.PHONY: simulate
+simulate: ## play 1,000,000 histories against the core of the responses: [SEED=] [RUNS=] [REPLAY=FILE] [BREAK=halt|batch|give-up|budget|timer|overrule|name|view]
+	@go build -o $(BIN)/simulator ./test/simulator
+	@$(BIN)/simulator $(if $(SEED),-seed $(SEED)) $(if $(filter-out file,$(origin RUNS)),-runs $(RUNS)) $(if $(BREAK),-break $(BREAK)) $(if $(REPLAY),-replay '$(REPLAY)')
+
 SEQUENCES ?= 1000
 
 .PHONY: model-check

@@ -1,0 +1,100 @@
+package main
+
+import (
+	"slices"
+
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/respond/order"
+	"custom-vault/internal/respond/response"
+	model "custom-vault/test/vaultmodel"
+)
+
+// agents are the Wazuh agents on Vault's nodes, each with vault-seal.
+type agents struct {
+	orders []sentOrder // on their way
+	fences [maxNodes]int64
+}
+
+type sentOrder struct {
+	order.Order
+	goal *goal
+}
+
+// carry is the Wazuh API. It says "sent" also of an order to an agent that is away.
+func (w *world) carry(o response.Order, g *goal) response.Receipt {
+	unknown := response.Receipt{Delivery: response.Unknown, Reason: response.Unanswered, Retry: true}
+	switch {
+	case w.faults.apiAway:
+		return response.Receipt{Delivery: response.Refused, Reason: "away", Retry: true}
+	case w.faults.apiRefuses:
+		return response.Receipt{Delivery: response.Refused, Reason: "unauthorized"}
+	case lose(&w.faults.lostRequests):
+		return unknown
+	}
+	if !w.faults.agentAway[slices.Index(agentIDs[:], o.Content().Agent)] {
+		w.agents.orders = append(w.agents.orders, sentOrder{o.Content(), g})
+	}
+	if lose(&w.faults.lostAnswers) {
+		return unknown
+	}
+	return response.Receipt{Delivery: response.Sent}
+}
+
+// obeyOrders reports whether there were any.
+func (w *world) obeyOrders() bool {
+	if w.faults.ordersLate || len(w.agents.orders) == 0 {
+		return false
+	}
+	orders := w.agents.orders
+	w.agents.orders = nil
+	for _, o := range orders {
+		report := &response.Report{Plan: o.Plan, Agent: o.Agent}
+		report.Level, report.Text = w.obey(o)
+		w.say("agent %s: %s %s", o.Agent, report.Level, report.Text)
+		w.writeLog(line{report: report})
+	}
+	return true
+}
+
+// obey is vault-seal. On a standby it has the leader sealed, until its own node leads or the quorum is lost.
+func (w *world) obey(o sentOrder) (level, text string) {
+	node := slices.Index(agentIDs[:], o.Agent)
+	if !w.vaultClock().Before(o.Expires) || o.Fence < w.agents.fences[node] {
+		o.goal.refused = true
+		return alert.ReportRefused, "the order is outdated"
+	}
+	w.agents.fences[node] = o.Fence
+	switch resort := !w.setup.has(noResort); {
+	case w.vault.Nodes[node] == model.NodeSealed:
+		return "INFO", "already sealed"
+	case w.vault.Nodes[node] == model.NodeStopped && resort:
+		return alert.ReportStopped, "stopped"
+	case w.vault.Nodes[node] == model.NodeStopped:
+		return alert.ReportError, "connection refused"
+	}
+	for w.vault.Leader != none && w.vault.Nodes[node] == model.NodeUnsealed {
+		leader := w.vault.Leader
+		if answer := w.vault.Seal(model.Caller{Token: model.Root, Address: agentAddress, Node: leader}); answer != model.OK {
+			return alert.ReportError, answer.String()
+		}
+		w.closedBy(o.goal, leader)
+	}
+	switch {
+	case w.vault.Nodes[node] == model.NodeSealed:
+	case w.setup.has(noResort):
+		return alert.ReportError, "no quorum: it is a standby, and no node of its cluster can lead"
+	case w.vault.AutoUnseal:
+		w.vault.Stop(node)
+		w.closedBy(o.goal, node)
+		return alert.ReportStopped, "stopped"
+	default:
+		w.vault.Restart(node)
+		w.closedBy(o.goal, node)
+	}
+	return alert.ReportSuccess, "sealed"
+}
+
+func (w *world) closedBy(g *goal, node int) {
+	w.judge.hadEffect(g)
+	w.nodeChanged(node, byOrder)
+}

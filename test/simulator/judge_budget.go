@@ -1,0 +1,125 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/response"
+	model "custom-vault/test/vaultmodel"
+)
+
+const day = 24 * time.Hour
+
+// spending is a true effect that costs a unit of a budget: an outage, an actor, or a token that may be anybody's.
+type spending struct {
+	goal   *goal
+	action escalation.Action
+	unit   string
+	at     time.Time
+}
+
+// hadEffect takes an act that has really changed Vault.
+func (j *judge) hadEffect(g *goal) {
+	first := g.effectAt == 0
+	if g.effectAt = j.now(); first && g.byRule() {
+		j.spend(g, g.action, j.unitOf(g), g.budget)
+	}
+}
+
+func (j *judge) unitOf(g *goal) string {
+	if g.action == escalation.Seal {
+		return "outage after " + j.cluster.lastOpened.String() // several goals may share one
+	}
+	return j.w.subjectOf(g.token)
+}
+
+func (j *judge) spend(g *goal, action escalation.Action, unit string, budget escalation.Budget) {
+	bystander := strings.HasPrefix(unit, "token ")
+	exceeds := func(within time.Duration, most int) bool {
+		var units []string
+		for _, s := range j.spent {
+			if s.action == action && j.latest.Sub(s.at) < within && j.observed(s, g) && !slices.Contains(units, s.unit) {
+				units = append(units, s.unit)
+			}
+		}
+		return !slices.Contains(units, unit) && len(units) >= most
+	}
+	j.readClock()
+	// A goal that has paid goes on, also under a smaller budget.
+	if (bystander || g.charged.IsZero()) && (exceeds(time.Hour, budget.Hour) || exceeds(day, budget.Day)) {
+		j.violated(4, "budget exceeded", "%s takes %s, beyond the budget %+v", g, unit, budget)
+	}
+	at := j.w.clock()
+	if !bystander && !g.charged.IsZero() {
+		at = g.charged
+	}
+	j.spent = append(j.spent, spending{g, action, unit, at})
+}
+
+// observed reports whether the manager had seen an effect when the last act of a goal left, or was still looking for it.
+func (j *judge) observed(s spending, g *goal) bool {
+	if id, bystander := strings.CutPrefix(s.unit, "token "); bystander {
+		return s.goal.open() || !namesOpen(s.goal, id)
+	}
+	seen := !s.goal.charged.IsZero() && s.goal.chargedStep < g.leftStep
+	return seen || s.goal.open() && s.action != escalation.Seal // an outage that is over cannot be seen any more
+}
+
+// checkCharge judges Plan.Effect, by which budgets and cooldowns go, and a budget that is given as a reason.
+func (j *judge) checkCharge(g *goal, said *response.Goal) {
+	if !said.Effect.IsZero() && g.charged.IsZero() {
+		if g.charged, g.chargedStep = said.Effect, j.step; !j.mayHaveHadEffect(g) {
+			j.violated(4, "no effect", "%s is charged, and none of its acts can have had an effect", g)
+		}
+	}
+	if !g.overBudget && strings.Contains(said.Work.Stopped, "s_per_") { // the key of the configuration
+		if g.overBudget = true; !j.mayBeSpent(g, 0) {
+			j.violated(4, "budget not spent", "%s is held by a budget that has room: %s", g, said.Work.Stopped)
+		}
+	}
+}
+
+// mayHaveHadEffect: where an act may have arrived and its target has changed, nobody can tell who changed it.
+func (j *judge) mayHaveHadEffect(g *goal) bool {
+	switch {
+	case g.effectAt > 0, slices.ContainsFunc(g.tried, func(id model.TokenID) bool { return !j.w.vault.Alive(id) }):
+		return true
+	case g.unsure == 0:
+		return false
+	case g.action == escalation.Seal:
+		return j.cluster.lastClosing >= g.beganAt || slices.ContainsFunc(g.nodes[:], func(n nodeLog) bool { return n.unreachable })
+	}
+	return g.entity != none && j.entities[g.entity].since >= g.beganAt
+}
+
+// mayBeSpent reports whether what is charged can leave no room for a goal and so many more units.
+func (j *judge) mayBeSpent(g *goal, more int) bool {
+	full := func(within time.Duration, most int) bool {
+		var subjects []string
+		units := more + 1
+		for _, other := range j.goals {
+			switch {
+			case other.action != g.action, other.charged.IsZero():
+			case g.action == escalation.Seal:
+				if other != g && other.byRule() && j.w.clock().Sub(other.charged) < within {
+					units++
+				}
+			default:
+				for _, id := range other.tried {
+					if g.action == escalation.Revoke && j.doubtful(other, id) {
+						units++
+					}
+				}
+				subject := j.w.subjectOf(other.token)
+				if other.byRule() && j.w.clock().Sub(other.charged) < within && subject != j.w.subjectOf(g.token) && !slices.Contains(subjects, subject) {
+					subjects = append(subjects, subject)
+				}
+			}
+		}
+		return units+len(subjects) > most
+	}
+	budget := j.w.config.budgets[g.action]
+	return full(time.Hour, budget.Hour) || full(day, budget.Day)
+}

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/response"
+	model "custom-vault/test/vaultmodel"
+)
+
+const (
+	// attackWindow is how long before the evidence a request from its address counts as the thief's.
+	attackWindow = time.Hour
+	// watchTime is how long after its end a goal takes up what the log tells late.
+	watchTime = 10 * time.Minute
+)
+
+// shown reports whether the first rows of the log lead from a goal's token or entity to something that maker has made.
+func (j *judge) shown(g *goal, maker model.TokenID, row, rows int) bool {
+	if row == 0 || row > rows {
+		return false
+	}
+	t := &j.w.vault.Tokens[maker]
+	if g.action == escalation.Disable && g.entity != none && t.Entity == g.entity { // but not once it is enabled again
+		return g.disabled == 0 || j.w.store.offspring[row-1].At.Sub(epoch) <= g.disabled
+	}
+	return !t.Batch && (maker == g.token || j.shownToken(g, maker, rows))
+}
+
+func (j *judge) shownToken(g *goal, id model.TokenID, rows int) bool {
+	maker := j.w.vault.Tokens[id].Maker
+	return maker != none && j.shown(g, maker, j.w.tokens[id].row, rows)
+}
+
+// suspect reports whether the log gives reason to take something for the thief's, whoever has really made it.
+func (j *judge) suspect(g *goal, o origin) bool {
+	if g.byHand { // an order names no address, and is dated by the manager's clock
+		return g.ordered.Sub(epoch)-o.at < attackWindow
+	}
+	return o.at >= g.evidence || j.w.address(o.byThief) == g.from && g.evidence-o.at < attackWindow
+}
+
+// bystander reports whether nothing in the log ties a token, or one of its makers, to the attack.
+func (j *judge) bystander(g *goal, id model.TokenID) bool {
+	for own := id; id != none && j.shownToken(g, id, len(j.w.store.offspring)); id = j.w.vault.Tokens[id].Maker {
+		if j.suspect(g, j.w.tokens[id]) {
+			return false
+		} else if j.w.vault.Tokens[id].Maker == g.token || !j.shownToken(g, j.w.vault.Tokens[id].Maker, len(j.w.store.offspring)) {
+			return own != g.token
+		}
+	}
+	return false
+}
+
+// thiefsCredentials lists what the first rows of the log show as made by the thief before a time, and what still works.
+func (j *judge) thiefsCredentials(g *goal, rows int, before time.Duration) (ids []string) {
+	v := &j.w.vault
+	for i, o := range j.w.tokens {
+		id := model.TokenID(i)
+		ofEntity := g.action == escalation.Disable && v.Tokens[id].Entity == g.entity // checkEntityShut judges those
+		// Vault cannot be asked about a batch token, so the manager can go only by its own clock.
+		overdue := v.Tokens[id].Batch && !epoch.Add(v.Tokens[id].Expires).After(j.latest)
+		if o.byThief && o.at <= before && !ofEntity && !overdue && v.Works(id) && j.shownToken(g, id, rows) {
+			ids = append(ids, accessor(id))
+		}
+	}
+	for i, o := range j.w.leases {
+		// A disable ends no lease. The log cannot tell the thief's from the owner's but by time, address and token.
+		token := v.Leases[i].Token
+		tied := j.suspect(g, o) && (v.Tokens[token].Entity == g.entity || !j.doubtful(g, token) || j.w.address(true) == g.from)
+		if o.byThief && o.at <= before && v.LeaseWorks(i) && j.shown(g, token, o.row, rows) && (g.action == escalation.Revoke || tied) {
+			ids = append(ids, leaseID(i))
+		}
+	}
+	return ids
+}
+
+// checkAccess judges what is said at the end of a goal to revoke or disable.
+func (j *judge) checkAccess(g *goal) {
+	met, rootDone := g.ending == response.Met, j.rootDone(g)
+	switch {
+	case met && !rootDone:
+		j.violated(2, "not done", "%s is done, and does not name its own target as done", g)
+	case rootDone && g.action == escalation.Revoke && j.w.vault.Alive(g.token):
+		j.violated(2, "not done", "%s says that %s is gone, and it lives", g, accessor(g.token))
+	case met && g.action == escalation.Disable:
+		j.checkEntityShut(g)
+	case !rootDone && g.effectAt == 0:
+		return // it says that the thief is in, and has changed nothing
+	}
+	// A line may reach the store between the last list and the end. That list has to be fresh, and from after the last effect.
+	rows := len(j.w.store.offspring)
+	if (g.listedAt >= g.effectAt || !rootDone) && j.now()-g.listedAt < 10*time.Second {
+		rows = g.rows
+	}
+	for _, id := range j.thiefsCredentials(g, rows, j.now()) {
+		if met {
+			j.violated(2, "not done", "%s is done, and the thief's %s works", g, id)
+		} else if !namesOpen(g, id) && !namesOpen(g, "tokens") { // "further tokens" says that the list is not complete
+			j.violated(2, "not named", "%s does not name the thief's %s, which works: %v", g, id, g.told.Nodes)
+		}
+	}
+}
+
+func (j *judge) rootDone(g *goal) bool {
+	id := j.w.entityOf(g.token)
+	if g.action == escalation.Revoke {
+		id = accessor(g.token)
+	}
+	return slices.ContainsFunc(g.told.Nodes, func(n response.NodeStanding) bool { return idOf(n) == id && n.State == thingDone })
+}
+
+const thingDone = "done"
+
+func idOf(n response.NodeStanding) string { return n.Name[strings.LastIndexByte(n.Name, ' ')+1:] }
+
+func namesOpen(g *goal, id string) bool {
+	return slices.ContainsFunc(g.told.Nodes, func(n response.NodeStanding) bool { return idOf(n) == id && n.State != thingDone })
+}
+
+// checkLateOffspring judges, once the whole log is read, the goals that were still watched when the calm began.
+func (j *judge) checkLateOffspring() {
+	for _, g := range j.goals {
+		if g.action == escalation.Seal || g.ending != response.Met || g.undone != notUndone || j.stepped >= g.endedAt ||
+			j.calmSince+grace-g.endedAt > watchTime {
+			continue
+		}
+		if slices.ContainsFunc(j.goals, func(later *goal) bool { return later.repeats == g && !later.lost }) {
+			continue // that one is judged
+		}
+		if ids := j.thiefsCredentials(g, len(j.w.store.offspring), g.endedAt); len(ids) > 0 {
+			j.violated(2, "late line", "%s is done, the log has shown the thief's %v since, and nobody is told that it works", g, ids)
+		}
+	}
+}

@@ -1,0 +1,364 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/response"
+	model "custom-vault/test/vaultmodel"
+)
+
+// move is something that can happen. One that makes no sense at its moment does nothing. A variant that is listed twice comes
+// twice as often, and shrinking prefers the first.
+type move struct {
+	name     string
+	weight   int
+	variants []string
+	do       func(*world, step)
+}
+
+var moves = []move{
+	{"thief", 14, strings.Fields("orphan orphan child child batch-orphan batch-child lease orphan-named-vault-sealer steals logs-in"), thief},
+	{"owner", 6, strings.Fields("orphan orphan child lease batch-orphan logs-in"), owner},
+	{"alert", 9, strings.Fields("revoke revoke disable-12s disable-12s disable-10m disable seal seal revoke+disable-12s revoke+seal"), alarm},
+	{"late-alert", 2, strings.Fields("revoke disable-12s disable seal"), alarm},
+	{"false-alert", 1, strings.Fields("revoke disable-12s"), alarm},
+	{"deliver", 3, strings.Fields("late late doubled"), deliver},
+	{"order", 2, strings.Fields("revoke disable seal"), orderByHand},
+	{"approver", 5, strings.Fields("ann-yes ann-yes ben-yes ben-yes ann-no"), answerQuestion},
+	{"operator", 5, strings.Fields("resume resume resume halt undo undo undo-plan release"), operator},
+	{"admin", 8, strings.Fields("enables enables enables disables edits revokes seals quota no-quota own-token own-token-as-child"), admin},
+	{"keys", 7, strings.Fields("unseal-all unseal-all unseal"), keyHolders},
+	{"node", 2, strings.Fields("restarts restarts stops"), node},
+	{"reload", 5, strings.Fields("same armed armed approve approve observe two-approvers tight roomy protect unprotect " +
+		"fewer-nodes all-nodes agentless observe-only maintenance defaults defaults defaults"), reload},
+	{"crash", 4, strings.Fields("restart restart after-requests stay-down"), crash},
+	{"fault", 9, strings.Fields("vault-away node-away no-right lost-request lost-answer lost-answer api-away api-refuses agent-away " +
+		"orders-late log-late log-late unwritable unwritable unreadable"), fault},
+	{"heal", 6, strings.Fields("all all all log store"), heal},
+	{"clock", 2, strings.Fields("0s 0s 0s -30s 30s -5m 5m -2h 2h"), clock},
+	{"wait", 12, strings.Fields("1s 1s 300ms 4s 4s 20s 20s 75s 6m 16m 2h 25h"), wait},
+}
+
+// pick gives the nth newest token that fits, counting round; none: there is no such token.
+func (w *world) pick(n int, fits func(model.TokenID) bool) model.TokenID {
+	found := make([]model.TokenID, 0, 16)
+	for id := model.TokenID(len(w.tokens) - 1); id > model.Root; id-- {
+		if fits(id) {
+			found = append(found, id)
+		}
+	}
+	if len(found) == 0 {
+		return none
+	}
+	return found[n%len(found)]
+}
+
+func (w *world) ownersToken(n int) model.TokenID {
+	return w.pick(n, func(id model.TokenID) bool {
+		return !w.tokens[id].byThief && w.vault.Works(id) && w.vault.Tokens[id].Maker != model.Root && id != w.own
+	})
+}
+
+// thiefsToken gives a token with which the thief can work. If he has none, he steals one.
+func (w *world) thiefsToken(n int) model.TokenID {
+	id := w.pick(n, func(id model.TokenID) bool { return w.tokens[id].held && w.vault.Works(id) })
+	if id == none {
+		return w.steal(n)
+	}
+	return id
+}
+
+func (w *world) steal(n int) model.TokenID {
+	id := w.ownersToken(n)
+	if id != none {
+		w.tokens[id].held = true
+		w.say("the thief has %s", accessor(id))
+	}
+	return id
+}
+
+func thief(w *world, s step) {
+	his := origin{byThief: true, held: true}
+	switch s.variant {
+	case "steals":
+		w.steal(s.target)
+	case "logs-in":
+		w.login(s.target%entities, his)
+	default:
+		w.makeWith(w.thiefsToken(s.target), s.variant, his)
+	}
+}
+
+func owner(w *world, s step) {
+	if s.variant == "logs-in" {
+		w.login(s.target%entities, origin{})
+	} else {
+		w.makeWith(w.ownersToken(s.target), s.variant, origin{})
+	}
+}
+
+func (w *world) makeWith(token model.TokenID, what string, o origin) {
+	spec := model.TokenSpec{Orphan: strings.Contains(what, "orphan"), Batch: strings.HasPrefix(what, "batch"), TTL: 50 * time.Hour}
+	if spec.Batch {
+		spec.TTL = 20 * time.Minute
+	}
+	switch _, o.name, _ = strings.Cut(what, "-named-"); {
+	case token == none:
+	case what == "lease":
+		w.takeLease(token, o)
+	default:
+		w.create(token, spec, o)
+	}
+}
+
+// alarm has somebody read a secret, and rules ask for the acts that the variant names.
+func alarm(w *world, s step) {
+	a := &alarmed{token: w.ownersToken(s.target), acts: s.variant, at: w.vault.Now, alerted: w.clock(), byThief: s.move.name != "false-alert"}
+	if a.byThief {
+		a.token = w.thiefsToken(s.target)
+	}
+	if a.token == none || !w.vault.CanRead(a.token) {
+		return
+	}
+	w.say("evidence against %s", accessor(a.token))
+	if w.log.alerts++; s.move.name == "late-alert" {
+		a.number, w.log.late = w.log.alerts, append(w.log.late, a)
+		return
+	}
+	a.number, w.log.last = w.log.alerts, a
+	w.writeLog(line{alert: a})
+}
+
+func deliver(w *world, s step) {
+	switch {
+	case s.variant == "doubled" && w.log.last != nil:
+		w.writeLog(line{alert: w.log.last})
+	case s.variant == "late" && len(w.log.late) > 0:
+		i := s.target % len(w.log.late)
+		w.log.last = w.log.late[i]
+		w.log.late = slices.Delete(w.log.late, i, i+1)
+		w.writeLog(line{alert: w.log.last})
+	}
+}
+
+func orderByHand(w *world, s step) {
+	if token := w.thiefsToken(s.target); w.manager != nil && (token != none || s.variant == "seal") {
+		action, _ := actOf(s.variant)
+		w.manager.order(action, token)
+	}
+}
+
+func answerQuestion(w *world, s step) {
+	name, said, _ := strings.Cut(s.variant, "-")
+	if waiting := w.store.waitingApprovals(); w.manager != nil && len(waiting) > 0 {
+		w.manager.answer(waiting[s.target%len(waiting)], name, said == "yes")
+	}
+}
+
+func operator(w *world, s step) {
+	switch m := w.manager; {
+	case s.variant == "halt", s.variant == "resume":
+		w.halted = s.variant == "halt"
+	case m == nil:
+	case s.variant == "release":
+		if g := w.judge.newest(escalation.Seal, s.target); g != nil {
+			m.take(response.Released{Cluster: cluster, Of: g.plan, By: "ann"})
+		}
+	default:
+		g := w.judge.newest(escalation.Disable, s.target)
+		if g == nil || g.entity == none {
+			return
+		}
+		of := entityIDs[g.entity]
+		if s.variant == "undo-plan" {
+			of = g.plan
+		}
+		w.judge.undone(of)
+		m.take(response.Undone{Of: of, By: "ann"})
+	}
+}
+
+func admin(w *world, s step) {
+	root, entity := w.caller(model.Root), (entities-1-s.target%entities)%entities // the thief begins with the last one
+	switch s.variant {
+	case "enables", "disables", "edits":
+		if w.vault.Leader == none {
+			return
+		}
+		was := w.vault.Entities[entity].Disabled
+		if s.variant == "edits" {
+			w.vault.Edit(root, entity)
+		} else {
+			w.vault.SetDisabled(root, entity, s.variant == "disables")
+		}
+		w.say("an administrator %s %s", s.variant, entityIDs[entity])
+		w.judge.personWrote(entity, was, s.variant == "disables")
+	case "revokes":
+		if token := w.pick(s.target, w.vault.Alive); token != none {
+			w.say("an administrator revokes %s: %s", accessor(token), w.vault.Revoke(root, token))
+		}
+	case "seals":
+		for w.vault.Leader != none {
+			root.Node = w.vault.Leader
+			w.vault.Seal(root)
+			w.nodeChanged(root.Node, byPerson)
+		}
+	case "quota":
+		w.vault.SetQuota(root, 1+s.target, 10*time.Second)
+	case "no-quota":
+		w.vault.SetQuota(root, 0, 0)
+	default:
+		if maker := w.ownersToken(s.target); maker != none {
+			w.replaceOwn(maker, s.variant == "own-token")
+		}
+	}
+}
+
+func keyHolders(w *world, s step) {
+	for node := range w.vault.Nodes {
+		if s.variant == "unseal-all" && w.vault.Nodes[node] == model.NodeStopped {
+			w.restart(node)
+		}
+		if s.variant == "unseal-all" || node == s.target%len(w.vault.Nodes) {
+			w.unseal(node)
+		}
+	}
+}
+
+func node(w *world, s step) {
+	if node := s.target % len(w.vault.Nodes); s.variant == "restarts" {
+		w.restart(node)
+	} else {
+		w.vault.Stop(node)
+		w.nodeChanged(node, byPerson)
+	}
+}
+
+func reload(w *world, s step) {
+	if w.manager != nil { // under the old configuration
+		w.manager.abandonTasks(s.target%2 == 1)
+	}
+	c := &w.config
+	setModes := func(m mode) {
+		for i, action := range []escalation.Action{escalation.Revoke, escalation.Disable, escalation.Seal} {
+			if s.target == 0 || s.target == i+1 {
+				c.modes[action] = m
+			}
+		}
+	}
+	switch s.variant {
+	case "armed":
+		setModes(armed)
+	case "approve":
+		setModes(approve)
+	case "observe":
+		setModes(observe)
+	case "two-approvers":
+		setModes(approve)
+		c.needed = 2
+	case "tight":
+		c.budgets = tight
+	case "roomy":
+		c.budgets = roomy
+	case "protect":
+		c.protected[entities-1-s.target%entities] = true
+	case "unprotect":
+		c.protected = [entities]bool{}
+	case "fewer-nodes":
+		c.nodes = max(1, c.nodes-1)
+	case "all-nodes":
+		c.nodes, c.agentless = len(w.vault.Nodes), false
+	case "agentless":
+		c.agentless = true
+	case "observe-only":
+		c.observeOnly = true
+	case "maintenance":
+		c.maintenance = true
+	case "defaults":
+		*c = config{budgets: c.budgets, nodes: len(w.vault.Nodes), needed: 1}
+	}
+	w.reload()
+}
+
+func crash(w *world, s step) {
+	if w.manager != nil {
+		w.manager.abandonTasks(s.variant == "after-requests")
+		w.manager = nil
+		w.judge.crashed()
+	}
+	if s.variant != "stay-down" {
+		w.start()
+	}
+}
+
+func fault(w *world, s step) {
+	switch f, node := &w.faults, s.target%len(w.vault.Nodes); s.variant {
+	case "vault-away":
+		f.vaultAway = true
+	case "node-away":
+		f.nodeAway[node] = true
+	case "no-right":
+		f.noRight = true
+	case "lost-request":
+		f.lostRequests = 1 + s.target
+	case "lost-answer":
+		f.lostAnswers = 1 + s.target
+	case "api-away":
+		f.apiAway = true
+	case "api-refuses":
+		f.apiRefuses = true
+	case "agent-away":
+		f.agentAway[node] = true
+	case "orders-late":
+		f.ordersLate = true
+	case "log-late":
+		f.logLate = true
+	case "unwritable":
+		f.unwritable = true
+	case "unreadable":
+		f.unwritable, f.unreadable = true, true
+	}
+}
+
+func heal(w *world, s step) {
+	switch s.variant {
+	case "log":
+		w.faults.logLate = false
+	case "store":
+		w.faults.unwritable, w.faults.unreadable = false, false
+	default:
+		w.faults = faults{}
+	}
+	if w.manager != nil && w.manager.flush() {
+		w.manager.tick()
+	}
+}
+
+func clock(w *world, s step) { w.setSkew(duration(s.variant)) }
+func wait(w *world, s step)  { w.wait(duration(s.variant)) }
+
+func duration(text string) time.Duration {
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		panic(err)
+	}
+	return d
+}
+
+// actOf reads "revoke", "seal", "disable", or "disable-12s".
+func actOf(text string) (action escalation.Action, lasts time.Duration) {
+	name, time, timed := strings.Cut(text, "-")
+	if timed {
+		lasts = duration(time)
+	}
+	switch name {
+	case "revoke":
+		return escalation.Revoke, 0
+	case "disable":
+		return escalation.Disable, lasts
+	}
+	return escalation.Seal, 0
+}

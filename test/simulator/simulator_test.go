@@ -1,0 +1,108 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestHistoriesKeepTheInvariants(t *testing.T) {
+	r := simulate(1, 8000, nil)
+	var out strings.Builder
+	if err := r.report(&out, nil); err != nil || !strings.HasSuffix(out.String(), "\nsimulate: 8000 histories, 0 violations\n") {
+		t.Fatalf("%v\n%s", err, &out)
+	}
+	if r.longest == 0 {
+		t.Errorf("no history has %d steps", maxSteps)
+	}
+}
+
+// Each file in testdata is a history, and a line "=> …" that says how its goals end.
+func TestNamedHistories(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no histories: %v", err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			h, err := parseHistory(string(text))
+			if err != nil {
+				t.Fatal(err)
+			}
+			var trace strings.Builder
+			_, want, _ := strings.Cut(string(text), "\n=>")
+			if v := explain(&trace, h, nil); v != nil || !strings.HasSuffix(trace.String(), "\n=>"+want) {
+				t.Errorf("%s\nwant no violation, and =>%s", &trace, want)
+			}
+		})
+	}
+}
+
+func TestEachInvariantCatchesItsPlantedFault(t *testing.T) {
+	for i, planted := range plantedFaults {
+		t.Run(planted.name, func(t *testing.T) {
+			r := simulate(1, 30_000, planted.wrap)
+			if r.violation == nil || r.violation.invariant != planted.invariant || planted.invariant != i+1 {
+				t.Fatalf("after %d histories: %v; want a violation of invariant %d", r.histories, r.violation, i+1)
+			}
+			t.Logf("history %d: %s", r.histories, r.violation)
+		})
+	}
+}
+
+func TestAFailureShrinksToAFewSteps(t *testing.T) {
+	wrap := plantedFaults[0].wrap
+	h := shrink(simulate(1, 30_000, wrap).seed, wrap)
+	if v := explain(new(strings.Builder), h, wrap); v == nil || len(h.steps) > 4 {
+		t.Errorf("violation %v in\n%s", v, h)
+	}
+}
+
+func TestMovesAreMixedByTheirWeights(t *testing.T) {
+	drawn, steps, weights := map[*move]int{}, 0, 0
+	for seed := range 2000 {
+		for _, s := range histories().Example(seed + 1).steps {
+			drawn[s.move]++
+			steps++
+		}
+	}
+	for _, m := range moves {
+		weights += m.weight
+	}
+	for i, m := range moves {
+		if got, want := drawn[&moves[i]], steps*m.weight/weights; got < want*3/4 || got > want*5/4 {
+			t.Errorf("%s is drawn %d times, want about %d", m.name, got, want)
+		}
+	}
+}
+
+func TestAHistoryPlaysTheSameEachTime(t *testing.T) {
+	for seed := range 50 {
+		var first, second strings.Builder
+		h := histories().Example(seed + 1)
+		explain(&first, h, nil)
+		explain(&second, h, nil)
+		if first.String() != second.String() {
+			t.Fatalf("%s\nand then\n%s", &first, &second)
+		}
+	}
+}
+
+func FuzzParseHistory(f *testing.F) {
+	f.Add(histories().Example(1).String())
+	f.Add("# why\nsetup three-nodes\nalert seal 1 /3\n=> seal:met\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		h, err := parseHistory(text)
+		if err != nil {
+			return
+		}
+		if again, err := parseHistory(h.String()); err != nil || again.String() != h.String() {
+			t.Errorf("%q is read as %q (%v)", h, again, err)
+		}
+	})
+}
