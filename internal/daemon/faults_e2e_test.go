@@ -144,6 +144,7 @@ func TestWhatIsUnsealedAgain(t *testing.T) {
 			m.start()
 			m.alerts(alertLine("1.1", 12))
 			first := m.responded("sealed").Get("response.plan").String()
+			node.Restart()
 			sealed.Store(false)
 			if e := m.responded("reopened"); e.Get("response.plan").String() != first || auto != strings.Contains(e.Get("sentence").String(), "seals the cluster again, once") {
 				t.Errorf("told %s", e)

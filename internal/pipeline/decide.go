@@ -116,7 +116,8 @@ func (d *Decided) intent(g goal, now time.Time) (response.Intent, error) {
 func (d *Decided) trigger(decision escalation.Decision, plan string, now time.Time) response.Trigger {
 	return response.Trigger{
 		Decision: decision, AlertID: d.Alert.ID, AlertKey: d.Alert.Key.String(), Agent: event.AgentOf(d.Alert),
-		Evidence: response.EvidenceOf(d.Alert, now.Sub(d.Arrived)), Subject: d.Seen.Subject, Name: d.Identity.Name(), Whom: d.whom(),
+		Evidence: response.EvidenceOf(d.Alert, now.Sub(d.Arrived)), Subject: d.Seen.Subject, Maker: d.Seen.Maker, Name: d.Identity.Name(),
+		Whom:     d.whom(),
 		Incident: d.incidentID(), Plan: plan, Deed: event.Deed(d.Input), From: event.SourceOf(d.Alert.Record),
 	}
 }

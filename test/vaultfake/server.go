@@ -357,3 +357,11 @@ func hash(salt, value string) string {
 	mac.Write([]byte(value))
 	return "hmac-sha256:" + hex.EncodeToString(mac.Sum(nil))
 }
+
+// Restart is what a client sees of a new process: its connections end, and its TLS sessions are not resumed.
+func (s *Server) Restart() {
+	var key [32]byte
+	rand.Read(key[:])
+	s.http.TLS.SetSessionTicketKeys([][32]byte{key})
+	s.http.CloseClientConnections()
+}

@@ -30,7 +30,7 @@ const stranger = 4711
 
 // echo stands behind the service. It answers with what it was asked, or fails.
 type echo struct {
-	service.Store
+	service.Responder
 	ended string // how each order ends
 	err   error
 }
@@ -41,11 +41,13 @@ func (e echo) Answer(_ context.Context, who access.Principal, id string, yes boo
 	return approval.Approval{ID: id, Answers: []approval.Answer{{By: approval.Person{Person: who.Person}, Yes: yes, Why: why}}}, e.err
 }
 
-func (e echo) Ordered(_ context.Context, plan string) (response.Standing, bool, error) {
+func (e echo) Standing(_ context.Context, plan string) (response.Standing, bool, error) {
 	return response.Standing{Plan: plan, State: e.ended}, true, e.err
 }
 
-func (e echo) service() *service.Service { return service.New(service.Deps{Store: e, Approvals: e}) }
+func (e echo) service() *service.Service {
+	return service.New(service.Deps{Responder: e, Approvals: e})
+}
 
 // handler authenticates as the control socket does.
 func handler(svc *service.Service) http.Handler {

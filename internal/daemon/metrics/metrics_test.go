@@ -23,7 +23,6 @@ import (
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/vaultcluster"
@@ -113,7 +112,7 @@ func TestAnAlertOnItsWayIsCounted(t *testing.T) {
 	m.Report(publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}})
 	m.Report(publish.OutboxFailed{To: event.Analysisd, Err: errors.New("locked")})
 	m.Report(response.Began{})
-	m.Report(revoke.Enabled{How: "enabled"})
+	m.Report(response.Enabled{How: "enabled"})
 	m.Report(response.Carried{Receipt: response.Receipt{Reason: "sent"}})
 	m.Pruned("alerts", 300)
 	m.Reloaded(true)

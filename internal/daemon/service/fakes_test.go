@@ -144,6 +144,10 @@ func (*memoryStore) Replaced(context.Context, string, string) (string, time.Time
 	return "", time.Time{}, nil
 }
 
+func (*memoryStore) PlansOf(context.Context, string, string) ([]response.Plan, error) {
+	return nil, nil
+}
+
 func (*memoryStore) Losses(context.Context, time.Time) ([]loss.Loss, error) { return nil, nil }
 
 func (*memoryStore) Certificate(context.Context, string) (string, error) { return "", nil }

@@ -33,8 +33,8 @@ import (
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/respond/activeresponse"
+	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/sealwatch"
@@ -370,7 +370,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 	}
 	started := all(
 		source(nil, 0, 0, false), arrivals(0, 0, 0, 0), records(0, func(*Records) {}), retention(2), link(event.Queue{}, 0), trip(canary.Trip{}),
-		pager(notify.State{}, event.Queue{Pending: 1}), by(Readiness{}.Report), by(revoke.New(revoke.Config{}).ReportFaults),
+		pager(notify.State{}, event.Queue{Pending: 1}), by(Readiness{}.Report), by(responder.New(responder.Config{}).ReportFaults),
 		by(func(r *catalog.Report) { new(Sealers).Report(r, configWith("")) }),
 		unasked(func(cfg *config.Config) {
 			cfg.Decide.Seal, cfg.Declared.Protected = config.ModeArmed, []identity.Ref{"bob"}

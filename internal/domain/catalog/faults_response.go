@@ -105,7 +105,7 @@ var (
 		Code: "plan-running", Severity: Info,
 		What: "custom-vault is carrying out a response",
 		Why:  "somebody loses access, and with a seal all applications do",
-		Do:   "wait: within about a minute an event says how it ended",
+		Do:   "wait: within seconds an event says how it ended, or what is in the way",
 		Run:  "enrich status",
 	})
 )

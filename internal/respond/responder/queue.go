@@ -106,7 +106,7 @@ func (r *Responder) flush(ctx context.Context) (ok bool) {
 	if err != nil && !q.fails() {
 		r.Report(report.Failure("response: the store failed; the daemon tries again", err, nil))
 	}
-	if err == nil && r.Stored != nil && len(change.Events)+len(change.Entries) > 0 {
+	if err == nil && r.Stored != nil && len(change.Events)+len(change.Holds) > 0 {
 		r.Stored()
 	}
 	if err == nil && slices.ContainsFunc(change.Intents, response.Intent.Repeats) {

@@ -60,7 +60,7 @@ type Config struct {
 	// PredatesReset says whether the store was lost or replaced since a time, so that what was told by then is not known.
 	PredatesReset func(at time.Time) bool
 	Took          func(observe.Revocation) // is told of each token that was taken, or could not be
-	Stored        func()                   // follows a change that has left events or entries in the store
+	Stored        func()                   // follows a change that has left events or holds in the store
 	Report        report.Func
 }
 

@@ -60,9 +60,13 @@ func (i Intent) Entry() ledger.Entry {
 func (n Note) Entry(at time.Time) (e ledger.Entry, ok bool) {
 	if h := n.Hold; h != nil {
 		said, _ := h.EndText()
+		id := "enabled " + h.Plan // views go by it
+		if h.How == endNever {    // its goal may still disable the entity
+			id = endNever + " " + h.Plan
+		}
 		return ledger.Entry{
-			Kind: ledger.Proved, ID: "enabled " + h.Plan + " " + h.How, At: at, Action: escalation.Disable.String(), Outcome: h.How, By: h.UndoneBy,
-			Cluster: h.Cluster, Incident: h.Incident, Subject: "entity:" + h.Entity, Text: said,
+			Kind: ledger.Proved, ID: id, At: at, Act: h.Plan, Ends: true, Action: escalation.Disable.String(),
+			Outcome: h.How, By: h.UndoneBy, Cluster: h.Cluster, Incident: h.Incident, Subject: "entity:" + h.Entity, Text: said,
 		}, true
 	}
 	g := n.Goal

@@ -36,7 +36,7 @@ const (
 	thingUnproved NodeState = "not proved"
 )
 
-// things says how far each thing is: what still works comes first, since events and sentences are cut.
+// things says how far each thing is: the goal's own one, and then what still works, since events and sentences are cut.
 func (p *Progress) things() []NodeStanding {
 	all := make([]NodeStanding, len(p.Things))
 	for i, t := range p.Things {
@@ -45,7 +45,7 @@ func (p *Progress) things() []NodeStanding {
 			all[i].State = thingUnproved
 		}
 	}
-	slices.SortStableFunc(all, func(a, b NodeStanding) int { return cmp.Compare(b.State, a.State) })
+	slices.SortStableFunc(all[min(1, len(all)):], func(a, b NodeStanding) int { return cmp.Compare(b.State, a.State) })
 	return all
 }
 

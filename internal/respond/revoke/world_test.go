@@ -88,7 +88,9 @@ func newWorld(t *testing.T, namespaces ...string) *world {
 			defer w.mu.Unlock()
 			return w.ready
 		},
-		Spares: func(who identity.Identity) string { return w.spares[who.Accessor] + w.spares[revoke.WhomOf(who).Entity] },
+		Spares: func(who identity.Identity) string {
+			return w.spares[who.Accessor] + w.spares[revoke.WhomOf(who).Entity]
+		},
 	}}}
 	return w
 }
