@@ -4,7 +4,8 @@
 //	store.tar.gz   the store folder that its daemon left after an incident
 //	stored/        what its commands printed for that folder
 //
-// Today's programs must have every line of the contract, and print everything that the release printed. To record a
+// Today's programs must have every line of the contract, and print everything that the release printed, but for the
+// wrong results that corrections in store_test.go lists one by one. To record a
 // release, run `make build` in a checkout of it, and here:
 //
 //	go test -run Record -record CHECKOUT -version 0.2.0

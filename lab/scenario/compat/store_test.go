@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -54,25 +55,50 @@ func stored(t *testing.T, s installation) map[string]string {
 	return printed
 }
 
+// corrections are the results that a release had wrong, by release and path: the right value as JSON, or "" for an item
+// that does not belong in its list.
+var corrections = map[string]map[string]string{"0.1.0": {
+	// The request of vault-seal was counted as the thief's.
+	"incident.json.timeline.8": "", "incident.json.paths.2": "", "incident.json.tokens.1": "",
+	"incident.json.requests.all": "13", "incident.json.requests.unknown": "0", "incident.json.places.0.requests": "13",
+	"incident.json.end": `"2026-12-26T03:43:00.359989081Z"`, "incident.json.places.0.last": `"2026-12-26T03:43:00.359989081Z"`,
+	"incident.json.sentence": `"mallory read secret/payroll within 1 second from 127.0.0.1"`,
+	// An approved seal was called not done.
+	"incident.json.timeline.2.text": `"advises to seal Vault (rule article-exfiltration); held back at first (mode)"`,
+	// A seal that lasts held revocations and disables back (moved-on).
+	"explained.json.25.against.revoke.1": "", "explained.json.25.against.disable.1": "",
+}}
+
 // wantValues fails for each value of want that got lacks, or has otherwise. got may have more.
-func wantValues(t *testing.T, path string, want, got gjson.Result) {
+func wantValues(t *testing.T, corrected map[string]string, path string, want, got gjson.Result) {
 	t.Helper()
+	if right, ok := corrected[path]; ok {
+		want = gjson.Parse(right)
+	}
 	switch {
 	case !want.Exists():
 		t.Errorf("%s: nothing is recorded", path)
 	case want.IsArray():
 		items := got.Array()
-		if len(items) < len(want.Array()) {
-			t.Errorf("%s has %d items, the release had %d", path, len(items), len(want.Array()))
-			return
-		}
 		for i, item := range want.Array() {
-			wantValues(t, path+"."+strconv.Itoa(i), item, items[i])
+			at := path + "." + strconv.Itoa(i)
+			if right, ok := corrected[at]; ok && right == "" {
+				if slices.ContainsFunc(got.Array(), func(r gjson.Result) bool { return r.Get("@ugly").Raw == item.Get("@ugly").Raw }) {
+					t.Errorf("%s is still there", at)
+				}
+				continue
+			}
+			if len(items) == 0 {
+				t.Errorf("%s has %d items, the release had %d", path, len(got.Array()), len(want.Array()))
+				return
+			}
+			wantValues(t, corrected, at, item, items[0])
+			items = items[1:]
 		}
 	case want.IsObject():
 		fields := got.Map()
 		for key, field := range want.Map() {
-			wantValues(t, path+"."+key, field, fields[key])
+			wantValues(t, corrected, path+"."+key, field, fields[key])
 		}
 	case want.Type != got.Type || want.String() != got.String():
 		t.Errorf("%s is %s, the release had %s", path, got.Raw, want.Raw)
@@ -93,7 +119,7 @@ func TestTheStoreOfEachReleaseLoadsWhole(t *testing.T) {
 				t.Errorf("the daemon did not load all: %s", log)
 			}
 			for file, got := range stored(t, s) {
-				wantValues(t, file, gjson.Parse(read(t, release, "stored", file)), gjson.Parse(got))
+				wantValues(t, corrections[filepath.Base(release)], file, gjson.Parse(read(t, release, "stored", file)), gjson.Parse(got))
 			}
 			s.must(t, "ledger", "verify")
 		})
