@@ -114,10 +114,6 @@ func (m *memoryStore) Ledger(_ context.Context, from int64, yield func(ledger.Ro
 	return nil
 }
 
-func (*memoryStore) PlansOf(context.Context, string, string) ([]response.Plan, error) {
-	return nil, nil
-}
-
 func (m *memoryStore) LedgerOf(ctx context.Context, id string) (rows []ledger.Row, err error) {
 	err = m.Ledger(ctx, 0, func(row ledger.Row) bool {
 		if m.entries[row.Seq].Incident == id {
