@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -43,6 +44,9 @@ func (h *host) drill(ctx context.Context) int {
 	cfg := h.cfg
 	cfg.Timeout = min(cfg.Timeout, drillTime)
 	found := findings(ctx, cfg)
+	for _, f := range found {
+		h.accessor = cmp.Or(f.Accessor, h.accessor)
+	}
 	for _, node := range cfg.Nodes {
 		level, text := sealer.ReadinessReport(node.Name, found)
 		h.report(level, node.Name, text)

@@ -26,6 +26,7 @@ func renew(ctx context.Context, configFile string, stderr io.Writer) int {
 	memory, memoryErr := sealer.OpenMemory(cfg.MemoryDir)
 	defer func() { _ = memory.Close() }() // what is written through it is on the disk already
 	lifetime, anew, err := sealer.Renew(ctx, cfg)
+	r.accessor = lifetime.Accessor
 	code := r.reportLifetime(cfg, lifetime, anew, memory.TokenEnds(), err)
 	if err == nil && !lifetime.Never {
 		memoryErr = errors.Join(memoryErr, memory.NoteTokenEnds(time.Now().Add(lifetime.Left)))

@@ -17,12 +17,13 @@ const inputTime = 5 * time.Second
 
 // reporter says how it went.
 type reporter struct {
-	file    string
-	name    string // of this machine
-	plan    string
-	started time.Time
-	stderr  io.Writer
-	failed  bool // a line could not be written
+	file     string
+	name     string // of this machine
+	plan     string
+	accessor string // of our token, once Vault has told it
+	started  time.Time
+	stderr   io.Writer
+	failed   bool // a line could not be written
 }
 
 func newReporter(stderr io.Writer) *reporter {
@@ -36,7 +37,7 @@ func newReporter(stderr io.Writer) *reporter {
 func (r *reporter) report(level sealer.Level, node, text string) {
 	now := time.Now()
 	line := sealer.Line{
-		At: now, Host: r.name, Level: level, Text: text, Plan: r.plan, Node: node, Took: now.Sub(r.started),
+		At: now, Host: r.name, Level: level, Text: text, Plan: r.plan, Node: node, Took: now.Sub(r.started), Accessor: r.accessor,
 	}
 	fmt.Fprintln(r.stderr, line) // a person reads it here; execd has led it to /dev/null
 	if err := sealer.AppendReport(r.file, line); err != nil {

@@ -123,6 +123,7 @@ func (inst *instance) hooks() pipeline.Hooks {
 		OnDecided: func(d *pipeline.Decided) {
 			m.records.Note(d.Alert, d.Origin)
 			m.sealers.Note(d.Alert, d.Origin)
+			inst.vaults.NoteSealer(d.Alert, d.Origin)
 			if said := d.Alert.Report; said != nil && d.Trust == config.Declared {
 				inst.responder.Hear(response.Report{
 					Plan: said.Plan, Node: said.Node, Agent: d.Alert.Agent.ID, Level: said.Level, Text: watch.SealerText(said),

@@ -49,14 +49,8 @@ func (inst *instance) newRevoker() *revoke.Driver {
 			Lookups: v.Nodes, Responder: v.Responder.Nodes, Namespaces: cluster.NamespacePaths(),
 			Who:   revoke.Confirming(v.Lookup, inst.cfg.Declared),
 			Ready: v.Responder.Ready, Changed: v.ForgetEntity,
-			Ours: func() []string { return inst.vaults.Self(cluster.Name).Accessors },
-			Spares: func(who identity.Identity) string {
-				self := inst.vaults.Self(cluster.Name)
-				return revoke.Protection{
-					Accessors: self.Accessors, EntityIDs: self.EntityIDs, Peers: self.Peers,
-					Declared: inst.cfg.Declared.With(inst.vaults.Directory(cluster.Name)),
-				}.Spares(who)
-			},
+			Ours:   func() []string { return inst.vaults.Self(cluster.Name).Accessors },
+			Spares: func(who identity.Identity) string { return inst.vaults.Protection(cluster.Name).Spares(who) },
 		}
 	}
 	return &revoke.Driver{Store: inst.store, Clusters: clusters}

@@ -2,8 +2,10 @@ package vaults
 
 import (
 	"context"
+	"net/netip"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	"github.com/sirupsen/logrus"
 
@@ -24,11 +26,12 @@ type Cluster struct {
 	*conn.Conn
 	Responder *Responder // nil: nobody can be revoked or disabled
 
-	cfg    config.Cluster
-	hashed bool                 // an audit device hashes accessors
-	index  *accessorindex.Index // nil: hashed accessors are not looked up
-	names  nameCache
-	retry  wait.Signal // given when a node is back, our token is valid again, or the index grew; nil: nobody waits for it
+	cfg       config.Cluster
+	hashed    bool                 // an audit device hashes accessors
+	index     *accessorindex.Index // nil: hashed accessors are not looked up
+	names     nameCache
+	addresses atomic.Pointer[[]netip.Addr] // of the nodes; nil before Set.Begin
+	retry     wait.Signal                  // given when a node is back, our token is valid again, or the index grew; nil: nobody waits for it
 }
 
 func open(cfg config.Config, cluster config.Cluster, ca []byte, own conn.Own, log logrus.FieldLogger) (_ *Cluster, err error) {

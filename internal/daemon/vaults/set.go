@@ -16,6 +16,7 @@ import (
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vaultlookup"
 )
@@ -80,15 +81,34 @@ func (s *Set) Ask(ctx context.Context, cluster string, a *alert.Alert, purpose v
 
 // Self is how our own tokens for a cluster show in its audit records, those of earlier daemons included.
 func (s *Set) Self(cluster string) screen.Self {
-	var now conn.Marks
-	if v, ok := s.Clusters[cluster]; ok {
-		now = v.Token.State().Marks()
-		if v.Responder != nil {
-			now.Accessors = append(now.Accessors, v.Responder.Token.State().Accessors...)
+	marks := s.own.Memory.Marks(cluster)
+	self := screen.Self{Accessors: marks.Present, Replaced: marks.Replaced, Peers: s.peers[cluster]}
+	if v, ok := s.Clusters[cluster]; ok && v.cfg.AppRole.RoleID != "" {
+		if entity := v.Token.State().EntityID; entity != "" {
+			self.EntityIDs = []string{entity}
 		}
 	}
-	all := s.own.Memory.With(cluster, now)
-	return screen.Self{Accessors: all.Accessors, EntityIDs: all.EntityIDs, Peers: s.peers[cluster]}
+	return self
+}
+
+// Protection is whom no response may touch at a cluster, as of now.
+func (s *Set) Protection(cluster string) revoke.Protection {
+	p := revoke.Protection{
+		Accessors: s.own.Memory.Marks(cluster).Present, Peers: s.peers[cluster], Declared: s.cfg.Declared.With(s.Directory(cluster)),
+	}
+	v, ok := s.Clusters[cluster]
+	if !ok {
+		return p
+	}
+	p.Sealers = v.sealerAccessors(s.own.Memory.Sealers(cluster))
+	tokens := []conn.State{v.Token.State()}
+	if v.Responder != nil {
+		tokens = append(tokens, v.Responder.Token.State())
+	}
+	for _, token := range tokens {
+		p.Carried = append(p.Carried, revoke.Carried{Entity: token.EntityID, ChildSince: token.ChildSince})
+	}
+	return p
 }
 
 // KnowsOwn reports whether a cluster has ever told how our own token shows there, on devices that hash accessors too.
@@ -108,9 +128,10 @@ func (s *Set) KnowsOwn(cluster string) bool {
 // Begin gets the daemon's tokens, and learns how they show. A cluster that hangs keeps no other one waiting.
 func (s *Set) Begin(ctx context.Context) error {
 	return s.each(func(v *Cluster) error {
-		err := v.Token.Begin(ctx)
-		s.Self(v.cfg.Name) // stored before the first request is made in its name
-		return err
+		var resolving sync.WaitGroup
+		defer resolving.Wait()
+		resolving.Go(func() { v.resolveNodes(ctx) })
+		return v.Token.Begin(ctx)
 	})
 }
 

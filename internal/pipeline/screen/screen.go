@@ -5,6 +5,7 @@
 package screen
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -37,9 +38,10 @@ const MaxSuspects = 10_000
 
 // Self is how our own tokens for a cluster show in its audit records.
 type Self struct {
-	Accessors []string // raw, and hashed for each device that hashes
-	EntityIDs []string
-	Peers     []string // accessors and entities of other managers' tokens
+	Accessors []string             // of the present tokens: raw, and hashed for each device that hashes
+	Replaced  map[string]time.Time // the same of former ones, which were ours until then
+	EntityIDs []string             // of the AppRole role as which we log in. Any other entity that our token carries is somebody else's
+	Peers     []string             // accessors and entities of other managers' tokens
 }
 
 // Screen knows our requests. It is safe for concurrent use.
@@ -109,11 +111,11 @@ func (s *Screen) Judge(a *alert.Alert, cluster string, now time.Time) Verdict {
 	// Such as we are with a token that is revoked. What a record that was cut does not tell any more is no such thing.
 	nobody := actor.Acting != alert.ActingToken && actor.Acting != alert.ActingUnknown && actor.Accessor+actor.EntityID == ""
 	w := PendingSuspect{Alert: a, Cluster: cluster, Until: now.Add(SuspectTimeout), sentBefore: s.requests.sent}
-	mayBeOurs := self.is(actor) || asksLikeUs(a) || nobody && s.requests.addresses[cluster][a.Record.RemoteAddress]
+	mayBeOurs := self.is(a) || asksLikeUs(a) || nobody && s.requests.addresses[cluster][a.Record.RemoteAddress]
 	switch {
 	case a.Record.Forwarded && mayBeOurs && s.explainForwarded(w):
 		return Lookup
-	case self.is(actor):
+	case self.is(a):
 		return s.suspect(w, Suspect)
 	case asksLikeUs(a):
 		return s.suspect(w, Stranger)
@@ -139,7 +141,12 @@ func asksLikeUs(a *alert.Alert) bool {
 	return a.InGroup(alert.GroupOwn) && !a.InGroup(alert.GroupSealer) && path != "auth/token/lookup-self" && path != "auth/token/renew-self"
 }
 
-func (own Self) is(actor alert.Actor) bool {
+// is reports whether the token of a record was ours at its time.
+func (own Self) is(a *alert.Alert) bool {
+	actor := a.Record.Actor()
+	if until, former := own.Replaced[actor.Accessor]; former && cmp.Or(a.Record.Time, a.Timestamp).Before(until) {
+		return true
+	}
 	return actor.Accessor != "" && slices.Contains(own.Accessors, actor.Accessor) ||
 		actor.EntityID != "" && slices.Contains(own.EntityIDs, actor.EntityID)
 }
@@ -230,7 +237,7 @@ func (s *Screen) Due(now time.Time) (intruders []PendingSuspect, settled []alert
 		settled = append(settled, w.Alert.Key)
 		delete(s.requests.outcomes, w.Alert.Record.RequestID)
 		if !ours && s.isFirstReport(w.Alert, now) {
-			w.Own = s.self(w.Cluster).is(w.Alert.Record.Actor())
+			w.Own = s.self(w.Cluster).is(w.Alert)
 			intruders = append(intruders, w)
 		}
 	}

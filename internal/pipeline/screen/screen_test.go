@@ -396,3 +396,13 @@ func TestWhereTooManyWaitTheFirstAreJudgedEarly(t *testing.T) {
 		t.Errorf("%d wait", n)
 	}
 }
+
+func TestAReplacedTokenWasOursOnlyUntilThen(t *testing.T) {
+	t.Parallel()
+	for until, want := range map[time.Duration]Verdict{time.Second: Suspect, -time.Second: Foreign} {
+		s := New(func(string) Self { return Self{Replaced: map[string]time.Time{"former": now.Add(until)}} }, new(pages))
+		if got := s.Judge(request("former", "", "1", "request"), "prod", now); got != want {
+			t.Errorf("replaced %s after the request: %s", until, got)
+		}
+	}
+}

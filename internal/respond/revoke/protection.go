@@ -4,17 +4,36 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/identity"
 )
 
-// Protection is whose access custom-vault must never take away at one cluster.
+// Protection is whose access custom-vault must never take away at one cluster. It goes by recorded accessors, and never by
+// what a token's maker can choose, such as the name of a policy.
 type Protection struct {
-	Accessors []string // of its own tokens, raw and hashed
-	EntityIDs []string // of its own tokens
-	Peers     []string // accessors and entities of the daemons on other managers
+	Accessors []string  // of its present tokens, raw and hashed
+	Carried   []Carried // by those tokens
+	Sealers   []string  // accessors that are recorded as vault-seal's
+	Peers     []string  // accessors and entities of the daemons on other managers
 	Declared  *declared.Declared
+}
+
+// Carried is the entity that one of our present tokens carries. It is not ours for that, but to disable it would stop our token.
+type Carried struct {
+	Entity string
+	// ChildSince is when our token was made, unless it is an orphan. Vault does not name its parent, which is any token of the
+	// entity that is no younger.
+	ChildSince time.Time
+}
+
+// endsWith reports whether a response against somebody could end our token.
+func (c Carried) endsWith(who identity.Identity) bool {
+	if c.Entity == "" || who.Entity == nil || who.Entity.ID != c.Entity {
+		return false
+	}
+	return who.Accessor+who.AccessorHash == "" || !c.ChildSince.IsZero() && !who.Token.Created.After(c.ChildSince)
 }
 
 // Spares says why somebody is protected; empty: nothing speaks against a response.
@@ -25,22 +44,18 @@ func (p Protection) Spares(who identity.Identity) string {
 	}
 	is := func(list []string, id string) bool { return id != "" && slices.Contains(list, id) }
 	switch {
-	case is(p.Accessors, who.Accessor), is(p.Accessors, who.AccessorHash), is(p.EntityIDs, entity):
+	case is(p.Accessors, who.Accessor), is(p.Accessors, who.AccessorHash):
 		return "the token is custom-vault's own"
+	case slices.ContainsFunc(p.Carried, func(c Carried) bool { return c.endsWith(who) }):
+		return "custom-vault's own token has the same entity, and could end with it: give custom-vault an orphan without that entity"
 	case is(p.Peers, who.Accessor), is(p.Peers, entity):
 		return "the token is that of custom-vault on another Wazuh manager (clusters[].peers)"
-	case onlySeals(who.Policies.All):
+	case is(p.Sealers, who.Accessor), is(p.Sealers, who.AccessorHash):
 		return "the token is that of vault-seal, which cannot seal Vault without it"
 	case p.Declared.Protects(who):
 		return "the actor is protected (declared.protected)"
 	}
 	return ""
-}
-
-// onlySeals recognises the token of vault-seal by its policies, as the Wazuh rules do.
-func onlySeals(policies []string) bool {
-	own := slices.DeleteFunc(slices.Clone(policies), func(name string) bool { return name == "default" })
-	return len(own) == 1 && (own[0] == "wazuh-seal" || own[0] == "vault-sealer")
 }
 
 // Lookup asks Vault whose an accessor, a hashed accessor or an entity is.

@@ -14,11 +14,12 @@ const (
 
 // Finding is one thing that was looked at.
 type Finding struct {
-	Node    string // empty: it concerns the whole host
-	About   string
-	Verdict Verdict
-	Found   string
-	Remedy  string // or what follows from it; can be empty
+	Node     string // empty: it concerns the whole host
+	About    string
+	Verdict  Verdict
+	Found    string
+	Remedy   string // or what follows from it; can be empty
+	Accessor string // of the sealer's token, where Vault had told it by then
 }
 
 // Text is the finding in one sentence.

@@ -30,12 +30,13 @@ func CheckNodes(ctx context.Context, cfg Config) []Finding {
 
 // inspection is what was found about one node so far.
 type inspection struct {
-	node  string
-	found []Finding
+	node     string
+	accessor string
+	found    []Finding
 }
 
 func (l *inspection) say(about string, verdict Verdict, found, remedy string) {
-	l.found = append(l.found, Finding{Node: l.node, About: about, Verdict: verdict, Found: found, Remedy: remedy})
+	l.found = append(l.found, Finding{Node: l.node, About: about, Verdict: verdict, Found: found, Remedy: remedy, Accessor: l.accessor})
 }
 
 func (l *inspection) at(ctx context.Context, cfg Config, node Node) {
@@ -115,6 +116,7 @@ func (l *inspection) atService(ctx context.Context, node Node) {
 // atToken looks whether the token lives, for how long, and whether it may seal.
 func (l *inspection) atToken(ctx context.Context, client *vaultclient.Client, appRole bool) {
 	lifetime, err := TokenLifetime(ctx, client)
+	l.accessor = lifetime.Accessor
 	switch {
 	case vaultclient.Classify(err) == vaultclient.OwnTokenInvalid && appRole:
 		l.say("token", Doubtful, "it is not valid, so there has to be a login first", "run vault-seal renew")

@@ -50,16 +50,22 @@ type Line struct {
 	Plan  string
 	Node  string
 	Took  time.Duration
+	// Accessor is that of the sealer's token, where Vault has just told it. The manager revokes no token that is reported so.
+	Accessor string
 }
 
 // String gives the line as the decoder "vault-seal" reads it, without a newline:
 //
-//	Nov  4 15:04:05 host vault-seal: SUCCESS - sealed plan=… node=… ms=…
+//	Nov  4 15:04:05 host vault-seal: SUCCESS - sealed plan=… node=… [accessor=…] ms=…
 //
 // The text is made visible ASCII without '=', so that nothing in it can be taken for a field, and cut to its bound.
 func (l Line) String() string {
-	return fmt.Sprintf("%s %s vault-seal: %s - %s plan=%s node=%s ms=%d",
-		l.At.Format(time.Stamp), hostname(l.Host), l.Level, visible(l.Text), l.Plan, l.Node, l.Took.Milliseconds())
+	accessor := ""
+	if l.Accessor != "" && len(l.Accessor) <= maxHost && !strings.ContainsFunc(l.Accessor, func(r rune) bool { return !order.IsPlain(r) }) {
+		accessor = " accessor=" + l.Accessor
+	}
+	return fmt.Sprintf("%s %s vault-seal: %s - %s plan=%s node=%s%s ms=%d",
+		l.At.Format(time.Stamp), hostname(l.Host), l.Level, visible(l.Text), l.Plan, l.Node, accessor, l.Took.Milliseconds())
 }
 
 // Report turns an outcome into a line's level and text.

@@ -182,3 +182,13 @@ func TestReportFilesThatAreNotWrittenTo(t *testing.T) {
 		t.Error("a file was made where the link leads")
 	}
 }
+
+func TestOnlyWhatIsAnAccessorIsReportedAsOne(t *testing.T) {
+	t.Parallel()
+	for accessor, want := range map[string]string{"sJHx.n5p4": " node=n1 accessor=sJHx.n5p4 ms=523", "a plan=b": " node=n1 ms=523"} {
+		l := line()
+		if l.Accessor = accessor; !strings.HasSuffix(l.String(), want) {
+			t.Error(l)
+		}
+	}
+}

@@ -22,7 +22,8 @@ type Lifetime struct {
 	Left  time.Duration
 	Never bool // it ends
 	// Final: it ends then, however often it is renewed.
-	Final bool
+	Final    bool
+	Accessor string // of the token
 }
 
 // IsShort reports whether there is little time left.
@@ -58,7 +59,8 @@ func TokenLifetime(ctx context.Context, client *vaultclient.Client) (Lifetime, e
 	if left > time.Hour {
 		left = left.Round(time.Minute) // the second since the renewal would make 29 days of 30
 	}
-	return Lifetime{Left: left, Never: ttl == 0, Final: period == 0 || most > 0}, nil
+	accessor, _ := answer.Data["accessor"].(string)
+	return Lifetime{Left: left, Never: ttl == 0, Final: period == 0 || most > 0, Accessor: accessor}, nil
 }
 
 // Renew makes the sealer's token last longer. Where it is dead, or ends soon for good, Renew gets a new one by the

@@ -80,7 +80,7 @@ func Open(cluster Cluster, own Own, o Options) (*Conn, error) {
 		Report: o.Report, OnToken: o.OnRecovery,
 	}
 	if o.ResponderOf != nil {
-		token.Name, token.Vault = "the responder's Vault token", hashedBy{nodes, o.ResponderOf.Nodes}
+		token.Holder, token.Name, token.Vault = ofResponder, "the responder's Vault token", hashedBy{nodes, o.ResponderOf.Nodes}
 	}
 	return &Conn{Nodes: nodes, Token: newKeeper(token), backoff: backoff}, nil
 }

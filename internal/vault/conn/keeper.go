@@ -38,16 +38,17 @@ type AppRole struct {
 
 // State is what is known of our own token: how it shows in audit records, and how long it is good for.
 type State struct {
-	Accessors []string  // ours, raw and hashed, the newest first, some former ones after it
-	EntityID  string    // empty unless it comes from an AppRole
-	Policies  []string  // names
-	Expires   time.Time // zero: never, or not known
-	Period    time.Duration
-	Renewable bool
-	Valid     bool   // false: no token yet, or Vault does not know it any more
-	Tried     bool   // Vault has given it, taken it or refused it; false: whether it is valid is not known yet
-	Problem   string // the last thing that went wrong, empty when all is well
-	Unfit     string // what a token like ours, or the role that makes it, cannot do for a daemon, and what to change; empty for a good one
+	Accessors  []string  // of the present token: the raw one, then its hashes
+	EntityID   string    // of the present token: an AppRole's, or that of whoever made it
+	ChildSince time.Time // when it was made, unless it is an orphan: it ends with a token that is no younger
+	Policies   []string  // names
+	Expires    time.Time // zero: never, or not known
+	Period     time.Duration
+	Renewable  bool
+	Valid      bool   // false: no token yet, or Vault does not know it any more
+	Tried      bool   // Vault has given it, taken it or refused it; false: whether it is valid is not known yet
+	Problem    string // the last thing that went wrong, empty when all is well
+	Unfit      string // what a token like ours, or the role that makes it, cannot do for a daemon, and what to change; empty for a good one
 }
 
 // Vault is the cluster that our own token is for.
@@ -65,6 +66,7 @@ type Vault interface {
 type keeperOptions struct {
 	Vault   Vault
 	Source  Source
+	Holder  holder   // empty: the daemon
 	Name    string   // how it is called; empty: the daemon's Vault token
 	Devices []string // the audit devices, by name, that are collected and hash accessors
 	Cluster string   // its name in Memory
@@ -78,6 +80,7 @@ type keeperOptions struct {
 type Keeper struct {
 	source  Source
 	name    string
+	holder  holder
 	vault   Vault
 	devices []string
 	cluster string
@@ -121,6 +124,7 @@ func newKeeper(opts keeperOptions) *Keeper {
 	name := cmp.Or(opts.Name, "the daemon's Vault token")
 	k := &Keeper{
 		source: opts.Source, name: name, vault: opts.Vault, devices: opts.Devices, cluster: opts.Cluster, memory: opts.Memory, now: opts.Now, report: opts.Report, onToken: opts.OnToken,
+		holder:   cmp.Or(opts.Holder, ofDaemon),
 		wake:     wait.NewSignal(),
 		problem:  report.NewTrouble(opts.Report, opts.Now, "lookup", name+" works again"),
 		unfit:    report.NewTrouble(opts.Report, opts.Now, "lookup", name+" lasts long enough again"),

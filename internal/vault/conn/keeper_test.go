@@ -163,7 +163,7 @@ func TestPeriodicTokenLivesOnByRenewal(t *testing.T) {
 		k, notes := keep(t, vault, Source{File: file}, "file")
 		synctest.Wait()
 		own := k.State()
-		if !own.Valid || own.Period != time.Hour || !own.Renewable || !slices.Equal(own.Accessors, []string{alert.HashPrefix + "acc", "acc"}) {
+		if !own.Valid || own.Period != time.Hour || !own.Renewable || !slices.Equal(own.Accessors, []string{"acc", alert.HashPrefix + "acc"}) {
 			t.Errorf("State = %+v", own)
 		}
 		if all := notes(); len(all) != 1 || !strings.Contains(all[0].Text, "good for 1h0m0s, renewed in") {
@@ -265,7 +265,8 @@ func TestInvalidTokenWaitsForTheFile(t *testing.T) {
 		write(t, file, "hvs.two")
 		time.Sleep(2 * pollEvery)
 		synctest.Wait()
-		if own := k.State(); !own.Valid || own.Accessors[0] != "second" || !slices.Contains(own.Accessors, "acc") {
+		if own := k.State(); !own.Valid || own.Accessors[0] != "second" || slices.Contains(own.Accessors, "acc") ||
+			k.memory.Marks(k.cluster).Replaced["acc"].IsZero() {
 			t.Errorf("with the new file: %+v", own)
 		}
 	})

@@ -64,10 +64,12 @@ func (k *Keeper) Login(ctx context.Context) error {
 	k.pace.given(k.now())
 	k.token, k.written, k.renewAt, k.ends = token.text, token.written, time.Time{}, time.Time{}
 	k.invalid, k.known, k.hashed = false, false, false
-	k.own.Valid = true
+	k.own.Valid, k.own.Accessors = true, nil
 	k.addAccessor(accessor)
 	if k.source.AppRole != nil {
 		k.problem.Set("") // Vault gave it; what a file holds is to be seen
+	} else {
+		k.own.EntityID = ""
 	}
 	k.onToken()
 	return nil

@@ -8,16 +8,22 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
+	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/smallfile"
 )
 
-// maxRemembered bounds what is remembered of our own tokens for a cluster; the oldest are forgotten first. AppRole
+// maxRemembered bounds our own tokens that are remembered for a cluster; the oldest replaced one is forgotten first. AppRole
 // makes one at each login.
-const maxRemembered = 256
+const maxRemembered = 128
 
-// maxFile bounds the file, in bytes: a cluster takes 64 kB at most.
+// memoryVersion is that of the file. Without one it has a list of accessors for each cluster, and entities, which are not read:
+// an entity that our token has carried may be that of the person who made it.
+const memoryVersion = 2
+
+// maxFile bounds the file, in bytes.
 const maxFile = 16 << 20
 
 // Memory remembers how our own tokens show in audit records, and which Vault has refused, over restarts. Vault tells it
@@ -29,29 +35,53 @@ type Memory struct {
 
 	mu    sync.Mutex
 	known savedMarks
+	marks map[string]Marks // cache by cluster, of known.Tokens
 }
 
-// Marks are what audit records show of the token and of those before it.
-func (s State) Marks() Marks {
-	marks := Marks{Accessors: s.Accessors}
-	if s.EntityID != "" {
-		marks.EntityIDs = []string{s.EntityID}
-	}
-	return marks
-}
-
-// savedMarks is what is kept. What stands outside of Clusters was written by releases that did not tell clusters apart:
-// it is every cluster's.
+// savedMarks is what is kept.
 type savedMarks struct {
-	Marks
-	Clusters map[string]Marks     `json:"clusters,omitempty"`
-	Verdicts map[string][]verdict `json:"verdicts,omitempty"`
+	Version  int                      `json:"version"`
+	Tokens   map[string][]ownToken    `json:"tokens,omitempty"`
+	Sealers  map[string][]SealerToken `json:"sealers,omitempty"`
+	Verdicts map[string][]verdict     `json:"verdicts,omitempty"`
+
+	// Of files without a version. What stands outside of Clusters is every cluster's.
+	accessorList
+	Clusters map[string]accessorList `json:"clusters,omitempty"`
 }
 
-// Marks are what an audit record shows of a token.
+type accessorList struct {
+	Accessors []string `json:"accessors,omitempty"`
+}
+
+// holder says which of a cluster's two tokens one is.
+type holder string
+
+const (
+	ofDaemon    holder = "daemon"
+	ofResponder holder = "responder"
+)
+
+// ownToken is a token that a keeper has used.
+type ownToken struct {
+	Holder   holder    `json:"holder"`
+	Accessor string    `json:"accessor,omitempty"` // raw; empty for the list of a file without a version
+	Shown    []string  `json:"shown"`              // all that audit records may have: the accessor, and its hashes
+	Replaced time.Time `json:"replaced,omitzero"`
+}
+
+// Marks are the accessors, raw and hashed, that audit records show of our tokens. They are shared: nobody may change them.
 type Marks struct {
-	Accessors []string `json:"accessors"`
-	EntityIDs []string `json:"entity_ids"`
+	Present  []string
+	Replaced map[string]time.Time // those of former tokens, and until when each was ours
+}
+
+// SealerToken is a token that is recorded as that of vault-seal.
+type SealerToken struct {
+	Accessor string        `json:"accessor"`        // raw or hashed
+	Agent    wazuh.AgentID `json:"agent,omitempty"` // that has reported it; empty: it was seen in the audit log
+	Seen     time.Time     `json:"seen"`
+	Misused  bool          `json:"misused,omitempty"` // it did what vault-seal never does, and is not taken for its token again
 }
 
 // LoadMemory reads what earlier daemons left in dir. With readOnly it is never written. report takes it when something
@@ -75,37 +105,94 @@ func LoadMemory(dir string, readOnly bool, report report.Func) (*Memory, error) 
 	return m, nil
 }
 
-// With adds to what is known of our tokens for a cluster, keeps what is new, and gives all of it.
-func (m *Memory) With(cluster string, now Marks) Marks {
+// Marks gives what is known of our tokens for a cluster.
+func (m *Memory) Marks(cluster string) Marks {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	known := m.known.Clusters[cluster]
-	accessors, newAccessor := added(known.Accessors, now.Accessors)
-	entities, newEntity := added(known.EntityIDs, now.EntityIDs)
-	if newAccessor || newEntity {
-		known = Marks{Accessors: accessors, EntityIDs: entities}
-		if m.known.Clusters == nil {
-			m.known.Clusters = make(map[string]Marks)
+	marks, cached := m.marks[cluster] // it is asked for each line
+	if cached {
+		return marks
+	}
+	marks.Replaced = make(map[string]time.Time)
+	for _, token := range m.tokensOf(cluster) {
+		if token.Replaced.IsZero() {
+			marks.Present = append(marks.Present, token.Shown...)
+			continue
 		}
-		m.known.Clusters[cluster] = known
-		if err := m.save(); err != nil {
-			m.notSaved(err)
+		for _, shown := range token.Shown {
+			marks.Replaced[shown] = token.Replaced
 		}
 	}
-	if len(m.known.Accessors)+len(m.known.EntityIDs) > 0 { // asked for each line
-		known = Marks{Accessors: slices.Concat(m.known.Accessors, known.Accessors), EntityIDs: slices.Concat(m.known.EntityIDs, known.EntityIDs)}
-	}
-	return known
+	marks.Present = slices.Clip(marks.Present)
+	m.marks = withEntry(m.marks, cluster, marks)
+	return marks
 }
 
-// added returns a list with the new items at its end, as a list of its own where there are any.
-func added(list, items []string) (all []string, changed bool) {
-	for _, item := range items {
-		if !slices.Contains(list, item) {
-			list, changed = append(slices.Clip(list), item), true
-		}
+// tokensOf returns a copy of a cluster's tokens, the oldest first. A list without a version counts as the daemon's token, and
+// so is replaced as a whole once the present one is known. m.mu is held.
+func (m *Memory) tokensOf(cluster string) []ownToken {
+	older := slices.Concat(m.known.Accessors, m.known.Clusters[cluster].Accessors)
+	if tokens := m.known.Tokens[cluster]; len(tokens) > 0 || len(older) == 0 {
+		return slices.Clone(tokens)
 	}
-	return list[max(0, len(list)-maxRemembered):], changed
+	return []ownToken{{Holder: ofDaemon, Shown: older}}
+}
+
+// use notes the present token of a holder, which replaces the one before. shown begins with its raw accessor.
+func (m *Memory) use(cluster string, by holder, shown []string, now time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	present := ownToken{Holder: by, Accessor: shown[0]}
+	var tokens []ownToken
+	for _, token := range m.tokensOf(cluster) {
+		if token.Holder == by && token.Accessor == present.Accessor {
+			present.Shown = token.Shown // hashes that Vault has told before
+			continue
+		}
+		if token.Holder == by && token.Replaced.IsZero() {
+			token.Replaced = now
+		}
+		tokens = append(tokens, token)
+	}
+	for _, one := range shown {
+		present.Shown = withAccessor(present.Shown, one)
+	}
+	if len(tokens) >= maxRemembered {
+		oldest := max(slices.IndexFunc(tokens, func(token ownToken) bool { return !token.Replaced.IsZero() }), 0)
+		tokens = slices.Delete(tokens, oldest, oldest+1)
+	}
+	m.known.Tokens = withEntry(m.known.Tokens, cluster, append(tokens, present))
+	delete(m.known.Clusters, cluster)
+	delete(m.marks, cluster)
+	if err := m.save(); err != nil {
+		m.notSaved(err)
+	}
+}
+
+// Sealers gives the recorded tokens of vault-seal at a cluster. Nobody may change them.
+func (m *Memory) Sealers(cluster string) []SealerToken {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.known.Sealers[cluster]
+}
+
+// SetSealers replaces them.
+func (m *Memory) SetSealers(cluster string, tokens []SealerToken) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.known.Sealers = withEntry(m.known.Sealers, cluster, tokens)
+	if err := m.save(); err != nil {
+		m.notSaved(err)
+	}
+}
+
+// withEntry sets an entry of a map that may be nil.
+func withEntry[V any](byCluster map[string]V, cluster string, value V) map[string]V {
+	if byCluster == nil {
+		byCluster = make(map[string]V)
+	}
+	byCluster[cluster] = value
+	return byCluster
 }
 
 func (m *Memory) notSaved(err error) {
@@ -117,6 +204,7 @@ func (m *Memory) save() error {
 	if m.file == "" {
 		return nil
 	}
+	m.known.Version = memoryVersion
 	text, err := json.MarshalIndent(m.known, "", "  ")
 	if err != nil {
 		return err

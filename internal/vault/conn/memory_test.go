@@ -2,13 +2,17 @@ package conn
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"custom-vault/internal/platform/report"
 )
+
+var noon = time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
 
 func TestOurTokensAreKnownAfterARestartWithoutVault(t *testing.T) {
 	t.Parallel()
@@ -19,15 +23,17 @@ func TestOurTokensAreKnownAfterARestartWithoutVault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before.With("prod", Marks{Accessors: []string{"first"}, EntityIDs: []string{"entity"}})
-	before.With("prod", Marks{Accessors: []string{"second", "first"}, EntityIDs: []string{"entity"}}) // a login anew
+	before.use("prod", ofResponder, []string{"responder"}, noon)
+	before.use("prod", ofDaemon, []string{"first", "hash of first"}, noon)
+	before.use("prod", ofDaemon, []string{"second", "hash of second"}, noon.Add(time.Hour))
+	before.use("prod", ofDaemon, []string{"second"}, noon.Add(2*time.Hour)) // a restart
 
 	after, err := LoadMemory(dir, false, failed)
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := after.With("prod", Marks{})
-	if !slices.Equal(got.Accessors, []string{"first", "second"}) || !slices.Equal(got.EntityIDs, []string{"entity"}) {
+	got, replaced := after.Marks("prod"), map[string]time.Time{"first": noon.Add(time.Hour), "hash of first": noon.Add(time.Hour)}
+	if !slices.Equal(got.Present, []string{"responder", "second", "hash of second"}) || !maps.Equal(got.Replaced, replaced) {
 		t.Errorf("known after the restart: %+v", got)
 	}
 	if info, err := os.Stat(filepath.Join(dir, "own-tokens.json")); err != nil || info.Mode().Perm() != 0o600 {
@@ -38,11 +44,12 @@ func TestOurTokensAreKnownAfterARestartWithoutVault(t *testing.T) {
 	}
 }
 
+// What 0.1.0 stored is ours until Vault has said which token is.
 func TestEachClusterHasTokensOfItsOwn(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	failed := func(what any) { t.Error(what) }
-	const older = `{"accessors": ["of an older release"], "entity_ids": null}`
+	const older = `{"accessors": ["of an older release"], "entity_ids": null, "clusters": {"prod": {"accessors": ["hers", "a"], "entity_ids": ["e"]}}}`
 	if err := os.WriteFile(filepath.Join(dir, "own-tokens.json"), []byte(older), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -51,12 +58,12 @@ func TestEachClusterHasTokensOfItsOwn(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		own.With("prod", Marks{Accessors: []string{"a"}})
-		own.With("staging", Marks{Accessors: []string{"b"}})
-		for cluster, accessor := range map[string]string{"prod": "a", "staging": "b"} {
-			if got := own.With(cluster, Marks{}); !slices.Equal(got.Accessors, []string{"of an older release", accessor}) {
-				t.Errorf("%s: %+v", cluster, got)
-			}
+		own.use("prod", ofDaemon, []string{"a"}, noon)
+		if got := own.Marks("prod"); !slices.Equal(got.Present, []string{"a"}) || !got.Replaced["hers"].Equal(noon) {
+			t.Errorf("prod: %+v", got)
+		}
+		if got := own.Marks("staging"); !slices.Equal(got.Present, []string{"of an older release"}) {
+			t.Errorf("staging: %+v", got)
 		}
 	}
 }
@@ -69,7 +76,8 @@ func TestATrialWritesNothingOfOurTokens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := own.With("prod", Marks{Accessors: []string{"a"}}); !slices.Equal(got.Accessors, []string{"a"}) {
+	own.use("prod", ofDaemon, []string{"a"}, noon)
+	if got := own.Marks("prod"); !slices.Equal(got.Present, []string{"a"}) {
 		t.Errorf("known: %+v", got)
 	}
 	if entries, _ := os.ReadDir(dir); len(entries) > 0 {
@@ -84,12 +92,13 @@ func TestTheOldestOfOurTokensAreForgotten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range maxRemembered + 2 {
-		own.With("prod", Marks{Accessors: []string{fmt.Sprint(i)}})
+	own.use("prod", ofResponder, []string{"responder"}, noon)
+	for i := range maxRemembered + 1 {
+		own.use("prod", ofDaemon, []string{fmt.Sprint(i)}, noon)
 	}
-	got := own.With("prod", Marks{}).Accessors
-	if len(got) != maxRemembered || got[0] != "2" {
-		t.Errorf("%d are known, the oldest is %s", len(got), got[0])
+	got := own.Marks("prod")
+	if len(got.Replaced) != maxRemembered-2 || !got.Replaced["1"].IsZero() || got.Replaced["2"].IsZero() || got.Present[0] != "responder" {
+		t.Errorf("%+v", got)
 	}
 }
 
@@ -117,7 +126,8 @@ func TestAFolderThatCannotBeWrittenIsToldAndTheTokensAreStillOurs(t *testing.T) 
 	if err := os.Remove(dir); err != nil {
 		t.Fatal(err)
 	}
-	if got := own.With("prod", Marks{Accessors: []string{"a"}}); !slices.Equal(got.Accessors, []string{"a"}) {
+	own.use("prod", ofDaemon, []string{"a"}, noon)
+	if got := own.Marks("prod"); !slices.Equal(got.Present, []string{"a"}) {
 		t.Errorf("known: %+v", got)
 	}
 	if len(said) != 1 {

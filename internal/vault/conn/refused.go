@@ -81,10 +81,7 @@ func (m *Memory) note(cluster string, v verdict) {
 	if !needless {
 		all = append(all, v)
 	}
-	if m.known.Verdicts == nil {
-		m.known.Verdicts = make(map[string][]verdict)
-	}
-	m.known.Verdicts[cluster] = all[max(0, len(all)-maxVerdicts):]
+	m.known.Verdicts = withEntry(m.known.Verdicts, cluster, all[max(0, len(all)-maxVerdicts):])
 	if err := m.save(); err != nil {
 		m.notSaved(err)
 	}

@@ -38,6 +38,9 @@ func (k *Keeper) learn(ctx context.Context) {
 	k.known = true
 	k.own.EntityID, k.own.Policies = data.Text("entity_id"), data.List("policies")
 	k.own.Expires, k.own.Period, k.own.Renewable = data.Time("expire_time"), data.Seconds("period"), data.Yes("renewable")
+	if k.own.ChildSince = (time.Time{}); !data.Yes("orphan") {
+		k.own.ChildSince = time.Unix(data.Number("creation_time"), 0)
+	}
 	k.addAccessor(data.Text("accessor"))
 	k.lives(ttl)
 	k.problem.Set("")
