@@ -40,7 +40,8 @@ func responsePaths(cfg config.Config, cluster config.Cluster) (paths []string) {
 }
 
 // quotas looks for rate limits that cover one of the paths.
-func quotas(ctx context.Context, cluster string, paths []string, nodes *vaultcluster.Cluster, rights vaultcluster.Fields) ([]catalog.Finding, error) {
+func quotas(ctx context.Context, cluster string, paths []string, nodes *vaultcluster.Cluster, rights vaultcluster.Fields,
+) ([]catalog.Finding, error) {
 	if len(paths) == 0 || slices.ContainsFunc(quotaRights, func(r right) bool { return !allows(rights, r.path, r.capability) }) {
 		return nil, nil
 	}
@@ -68,7 +69,8 @@ func quotas(ctx context.Context, cluster string, paths []string, nodes *vaultclu
 
 // judgeQuotas names the paths that a limit covers. A write to quotaConfig replaces all of it, Vault's own exemptions too, so
 // the command repeats the present settings.
-func judgeQuotas(cluster string, paths []string, settings vaultcluster.Fields, limits map[string]vaultcluster.Fields) ([]catalog.Finding, error) {
+func judgeQuotas(cluster string, paths []string, settings vaultcluster.Fields, limits map[string]vaultcluster.Fields,
+) ([]catalog.Finding, error) {
 	exempt, _ := settings[exemptPaths].([]any) // List would shorten it
 	absolute, _ := settings["absolute_"+exemptPaths].([]any)
 	var covered []string
@@ -93,7 +95,8 @@ func judgeQuotas(cluster string, paths []string, settings vaultcluster.Fields, l
 	settings = maps.Clone(settings)
 	settings[exemptPaths] = exempt
 	body, err := json.Marshal(settings)
-	return fault(catalog.QuotaCoversResponses, cluster, catalog.With{"quotas": string(body)}, "cluster %s has a rate limit (%s) that covers %s",
+	return fault(catalog.QuotaCoversResponses, cluster, catalog.With{"quotas": string(body)},
+		"cluster %s has a rate limit (%s) that covers %s",
 		cluster, strings.Join(slices.Sorted(maps.Keys(names)), ", "), strings.Join(covered, ", ")), err
 }
 

@@ -37,7 +37,8 @@ func TestAQuotaThatCoversAResponseIsFound(t *testing.T) {
 			var mended vaultcluster.Fields
 			err := json.Unmarshal([]byte(f.With["quotas"]), &mended)
 			added := slices.DeleteFunc(mended.List(exemptPaths), func(path string) bool { return path == c.exempt })
-			if err != nil || !slices.Equal(added, c.covered) || len(mended[exemptPaths].([]any)) != len(added)+1 || len(mended) != len(settings) {
+			if err != nil || !slices.Equal(added, c.covered) || len(mended[exemptPaths].([]any)) != len(added)+1 ||
+				len(mended) != len(settings) {
 				t.Errorf("%+v: %s, %v", c, f.With["quotas"], err)
 			}
 		}
@@ -46,7 +47,8 @@ func TestAQuotaThatCoversAResponseIsFound(t *testing.T) {
 
 func TestATokenThatMayNotSeeQuotasDoesNotAsk(t *testing.T) {
 	t.Parallel()
-	if found, err := quotas(t.Context(), "prod", []string{"sys/seal"}, nil, vaultcluster.Fields{quotaConfig: []any{"deny"}}); found != nil || err != nil {
+	rights := vaultcluster.Fields{quotaConfig: []any{"deny"}}
+	if found, err := quotas(t.Context(), "prod", []string{"sys/seal"}, nil, rights); found != nil || err != nil {
 		t.Errorf("%+v, %v", found, err)
 	}
 }

@@ -31,7 +31,7 @@ type Cluster struct {
 	index     *accessorindex.Index // nil: hashed accessors are not looked up
 	names     nameCache
 	addresses atomic.Pointer[[]netip.Addr] // of the nodes; nil before Set.Begin
-	retry     wait.Signal                  // given when a node is back, our token is valid again, or the index grew; nil: nobody waits for it
+	retry     wait.Signal                  // given when Vault can be asked again, or the index grew; nil: nobody waits for it
 }
 
 func open(cfg config.Config, cluster config.Cluster, ca []byte, own conn.Own, log logrus.FieldLogger) (_ *Cluster, err error) {

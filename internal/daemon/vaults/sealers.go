@@ -148,7 +148,8 @@ func (v *Cluster) fromNode(a *alert.Alert) bool {
 		return false
 	}
 	nodes := v.addresses.Load()
-	return from.IsLoopback() || v.hasAgent(a.Agent.ID) && a.Agent.IP == a.Record.RemoteAddress || nodes != nil && slices.Contains(*nodes, from.Unmap())
+	return from.IsLoopback() || v.hasAgent(a.Agent.ID) && a.Agent.IP == a.Record.RemoteAddress ||
+		nodes != nil && slices.Contains(*nodes, from.Unmap())
 }
 
 // resolveNodes learns the addresses of the nodes. One whose name is not found cannot be asked either, which is a fault.

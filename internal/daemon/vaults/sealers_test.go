@@ -41,11 +41,13 @@ func openSet(t *testing.T, fake *vaultfake.Server, dir, token string, agents ...
 func TestTheMakerOfOurTokenIsNotOurs(t *testing.T) {
 	t.Parallel()
 	fake, dir := vaultfake.ForTest(t, vaultfake.Good), t.TempDir()
-	const stored = `{"accessors": null, "entity_ids": null, "clusters": {"prod": {"accessors": ["child"], "entity_ids": ["alice"]}}}` // by 0.1.0
+	const stored = `{"accessors": null, "entity_ids": null,
+		"clusters": {"prod": {"accessors": ["child"], "entity_ids": ["alice"]}}}` // by 0.1.0
 	must(t, os.WriteFile(filepath.Join(dir, "own-tokens.json"), []byte(stored), 0o600))
 	fake.Own("hvs.child", "child", map[string]any{"entity_id": "alice", "orphan": false, "creation_time": time.Now().Unix()})
 	fake.Own("hvs.orphan", "orphan", map[string]any{"orphan": true})
-	alice := identity.Identity{Accessor: "hers", Entity: &identity.Entity{ID: "alice"}, Token: identity.Token{Created: time.Now().Add(-time.Hour)}}
+	alice := identity.Identity{Accessor: "hers", Entity: &identity.Entity{ID: "alice"}}
+	alice.Token.Created = time.Now().Add(-time.Hour)
 
 	s := openSet(t, fake, dir, "hvs.child", "001")
 	if self := s.Self("prod"); len(self.EntityIDs) > 0 || s.Protection("prod").Spares(alice) == "" {
@@ -84,16 +86,20 @@ func TestWhichTokensAreRecordedAsTheSealers(t *testing.T) {
 		lines []line
 		want  []string
 	}{
-		"each agent reports its own":       {[]line{report("001", "a", 0), report("002", "b", 0)}, []string{"a", "b"}},
-		"a token is replaced":              {[]line{report("001", "a", 0), report("001", "b", 2), report("001", "a", 1)}, []string{"b"}},
-		"the agent of no node":             {[]line{report("003", "a", 0)}, nil},
-		"no declared source":               {[]line{{report("001", "a", 0).Alert, config.Elsewhere}, {renews("b", 0).Alert, config.Undeclared}}, nil},
-		"old agents":                       {[]line{renews("a", 0), request("b", "auth/token/lookup-self", "10.0.0.1", 0)}, []string{"a", "b"}},
-		"from another host":                {[]line{request("a", "auth/token/renew-self", "10.0.0.9", 0)}, nil},
-		"no more tokens than old agents":   {[]line{report("001", "a", 0), renews("b", 0), renews("c", 1), renews("a", 2)}, []string{"a", "c"}},
+		"each agent reports its own": {[]line{report("001", "a", 0), report("002", "b", 0)}, []string{"a", "b"}},
+		"a token is replaced":        {[]line{report("001", "a", 0), report("001", "b", 2), report("001", "a", 1)}, []string{"b"}},
+		"the agent of no node":       {[]line{report("003", "a", 0)}, nil},
+		"no declared source": {[]line{{report("001", "a", 0).Alert, config.Elsewhere},
+			{renews("b", 0).Alert, config.Undeclared}}, nil},
+		"old agents": {[]line{renews("a", 0),
+			request("b", "auth/token/lookup-self", "10.0.0.1", 0)}, []string{"a", "b"}},
+		"from another host": {[]line{request("a", "auth/token/renew-self", "10.0.0.9", 0)}, nil},
+		"no more tokens than old agents": {[]line{report("001", "a", 0), renews("b", 0), renews("c", 1), renews("a", 2)},
+			[]string{"a", "c"}},
 		"an old agent's token is replaced": {[]line{renews("a", 0), renews("b", 24), renews("b", 96)}, []string{"b"}},
 		"it reads a secret":                {[]line{renews("a", 0), request("a", "secret/data/x", "127.0.0.1", 1), renews("a", 5)}, nil},
-		"all agents have reported":         {[]line{renews("c", 0), report("001", "a", 1), report("002", "a", 1), renews("d", 2)}, []string{"a", "a"}},
+		"all agents have reported": {[]line{renews("c", 0), report("001", "a", 1), report("002", "a", 1), renews("d", 2)},
+			[]string{"a", "a"}},
 	} {
 		fake, dir := vaultfake.ForTest(t, vaultfake.Good), t.TempDir()
 		s := openSet(t, fake, dir, vaultfake.OwnToken, "001", "002")

@@ -13,7 +13,8 @@ func TestWhoIsSpared(t *testing.T) {
 	t.Parallel()
 	made := time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
 	p := revoke.Protection{
-		Declared: new(declared.Declared), Accessors: []string{"own", "hmac-own", ""}, Sealers: []string{"sealer"}, Peers: []string{"peer", "e-peer"},
+		Declared: new(declared.Declared), Accessors: []string{"own", "hmac-own", ""}, Sealers: []string{"sealer"},
+		Peers:   []string{"peer", "e-peer"},
 		Carried: []revoke.Carried{{Entity: "e-own"}, {Entity: "e-maker", ChildSince: made}, {}},
 	}
 	policies := func(names ...string) identity.Identity {

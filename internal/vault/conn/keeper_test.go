@@ -163,7 +163,8 @@ func TestPeriodicTokenLivesOnByRenewal(t *testing.T) {
 		k, notes := keep(t, vault, Source{File: file}, "file")
 		synctest.Wait()
 		own := k.State()
-		if !own.Valid || own.Period != time.Hour || !own.Renewable || !slices.Equal(own.Accessors, []string{"acc", alert.HashPrefix + "acc"}) {
+		if !own.Valid || own.Period != time.Hour || !own.Renewable ||
+			!slices.Equal(own.Accessors, []string{"acc", alert.HashPrefix + "acc"}) {
 			t.Errorf("State = %+v", own)
 		}
 		if all := notes(); len(all) != 1 || !strings.Contains(all[0].Text, "good for 1h0m0s, renewed in") {

@@ -49,7 +49,8 @@ func TestEachClusterHasTokensOfItsOwn(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	failed := func(what any) { t.Error(what) }
-	const older = `{"accessors": ["of an older release"], "entity_ids": null, "clusters": {"prod": {"accessors": ["hers", "a"], "entity_ids": ["e"]}}}`
+	const older = `{"accessors": ["of an older release"], "entity_ids": null,
+		"clusters": {"prod": {"accessors": ["hers", "a"], "entity_ids": ["e"]}}}`
 	if err := os.WriteFile(filepath.Join(dir, "own-tokens.json"), []byte(older), 0o600); err != nil {
 		t.Fatal(err)
 	}

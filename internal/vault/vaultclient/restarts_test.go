@@ -71,7 +71,8 @@ func TestARestartIsToldFromALostConnection(t *testing.T) {
 		probe()
 		node.CloseClientConnections()
 		if got := probe(); !got.IsZero() || node.connections.Load() != 3 {
-			t.Errorf("%s: the same process counts as restarted at %s, after %d connections", tls.VersionName(version), got, node.connections.Load())
+			t.Errorf("%s: the same process counts as restarted at %s, after %d connections",
+				tls.VersionName(version), got, node.connections.Load())
 		}
 		for range 2 {
 			before := time.Now()

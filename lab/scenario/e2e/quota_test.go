@@ -63,3 +63,13 @@ func TestARateLimitIsLeftToResponses(t *testing.T) {
 		}
 	}
 }
+
+// One request a second may pass, and sys/seal-status counts too: a write to sys/quotas/config drops Vault's own exemptions.
+func TestVaultSealOutlastsARateLimit(t *testing.T) {
+	t.Parallel()
+	h := newSealHost(t)
+	must(t, write(h.vault.Root(), t, "sys/quotas/config", map[string]any{"enable_rate_limit_response_headers": true}))
+	must(t, write(h.vault.Root(), t, "sys/quotas/rate-limit/all", map[string]any{"rate": 1}))
+	h.order(t, "plan-1")
+	h.wantReport(t, "SUCCESS", "sealed", "plan-1")
+}
