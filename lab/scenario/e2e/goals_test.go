@@ -11,13 +11,13 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/vault"
 )
 
-// baited is an installation whose rules ask for each act when somebody reads the bait. take does that, and works tells
-// whether Vault still accepts the token that did it.
-func baited(t *testing.T, settings map[string]any) (s installation, take func(), works func() bool) {
+// baited is an installation whose rules ask for each act when somebody reads the bait, and a thief who has logged in.
+func baited(t testing.TB, settings map[string]any) (s installation, thief *vault.Client, login vault.Auth) {
 	t.Helper()
-	s = install(t, site.Config{}, "observe")
+	s = install(t, site.Config{TrustForwardedFrom: []string{"127.0.0.1/32"}}, "observe")
 	root, rules := s.Vault.Root(), s.Path("secrets", "rules.yml")
 	s.respondsWithToken(t)
 	text := "rules:\n"
@@ -25,25 +25,34 @@ func baited(t *testing.T, settings map[string]any) (s installation, take func(),
 		text += "  - {name: " + name + `, when: 'path == "secret/data/bait"', cooldown: 10m, action: ` + action + "}\n"
 	}
 	must(t, os.WriteFile(rules, []byte(text), 0o640))
-	must(t, s.Configure(settings, map[string]any{
-		"clusters": []any{map[string]any{"responder_token_file": s.Path("secrets", "responder")}},
-		"decide":   map[string]any{"rules": rules, "wait_after_change": "0s"},
-	}))
-	ahead := time.Now().Add(time.Hour) // as if the clock was set back since
-	must(t, os.Chtimes(s.ConfigFile(), ahead, ahead))
+	s.configureBait(t, settings)
 	must(t, root.WriteSecret(t.Context(), "secret", "bait", map[string]string{"a": "b"}))
-	must(t, root.WritePolicy(t.Context(), "thief", `path "secret/*" { capabilities = ["read"] }`))
+	must(t, root.WritePolicy(t.Context(), "thief", `path "secret/*" { capabilities = ["read"] }
+path "auth/token/create-orphan" { capabilities = ["update", "sudo"] }`))
 	account, err := root.AddPerson(t.Context(), "mallory", "thief")
 	must(t, err)
 	must(t, s.Daemon.Start(t.Context()))
-	login, err := account.Login(t.Context())
+	login, err = account.Login(t.Context())
 	must(t, err)
-	thief := root.WithToken(login.ClientToken)
-	return s, func() { _, _ = thief.Read(t.Context(), "secret/data/bait") }, func() bool {
-		answer, err := thief.Do(t.Context(), http.MethodGet, "auth/token/lookup-self", nil)
-		must(t, err)
-		return answer.Status == http.StatusOK
-	}
+	return s, root.WithToken(login.ClientToken), login
+}
+
+func (s installation) configureBait(t testing.TB, settings map[string]any) {
+	t.Helper()
+	must(t, s.Configure(settings, map[string]any{
+		"clusters": []any{map[string]any{"responder_token_file": s.Path("secrets", "responder")}},
+		"decide":   map[string]any{"rules": s.Path("secrets", "rules.yml"), "wait_after_change": "0s"},
+	}))
+}
+
+func takeBait(t testing.TB, thief *vault.Client) { _, _ = thief.Read(t.Context(), "secret/data/bait") }
+
+// works tells whether Vault still accepts a client's token.
+func works(t testing.TB, c *vault.Client) bool {
+	t.Helper()
+	answer, err := c.Do(t.Context(), http.MethodGet, "auth/token/lookup-self", nil)
+	must(t, err)
+	return answer.Status == http.StatusOK
 }
 
 // question waits until people are asked, and returns the approval's id.
@@ -62,19 +71,29 @@ func (s installation) question(t *testing.T) (id string) {
 
 func TestTheTokenStaysDeadWhenADisableHasEnded(t *testing.T) {
 	t.Parallel()
-	s, take, works := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "disable": "armed"}})
-	take()
+	s, thief, _ := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "disable": "armed"}})
+	takeBait(t, thief)
 	s.responded(t, "enabled")
-	if works() {
+	if works(t, thief) {
 		t.Error("the stolen token works again")
 	}
+}
+
+func TestAGuardThatIsOffHoldsNothingAfterTheClockWasSetBack(t *testing.T) {
+	t.Parallel()
+	s, thief, _ := baited(t, decides("seal: armed"))
+	ahead := time.Now().Add(time.Hour)
+	must(t, os.Chtimes(s.ConfigFile(), ahead, ahead))
+	must(t, s.Daemon.Reload(t.Context()))
+	takeBait(t, thief)
+	s.responded(t, "sealed")
 }
 
 // People approve a seal beside a revocation, and unseal without enrich release.
 func TestAllViewsTellOfAnApprovedSeal(t *testing.T) {
 	t.Parallel()
-	s, take, works := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "seal": "approve"}})
-	take()
+	s, thief, _ := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "seal": "approve"}})
+	takeBait(t, thief)
 	s.responded(t, "proved")
 	s.enrich(t, 0, "approve", s.question(t))
 	incident := s.responded(t, "sealed").Ours().Get("incident").String()
@@ -103,17 +122,17 @@ func TestAllViewsTellOfAnApprovedSeal(t *testing.T) {
 	s.unseal(t)
 	s.responded(t, "reopened")
 	s.enrich(t, 0, "ledger", "verify")
-	if works() {
+	if works(t, thief) {
 		t.Error("the stolen token works after the unseal")
 	}
 }
 
 func TestTheFirstOfTwoTakesBackAYes(t *testing.T) {
 	t.Parallel()
-	s, take, _ := baited(t, map[string]any{
+	s, thief, _ := baited(t, map[string]any{
 		"decide": map[string]any{"seal": "approve"}, "access": map[string]any{"approvers": map[string]any{"seal": 2}},
 	})
-	take()
+	takeBait(t, thief)
 	id := s.question(t)
 	as := func(login, answer string) (string, error) {
 		said, err := exec.CommandContext(t.Context(), "sh", "-c", `echo "$0" >/proc/self/loginuid && exec "$@"`,

@@ -229,7 +229,7 @@ func await(t *testing.T, what string, happened func() bool) {
 	awaitFor(t, 5*time.Minute, what, happened)
 }
 
-func awaitFor(t *testing.T, longest time.Duration, what string, happened func() bool) {
+func awaitFor(t testing.TB, longest time.Duration, what string, happened func() bool) {
 	t.Helper()
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()

@@ -280,14 +280,14 @@ func (w *world) run(t *testing.T, args ...string) (stdout string, code int) {
 	return out.String(), command.ProcessState.ExitCode()
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
-func repository(t *testing.T) string {
+func repository(t testing.TB) string {
 	t.Helper()
 	dir, err := os.Getwd()
 	must(t, err)

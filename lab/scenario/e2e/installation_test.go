@@ -26,7 +26,7 @@ const patience = 90 * time.Second
 type installation struct{ *service.Service }
 
 // install does not start the daemon yet. seal is its mode.
-func install(t *testing.T, cfg site.Config, seal string) installation {
+func install(t testing.TB, cfg site.Config, seal string) installation {
 	t.Helper()
 	s, err := service.Start(t.Context(), service.Config{
 		Dir: testbed.Home(t), Repository: repository(t), Site: cfg,
@@ -43,13 +43,13 @@ func install(t *testing.T, cfg site.Config, seal string) installation {
 	return installation{s}
 }
 
-func (s installation) configureCluster(t *testing.T, key string, value any) {
+func (s installation) configureCluster(t testing.TB, key string, value any) {
 	t.Helper()
 	must(t, s.Configure(map[string]any{"clusters": []any{map[string]any{key: value}}}))
 }
 
 // respondsWithToken gives the daemon the responder's token.
-func (s installation) respondsWithToken(t *testing.T) {
+func (s installation) respondsWithToken(t testing.TB) {
 	t.Helper()
 	policy, err := os.ReadFile(filepath.Join(repository(t), "ossec-snippets/vault-policies/wazuh-respond.hcl"))
 	must(t, err)
@@ -61,7 +61,7 @@ func (s installation) respondsWithToken(t *testing.T) {
 }
 
 // enrich runs a command that has to end with a code, and gives what it prints.
-func (s installation) enrich(t *testing.T, code int, args ...string) string {
+func (s installation) enrich(t testing.TB, code int, args ...string) string {
 	t.Helper()
 	out, err := s.Run(t.Context(), args...)
 	if err != nil || out.Code != code {
@@ -71,7 +71,7 @@ func (s installation) enrich(t *testing.T, code int, args ...string) string {
 }
 
 // responded waits for the alert about a state of a response.
-func (s installation) responded(t *testing.T, state string) (found service.Event) {
+func (s installation) responded(t testing.TB, state string) (found service.Event) {
 	t.Helper()
 	awaitFor(t, patience, "a response is "+state, func() bool {
 		for _, found = range s.All() {
