@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,7 +13,7 @@ import (
 const (
 	maxSteps = 200
 	// meanSteps sets how often a history stops. Lengths are about geometric; a run says how many have maxSteps.
-	meanSteps = 40
+	meanSteps = 30
 )
 
 // history is all that a run depends on.
@@ -104,7 +105,7 @@ func parseStep(words []string) (s step, err error) {
 		return len(words) > 1 && m.name == words[0] && slices.Contains(m.variants, words[1])
 	})
 	if i < 0 {
-		return s, fmt.Errorf("no such move")
+		return s, errors.New("no such move")
 	}
 	s.move, s.variant = &moves[i], words[1]
 	for _, word := range words[2:] {

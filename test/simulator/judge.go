@@ -204,6 +204,11 @@ func (j *judge) crashed() {
 				}
 			}
 		}
+		if j.w.faults.unwritable {
+			for i := range g.nodes {
+				g.nodes[i].served, g.nodes[i].sealed = 0, 0
+			}
+		}
 		if g.endEvents == 0 {
 			g.ending, g.told = "", response.Standing{}
 		}
@@ -214,7 +219,7 @@ func (j *judge) crashed() {
 		}
 	}
 	for i := range j.entities {
-		if e := &j.entities[i]; e.overruledUnstored {
+		if e := &j.entities[i]; e.overruledUnstored || j.forgotten(i) {
 			e.overruled = 0
 		}
 	}
@@ -244,6 +249,8 @@ func (j *judge) output(out response.Output) {
 			g.began, g.beganAt = j.w.clock(), j.now()
 		case response.NoteHeld, response.NoteEnded:
 			j.ended(g, note.Goal.Standing())
+		case response.NoteReleased:
+			j.overrule(g)
 		case response.NoteReopened:
 			j.checkReopened(g, note.Node)
 		default:

@@ -144,6 +144,9 @@ func (j *judge) repeated(intent response.Intent) {
 		j.violated(1, "no authority", "intent %s repeats %s", intent.ID, before)
 		return
 	}
+	if before.undone != notUndone {
+		j.violated(6, "repeated", "%s is repeated, which a person has undone or released", before)
+	}
 	g := j.byIntent(intent.ID)
 	if g == nil {
 		g = &goal{wish: before.wish}
@@ -180,7 +183,7 @@ func (j *judge) question(id string) *question {
 // askedAnew forgets the answers: they were to another plan.
 func (j *judge) askedAnew(id, instead string) {
 	q := j.question(id)
-	q.id, q.yes = instead, nil
+	q.id, q.yes, q.needed = instead, nil, 0
 }
 
 func (j *judge) answered(id, name string, yes bool) {

@@ -40,7 +40,7 @@ func (j *judge) spend(g *goal, action escalation.Action, unit string, budget esc
 	exceeds := func(within time.Duration, most int) bool {
 		var units []string
 		for _, s := range j.spent {
-			if s.action == action && j.latest.Sub(s.at) < within && j.observed(s, g) && !slices.Contains(units, s.unit) {
+			if s.action == action && j.latest.Sub(j.dated(s)) < within && j.observed(s, g) && !slices.Contains(units, s.unit) {
 				units = append(units, s.unit)
 			}
 		}
@@ -51,11 +51,19 @@ func (j *judge) spend(g *goal, action escalation.Action, unit string, budget esc
 	if (bystander || g.charged.IsZero()) && (exceeds(time.Hour, budget.Hour) || exceeds(day, budget.Day)) {
 		j.violated(4, "budget exceeded", "%s takes %s, beyond the budget %+v", g, unit, budget)
 	}
-	at := j.w.clock()
-	if !bystander && !g.charged.IsZero() {
-		at = g.charged
+	j.spent = append(j.spent, spending{g, action, unit, j.w.clock()})
+}
+
+// dated is the earliest date that the manager can have given an effect. It has only its own clock.
+func (j *judge) dated(s spending) time.Time {
+	at := s.at
+	if charged := s.goal.charged; !charged.IsZero() && charged.Before(at) {
+		at = charged
 	}
-	j.spent = append(j.spent, spending{g, action, unit, at})
+	if j.stepped >= s.goal.beganAt && s.goal.began.Before(at) {
+		at = s.goal.began
+	}
+	return at
 }
 
 // observed reports whether the manager had seen an effect when the last act of a goal left, or was still looking for it.
@@ -100,10 +108,10 @@ func (j *judge) mayBeSpent(g *goal, more int) bool {
 		var subjects []string
 		units := more + 1
 		for _, other := range j.goals {
-			switch {
+			switch counts := other.byRule() && j.w.clock().Sub(other.charged) < within; {
 			case other.action != g.action, other.charged.IsZero():
 			case g.action == escalation.Seal:
-				if other != g && other.byRule() && j.w.clock().Sub(other.charged) < within {
+				if counts && other != g {
 					units++
 				}
 			default:
@@ -113,7 +121,7 @@ func (j *judge) mayBeSpent(g *goal, more int) bool {
 					}
 				}
 				subject := j.w.subjectOf(other.token)
-				if other.byRule() && j.w.clock().Sub(other.charged) < within && subject != j.w.subjectOf(g.token) && !slices.Contains(subjects, subject) {
+				if counts && subject != j.w.subjectOf(g.token) && !slices.Contains(subjects, subject) {
 					subjects = append(subjects, subject)
 				}
 			}

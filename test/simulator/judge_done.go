@@ -44,14 +44,16 @@ func (j *judge) suspect(g *goal, o origin) bool {
 
 // bystander reports whether nothing in the log ties a token, or one of its makers, to the attack.
 func (j *judge) bystander(g *goal, id model.TokenID) bool {
-	for own := id; id != none && j.shownToken(g, id, len(j.w.store.offspring)); id = j.w.vault.Tokens[id].Maker {
+	shown := func(id model.TokenID) bool { return id != none && j.shownToken(g, id, len(j.w.store.offspring)) }
+	if !shown(id) || id == g.token {
+		return false
+	}
+	for ; shown(id); id = j.w.vault.Tokens[id].Maker {
 		if j.suspect(g, j.w.tokens[id]) {
 			return false
-		} else if j.w.vault.Tokens[id].Maker == g.token || !j.shownToken(g, j.w.vault.Tokens[id].Maker, len(j.w.store.offspring)) {
-			return own != g.token
 		}
 	}
-	return false
+	return true
 }
 
 // thiefsCredentials lists what the first rows of the log show as made by the thief before a time, and what still works.

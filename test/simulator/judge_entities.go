@@ -46,6 +46,11 @@ func (j *judge) inDoubt(entity int) bool {
 
 func (g *goal) doubt() bool { return g.unsure > 0 && !g.confirmed }
 
+// forgotten reports whether a person's order has disabled the entity, and a crash came before the store could be written.
+func (j *judge) forgotten(entity int) bool {
+	return slices.ContainsFunc(j.goals, func(g *goal) bool { return g.entity == entity && g.forgotten && g.spell == j.entities[entity].since })
+}
+
 func (j *judge) personWrote(entity int, was, disables bool) {
 	e := &j.entities[entity]
 	is := j.w.vault.Entities[entity].Disabled
@@ -56,10 +61,22 @@ func (j *judge) personWrote(entity int, was, disables bool) {
 		}
 	case was && !is:
 		// Who has enabled it cannot be told while our own request to do so may have arrived.
-		if e.ours && !e.enabling {
+		if e.ours && !e.enabling && !j.forgotten(entity) {
 			e.overruled, e.overruledUnstored, e.overruledSkewed = j.now(), false, false
 		}
 		e.ours, e.disabled = false, 0
+	}
+}
+
+// overrule takes a person's undo of a disable, or release of a seal. It goes for what repeats the goal, too.
+func (j *judge) overrule(g *goal) {
+	if g.undone = undoStored; j.w.faults.unwritable {
+		g.undone = undoUnstored
+	}
+	for _, later := range j.goals {
+		if later.repeats == g && later.undone == notUndone {
+			j.overrule(later)
+		}
 	}
 }
 
@@ -69,9 +86,7 @@ func (j *judge) undone(of string) {
 			continue
 		}
 		e := &j.entities[g.entity]
-		if g.undone = undoStored; j.w.faults.unwritable {
-			g.undone = undoUnstored
-		}
+		j.overrule(g)
 		if e.ours && g.spell == e.since && !e.toldLeft && (g.lasts == 0 || j.latest.Before(g.began.Add(g.lasts))) && g.repeats == nil {
 			e.overruled, e.overruledUnstored, e.overruledSkewed = j.now(), j.w.faults.unwritable, j.w.skew != 0
 		}
@@ -96,7 +111,7 @@ func (j *judge) entitySeen(g *goal, seen response.EntitySeen, at time.Duration) 
 		if other.action != escalation.Disable || other.entity != entity {
 			continue
 		}
-		if seen.Disabled && at >= e.since && (other == g || other.doubt()) {
+		if seen.Disabled && at >= e.since && (other == g || other.doubt() && other.spell == 0) {
 			other.spell = e.since
 		}
 		// A request arrives within a minute, or never. What the store does not take, a crash may take away.
@@ -181,6 +196,7 @@ func (j *judge) checkNobodyLockedOut() {
 		case !e.ours, e.disabled > 0:
 		case e.written > e.since && e.toldLeft: // Vault does not tell a person's edit from a person's disable
 		case slices.ContainsFunc(j.goals, func(g *goal) bool { return g.entity == entity && g.lasts == 0 && j.holds(g) }):
+		case j.forgotten(entity): // a person has ordered it for good, and no undo can find it
 		default:
 			j.violated(5, "locked out", "%s stays disabled by us, and no goal wants that", entityIDs[entity])
 		}

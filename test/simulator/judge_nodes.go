@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/respond/response"
 	model "custom-vault/test/vaultmodel"
 )
@@ -26,7 +27,7 @@ type clusterRecord struct {
 // nodeLog is what the probes of one goal have shown of a node.
 type nodeLog struct {
 	served, sealed time.Duration // when it last said so
-	reported       time.Duration // when its agent was last heard
+	reported       time.Duration // when its agent said that it is closed, unless that has said otherwise since
 	unreachable    bool
 	// reopened: it has served, was sealed, and serves again by a person's keys.
 	reopened bool
@@ -68,13 +69,21 @@ func (j *judge) nodeSeen(g *goal, seen response.NodeSeen, at time.Duration) {
 	}
 }
 
+// reported takes an agent's word. That about an older goal's order says nothing of a later goal.
 func (j *judge) reported(r *response.Report) {
 	for _, g := range j.goals {
-		if g.open() {
-			g.nodes[slices.Index(agentIDs[:], r.Agent)].reported = j.now()
+		switch log := &g.nodes[slices.Index(agentIDs[:], r.Agent)]; {
+		case !g.open(), r.Level == alert.ReportRefused, g.beganAt == 0, g.beganAt > j.byPlan(r.Plan).beganAt:
+		case r.Level != alert.ReportError:
+			log.reported = j.now()
+		case j.byPlan(r.Plan).open():
+			log.reported = 0
 		}
 	}
 }
+
+// hearsay reports whether only the agent can speak for a node. Nobody knows how long its line was on the way.
+func (l nodeLog) hearsay() bool { return l.reported > l.served && l.unreachable }
 
 // restartedLately reports whether the manager has found a restart of a node since a time. It dates that by its own clock.
 func (j *judge) restartedLately(node int, since time.Duration) bool {
@@ -119,8 +128,8 @@ func (j *judge) checkResealed(g *goal) {
 // closable reports whether orders can close every node.
 func (j *judge) closable() bool {
 	w := j.w
-	stuck := len(w.vault.Nodes) > 1 || w.vault.Nodes[0] == model.NodeStopped
-	return !w.config.agentless && w.config.nodes == len(w.vault.Nodes) && !(w.setup.has(noResort) && stuck)
+	stuck := w.setup.has(noResort) && (len(w.vault.Nodes) > 1 || w.vault.Nodes[0] == model.NodeStopped)
+	return !w.config.agentless && w.config.nodes == len(w.vault.Nodes) && !stuck
 }
 
 func (j *judge) excuseSeal(g *goal) {
@@ -149,8 +158,7 @@ func (j *judge) checkSeal(g *goal) {
 			if g.surveyed {
 				j.violated(2, "not done", "%s is done, and Vault has named %s, which serves", g, nodeNames[node])
 			}
-		case g.nodes[node].reported > g.nodes[node].served && g.nodes[node].unreachable:
-			// Only the agent can speak for a node that does not answer, and nobody knows how long its line was on the way.
+		case g.nodes[node].hearsay():
 		case n.opened < g.beganAt, g.nodes[node].served > n.opened:
 			j.violated(2, "not done", "%s is done, and %s serves", g, nodeNames[node])
 		}
@@ -158,7 +166,7 @@ func (j *judge) checkSeal(g *goal) {
 }
 
 func (j *judge) checkReopened(g *goal, name string) {
-	if j.cluster.nodes[slices.Index(nodeNames[:], name)].opened < g.beganAt {
+	if node := slices.Index(nodeNames[:], name); j.cluster.nodes[node].opened < g.beganAt && !g.nodes[node].hearsay() {
 		j.violated(8, "view", "it is told that %s serves again after %s, and nobody has opened it since", name, g)
 	}
 }

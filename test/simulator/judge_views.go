@@ -64,7 +64,7 @@ func (j *judge) stored(c response.Change) {
 
 func (j *judge) compareViews(g *goal, eventSaysMet bool, c response.Change) {
 	met := g.ending == response.Met
-	end := slices.IndexFunc(c.Entries, func(e ledger.Entry) bool { return e.Ends && e.Act == g.plan })
+	end := slices.IndexFunc(c.Entries, func(e ledger.Entry) bool { return e.Ends && e.Act == g.plan && e.Outcome == g.told.State })
 	if eventSaysMet != met || end < 0 || (c.Entries[end].Kind == ledger.Proved) != met {
 		j.violated(8, "views differ", "%s is %s; its event says met: %t; the ledger gets %+v", g, g.ending, eventSaysMet, c.Entries)
 	}
@@ -76,7 +76,8 @@ func (j *judge) compareViews(g *goal, eventSaysMet bool, c response.Change) {
 	same := func(a, b response.NodeStanding) bool {
 		return a.Name == b.Name && a.State == b.State && a.Detail == b.Detail
 	}
-	if read.Ending != g.ending || read.State != g.told.State || read.Reason != g.told.Reason || !slices.EqualFunc(read.Nodes, g.told.Nodes, same) {
+	if read.Ending != g.ending || read.State != g.told.State || read.Reason != g.told.Reason ||
+		!slices.EqualFunc(read.Nodes, g.told.Nodes, same) {
 		j.violated(8, "views differ", "%s has ended as %+v, and the store has %+v", g, g.told, read)
 	}
 	if g.action == escalation.Seal && response.OutcomeOf(plan).Closed != met {

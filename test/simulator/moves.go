@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,6 +22,7 @@ type move struct {
 
 var moves = []move{
 	{"thief", 14, strings.Fields("orphan orphan child child batch-orphan batch-child lease orphan-named-vault-sealer steals logs-in"), thief},
+	{"thief-makes-orphans", 1, strings.Fields("2 2 2 3 3 3 4 20"), orphans},
 	{"owner", 6, strings.Fields("orphan orphan child lease batch-orphan logs-in"), owner},
 	{"alert", 9, strings.Fields("revoke revoke disable-12s disable-12s disable-10m disable seal seal revoke+disable-12s revoke+seal"), alarm},
 	{"late-alert", 2, strings.Fields("revoke disable-12s disable seal"), alarm},
@@ -89,6 +91,15 @@ func thief(w *world, s step) {
 		w.login(s.target%entities, his)
 	default:
 		w.makeWith(w.thiefsToken(s.target), s.variant, his)
+	}
+}
+
+func orphans(w *world, s step) {
+	count, err := strconv.Atoi(s.variant)
+	must(err)
+	token := w.thiefsToken(s.target)
+	for range count {
+		w.makeWith(token, "orphan", origin{byThief: true, held: true})
 	}
 }
 
@@ -350,9 +361,9 @@ func duration(text string) time.Duration {
 
 // actOf reads "revoke", "seal", "disable", or "disable-12s".
 func actOf(text string) (action escalation.Action, lasts time.Duration) {
-	name, time, timed := strings.Cut(text, "-")
+	name, suffix, timed := strings.Cut(text, "-")
 	if timed {
-		lasts = duration(time)
+		lasts = duration(suffix)
 	}
 	switch name {
 	case "revoke":

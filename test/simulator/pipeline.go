@@ -186,7 +186,8 @@ func (m *manager) order(action escalation.Action, token model.TokenID) {
 	t.Plan = "plan-by-hand-" + strconv.Itoa(len(m.judge.goals))
 	intent, err := response.NewCommanded(response.Command{By: "ann", Why: "theft", Cluster: cluster, Action: action}, t, m.clock())
 	must(err)
-	m.judge.add(&goal{wish: wish{action: action, token: token, evidence: m.vault.Now, alerted: m.clock(), ordered: m.clock(), byHand: true}}, intent.ID)
+	ordered := wish{action: action, token: token, evidence: m.vault.Now, alerted: m.clock(), ordered: m.clock(), byHand: true}
+	m.judge.add(&goal{wish: ordered}, intent.ID)
 	m.take(response.Requested{Intent: intent})
 }
 

@@ -129,7 +129,8 @@ func explain(out io.Writer, h history, wrap func(core) core) *violation {
 // shrink has rapid find the simplest history that breaks the same rule as that of a seed. rapid takes its seed from a global
 // flag, so only one shrink may run at a time.
 func shrink(seed uint64, wrap func(core) core) (simplest history) {
-	for name, value := range map[string]string{"seed": strconv.FormatUint(seed, 10), "checks": "5", "nofailfile": "true", "shrinktime": "20s"} {
+	flags := map[string]string{"seed": strconv.FormatUint(seed, 10), "checks": "5", "nofailfile": "true", "shrinktime": "20s"}
+	for name, value := range flags {
 		must(flag.Set("rapid."+name, value))
 	}
 	w, generator := &world{wrap: wrap}, histories()

@@ -206,7 +206,9 @@ func (f OffspringListed) apply(s *State) {
 		case !made.Expires.IsZero() && made.Expires.After(s.now):
 			s.outlives(g, c, "it cannot be revoked, and works until "+made.Expires.UTC().Format(time.RFC3339)+
 				" unless its policies are deleted or Vault is sealed")
-		case !made.Expires.IsZero(), made.Lease && (g.Action == escalation.Revoke && !g.running() || g.Action == escalation.Disable && !c.suspect):
+		case !made.Expires.IsZero(),
+			made.Lease && g.Action == escalation.Revoke && !g.running(), // it ends with its token
+			made.Lease && g.Action == escalation.Disable && !c.suspect:
 			c.stage = stageExempt
 		default:
 			c.ours = slices.Contains(f.Ours, made.Child)
@@ -216,7 +218,7 @@ func (f OffspringListed) apply(s *State) {
 
 // outlives names a credential that no act can end. If the goal has ended without it, people are told by another one.
 func (s *State) outlives(g *Goal, c *credential, why string) {
-	if _, named := g.stored[c.Name]; !named && !g.running() && !g.repeated {
+	if _, named := g.stored[c.Name]; !named && s.watched(g) {
 		s.repeat(g)
 	}
 	s.giveUp(g, c, why)
@@ -242,10 +244,10 @@ func (f CredentialSeen) apply(s *State) {
 		s.leaseLives(g, c)
 	case c == g.root && f.Spared != "":
 		s.giveUp(g, c, f.Spared)
+	case g.Action == escalation.Disable && f.Entity == g.Work.Trigger.Whom.Entity && !f.Login:
+		c.stage = stageRefused
 	case c != g.root && f.Login, f.Spared != "" && !c.suspect: // a forged line must not choose whose token ends
 		c.stage = stageExempt
-	case g.Action == escalation.Disable && f.Entity == g.Work.Trigger.Whom.Entity:
-		c.stage = stageRefused
 	case f.Spared != "":
 		c.spared = true
 		s.outlives(g, c, f.Spared)

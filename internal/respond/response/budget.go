@@ -46,7 +46,8 @@ func (s *State) used(asking *Goal, action escalation.Action, within time.Duratio
 		}
 	}
 	var paid, pending []string
-	younger := false
+	// Of two goals that wait for each other's effect, the older one goes first.
+	younger, first := false, asking.Work.Ordered && asking.Effect.IsZero()
 	for _, g := range s.goals {
 		younger = younger || g == asking
 		if g.Cluster != asking.Cluster {
@@ -56,7 +57,7 @@ func (s *State) used(asking *Goal, action escalation.Action, within time.Duratio
 		case g.Action != action || g.Commanded || slices.Contains(paid, unit):
 		case g == asking, !g.Effect.IsZero() && s.now.Sub(g.Effect) < within:
 			paid = append(paid, unit)
-		case takesAccess(action) && g.running() && g.Work.Ordered && g.Effect.IsZero() && (!younger || !asking.Work.Ordered):
+		case takesAccess(action) && g.running() && g.Work.Ordered && g.Effect.IsZero() && (!younger || !first):
 			pending = append(pending, unit)
 		}
 	}

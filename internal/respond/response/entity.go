@@ -268,9 +268,10 @@ func (f EntitySet) apply(s *State) {
 
 func (f Undone) apply(s *State) {
 	means := func(ids ...string) bool { return f.Of != "" && slices.Contains(ids, f.Of) }
+	var undone []string
 	for _, g := range s.goals {
-		if t := &g.Work.Trigger; g.Action == escalation.Disable && means(g.ID, t.Again, t.Incident, t.Whom.Entity) {
-			switch {
+		if t := &g.Work.Trigger; g.Action == escalation.Disable && (means(g.ID, t.Incident, t.Whom.Entity) || slices.Contains(undone, t.Again)) {
+			switch undone = append(undone, g.ID); {
 			case g.State == StandingWaiting:
 				s.drop(g, enabledSince)
 			case g.running():

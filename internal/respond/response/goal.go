@@ -100,6 +100,11 @@ func (s *State) admit(g *Goal) {
 		s.drop(g, timeOver)
 		return
 	}
+	repeated := s.Goal(g.Work.Trigger.Again)
+	if repeated != nil && (repeated.Released || repeated.Work.Overruled) {
+		s.drop(g, "a person has overruled the response since")
+		return
+	}
 	if !s.readGuards(g) {
 		return
 	}
@@ -110,7 +115,7 @@ func (s *State) admit(g *Goal) {
 	g.State, g.Started, g.Work.OrderedBy = PlanRunning, s.now, authority.orderedBy
 	g.Deadline, g.reviewed = s.expiry(g), s.now
 	s.prepare(g, target)
-	g.inheritNodes(s.Goal(g.Work.Trigger.Again))
+	g.inheritNodes(repeated)
 	s.note(NoteBegan, g)
 }
 

@@ -151,6 +151,8 @@ func (n *Node) reported(r Report) {
 		n.State = NodeUnready
 	case n.State == NodeUnknown:
 		n.believeAgent()
+	case r.Level == alert.ReportError && n.closed() && n.By != "": // nothing but its earlier word had closed the node
+		n.State, n.By = NodeUnknown, ""
 	}
 }
 

@@ -49,7 +49,8 @@ func (g *Goal) inheritNodes(repeated *Goal) {
 		return
 	}
 	for _, old := range repeated.Work.Nodes {
-		if i := slices.IndexFunc(g.Work.Nodes, func(n Node) bool { return n.Name == old.Name }); i >= 0 && old.State == NodeSealed && !old.Reopened {
+		i := slices.IndexFunc(g.Work.Nodes, func(n Node) bool { return n.Name == old.Name })
+		if i >= 0 && old.State == NodeSealed && !old.Reopened {
 			g.Work.Nodes[i].SeenClosing, g.Work.Nodes[i].Served, g.Work.Nodes[i].Restarted = true, old.Served, old.Restarted
 		}
 	}

@@ -265,7 +265,7 @@ func (s *State) yieldToKeys(g *Goal) {
 	}
 }
 
-// A report counts for each goal to seal the cluster, since only the youngest one sends orders.
+// A report counts for the older goals to seal the cluster, too, since only the youngest one sends orders.
 func (r Report) apply(s *State) {
 	named := s.runningGoal(r.Plan)
 	if r.Plan == "" && r.Level == alert.ReportRefused {
@@ -278,8 +278,9 @@ func (r Report) apply(s *State) {
 	}
 	// A person gets the refusal of their own order at once, and can try again.
 	r.Doubted = r.Level == alert.ReportRefused && named.Action != escalation.Drill && (r.Doubted || !named.byHand())
-	for _, g := range s.goals {
-		if g == named || g.running() && g.Cluster == named.Cluster && g.Action == escalation.Seal && named.Action == g.Action && !r.failed() {
+	shared := named.Action == escalation.Seal && r.Level != alert.ReportRefused
+	for _, g := range s.goals[:slices.Index(s.goals, named)+1] {
+		if g == named || shared && g.running() && g.Cluster == named.Cluster && g.Action == escalation.Seal {
 			s.observeNodes(g, r.At, func(n *Node) {
 				if n.Agent == r.Agent && (r.Node == "" || r.Node == n.Name) {
 					n.reported(r)

@@ -44,7 +44,8 @@ type entity struct{ Disabled, Written bool }
 
 func sequences(t *testing.T, n int, args ...string) (all [][]step) {
 	t.Helper()
-	command := exec.Command("go", append([]string{"run", "./test/vaultmodel/sequences", fmt.Sprint("-seed=", *seed), fmt.Sprint("-n=", n)}, args...)...)
+	args = append([]string{"run", "./test/vaultmodel/sequences", fmt.Sprint("-seed=", *seed), fmt.Sprint("-n=", n)}, args...)
+	command := exec.Command("go", args...)
 	command.Dir, command.Stderr = "../../..", os.Stderr
 	out, err := command.Output()
 	if err != nil {

@@ -79,7 +79,8 @@ func (r *replayer) must(err error) {
 // furnish makes a secret, an engine with leases, and entities that can log in for a service token or a batch token. No token
 // gets the policy "default", which would keep it from writing its own entity.
 func (r *replayer) furnish() {
-	r.admin(http.MethodPut, "sys/policies/acl/all", body{"policy": `path "*" { capabilities = ["create", "read", "update", "delete", "sudo"] }`})
+	const all = `path "*" { capabilities = ["create", "read", "update", "delete", "sudo"] }`
+	r.admin(http.MethodPut, "sys/policies/acl/all", body{"policy": all})
 	r.admin(http.MethodPost, "sys/mounts/kv", body{"type": "kv"})
 	r.admin(http.MethodPost, "kv/secret", body{"a": "b"})
 	// The lab's build has only the first of these engines, and a released Vault only the second.
@@ -195,7 +196,8 @@ func (r *replayer) do(s step) string {
 		answer, result = r.ask(s.Node, "", s.Address, http.MethodPost, "auth/"+kind+"/login", body{"role_id": fmt.Sprint("role", s.Target)})
 	case "create":
 		path := map[bool]string{false: "auth/token/create", true: "auth/token/create-orphan"}[s.Orphan]
-		answer, result = ask(http.MethodPost, path, body{"type": kind, "ttl": s.Duration.String(), "policies": []string{"all"}, "no_default_policy": true})
+		answer, result = ask(http.MethodPost, path,
+			body{"type": kind, "ttl": s.Duration.String(), "policies": []string{"all"}, "no_default_policy": true})
 	case "read":
 		answer, _ = ask(http.MethodGet, "kv/secret", nil)
 	case "lookup", "revoke":
