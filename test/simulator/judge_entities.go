@@ -68,13 +68,14 @@ func (j *judge) personWrote(entity int, was, disables bool) {
 	}
 }
 
-// overrule takes a person's undo of a disable, or release of a seal. It goes for what repeats the goal, too.
+// overrule takes a person's undo of a disable, or release of a seal. While the goal is watched, that goes for its repetition, too.
 func (j *judge) overrule(g *goal) {
 	if g.undone = undoStored; j.w.faults.unwritable {
 		g.undone = undoUnstored
 	}
+	watched := g.open() || j.now()-g.endedAt < watchTime && j.stepped < g.endedAt
 	for _, later := range j.goals {
-		if later.repeats == g && later.undone == notUndone {
+		if watched && later.repeats == g && later.undone == notUndone {
 			j.overrule(later)
 		}
 	}

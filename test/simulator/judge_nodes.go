@@ -69,6 +69,17 @@ func (j *judge) nodeSeen(g *goal, seen response.NodeSeen, at time.Duration) {
 	}
 }
 
+// reconfigured forgets the nodes that an operator has taken out of the configuration. Events name them as such.
+func (j *judge) reconfigured() {
+	j.reloaded = j.now()
+	for _, g := range j.goals {
+		g.surveyed = g.surveyed && j.w.config.nodes < len(j.w.vault.Nodes)
+		for node := j.w.config.nodes; node < maxNodes && g.open(); node++ {
+			g.nodes[node].served, g.nodes[node].sealed = 0, 0
+		}
+	}
+}
+
 // reported takes an agent's word. That about an older goal's order says nothing of a later goal.
 func (j *judge) reported(r *response.Report) {
 	for _, g := range j.goals {

@@ -68,7 +68,7 @@ func (w *world) start() {
 }
 
 func (w *world) reload() {
-	if w.judge.reloaded = w.vault.Now; w.manager != nil {
+	if w.judge.reconfigured(); w.manager != nil {
 		w.manager.abandonTasks(false)
 		w.manager.configure()
 		w.manager.tick()

@@ -117,8 +117,13 @@ func (s *State) reconcile(e *entity, seen EntitySeen) {
 	if !slices.ContainsFunc(e.lasting(), s.due) {
 		e.problem = ""
 	}
-	for _, h := range e.lasting() {
-		s.observeHold(h, seen)
+	for _, h := range e.holds {
+		if h.Ended.IsZero() {
+			s.observeHold(h, seen)
+		} else if (h.How == endLeft || h.How == endLost) && h.Lifted.IsZero() && !seen.Disabled { // only a person can have enabled it
+			h.Lifted = cmp.Or(seen.Changed, s.now)
+			s.saveHold(h)
+		}
 	}
 	if g != nil && g.root.stage == stageUnseen {
 		s.disable(e, g, seen)

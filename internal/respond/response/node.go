@@ -2,6 +2,7 @@ package response
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -111,6 +112,21 @@ func (n *Node) answered(seen NodeSeen) {
 			n.State, n.Proved = NodeSealed, seen.Asked
 		} else {
 			n.State, n.Served, n.Restarted = NodeServing, seen.Asked, status.Restarted
+		}
+	}
+}
+
+// rewind moves what is known of the node into the past, in its order, after the clock was set back. Or it would outweigh
+// all that is heard next.
+func (n *Node) rewind(now time.Time) {
+	times := []*time.Time{&n.Served, &n.Proved}
+	if n.Said != nil {
+		times = append(times, &n.Said.At)
+	}
+	ahead := slices.MaxFunc(times, func(a, b *time.Time) int { return a.Compare(*b) }).Sub(now)
+	for _, t := range times {
+		if ahead > 0 && !t.IsZero() {
+			*t = t.Add(-ahead - time.Millisecond)
 		}
 	}
 }

@@ -309,6 +309,7 @@ func (s *State) observeNodes(g *Goal, at time.Time, enter func(*Node)) {
 	before := make([]NodeState, 0, 8)
 	for i := range g.Work.Nodes {
 		before = append(before, g.Work.Nodes[i].State)
+		g.Work.Nodes[i].rewind(s.now)
 		enter(&g.Work.Nodes[i])
 	}
 	lost := g.quorumLost()
@@ -320,7 +321,8 @@ func (s *State) observeNodes(g *Goal, at time.Time, enter func(*Node)) {
 		if n.Since = at; g.Work.Ordered || n.SeenClosing { // before that, a store's pace must not delay the first order
 			s.save(g)
 		}
-		if n.closed() && before[i] != NodeSealed && before[i] != NodeStopped {
+		// A node that is closed at the first look, and had no order, may have been so all along.
+		if n.closed() && before[i] != NodeSealed && before[i] != NodeStopped && (!n.Served.IsZero() || !n.OrderedAt.IsZero()) {
 			s.creditSeal(g)
 		}
 	}
