@@ -42,6 +42,8 @@ type Options struct {
 	// Stderr takes the log, beside the file that the configuration names.
 	Stderr io.Writer
 	Seams  Seams
+
+	scratch string // a folder in place of the store's; see StandIn
 }
 
 // Seams let a program that embeds the daemon wrap or replace its parts, at the start and at each reload. enrich sets
@@ -91,8 +93,8 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	if err != nil {
 		return nil, errors.Join(&ConfigError{err}, d.closeLog())
 	}
-	if d.sharedState, err = openSharedState(ctx, cfg, o.Since, d.log); err != nil {
-		return nil, errors.Join(err, d.closeLog())
+	if d.sharedState, err = openSharedState(ctx, cfg, o, d.log); err != nil {
+		return nil, errors.Join(&storeError{err}, d.closeLog())
 	}
 	d.version, d.seams, d.monitor = o.Version, o.Seams, newMonitor(o, health.NewMonitor(ctx, d.store, d.log))
 	d.endpoints = listen.New(cfg, listen.Handlers{

@@ -2,6 +2,8 @@ package daemon
 
 import (
 	"context"
+	"path/filepath"
+	"slices"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
@@ -49,7 +51,10 @@ func (inst *instance) newRevoker() *revoke.Driver {
 			Lookups: v.Nodes, Responder: v.Responder.Nodes, Namespaces: cluster.NamespacePaths(),
 			Who:   revoke.Confirming(v.Lookup, inst.cfg.Declared),
 			Ready: v.Responder.Ready, Changed: v.ForgetEntity,
-			Ours:   func() []string { return inst.vaults.Self(cluster.Name).Accessors },
+			Ours: func() []string {
+				p := inst.vaults.Protection(cluster.Name)
+				return slices.Concat(p.Accessors, p.Sealers, p.Peers)
+			},
 			Spares: func(who identity.Identity) string { return inst.vaults.Protection(cluster.Name).Spares(who) },
 		}
 	}
@@ -71,6 +76,7 @@ func (inst *instance) newResponder() *responder.Responder {
 			}
 			return inst.pipeline.State(ctx, evidence)
 		},
+		Spool:         filepath.Join(inst.cfg.Wazuh.JournalDir(), "unstored.json"),
 		PredatesReset: inst.history.PredatesReset, Took: inst.revocations.Add, Stored: inst.stepWritten, Report: inst.report,
 	}
 	if inst.api != nil {

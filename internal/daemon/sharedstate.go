@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,15 +55,16 @@ type sharedState struct {
 }
 
 // openSharedState opens the store, and takes up what the process before has left.
-func openSharedState(ctx context.Context, cfg config.Config, since time.Duration, log logrus.FieldLogger) (_ *sharedState, err error) {
-	s := &sharedState{started: time.Now(), memory: pipeline.NewMemory(), dir: cfg.Store.Dir}
+func openSharedState(ctx context.Context, cfg config.Config, o Options, log logrus.FieldLogger) (_ *sharedState, err error) {
+	cfg.Store.Dir = cmp.Or(o.scratch, cfg.Store.Dir)
+	s := &sharedState{started: time.Now(), memory: pipeline.NewMemory(), dir: cfg.Store.Dir, journal: cmp.Or(o.scratch, cfg.Wazuh.JournalDir())}
 	if s.own.Memory, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
 		return nil, err
 	}
 	if s.store, err = sqlite.Open(ctx, cfg.Store.Dir); err != nil {
 		return nil, err
 	}
-	if err = s.checkStore(ctx, cfg, since, log); err == nil {
+	if err = s.checkStore(ctx, cfg, o.Since, log); err == nil {
 		err = s.restoreRequests(ctx, cfg, log)
 	}
 	if err != nil {

@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"errors"
+	"os"
 	"sync"
 	"time"
 
@@ -10,6 +11,9 @@ import (
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/unixhttp"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/responder"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store/sqlite"
 )
 
 // leaveFor is how long a command that has done the daemon's work waits until its events have left. What has not is sent
@@ -18,14 +22,37 @@ const leaveFor = 3 * time.Second
 
 // StandIn does what people order while the daemon does not run, in the process of their command and in place of Run. It
 // has the daemon's configuration and store, but reads no alerts, decides nothing, and carries out nothing else that
-// waits. do asks it as it would ask the daemon, in the name of whoever has started the process.
+// waits. do asks it as it would ask the daemon, in the name of whoever has started the process. Where the store cannot be
+// opened, it works on an empty one that it throws away.
 func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Client) error) error {
 	d, err := New(ctx, o)
+	if broken := (*storeError)(nil); errors.As(err, &broken) && !errors.Is(err, sqlite.ErrLocked) {
+		if o.scratch, err = os.MkdirTemp("", "custom-vault-"); err != nil {
+			return errors.Join(broken, err)
+		}
+		defer os.RemoveAll(o.scratch)
+		if d, err = New(ctx, o); err == nil {
+			d.first.responder.Store = unwritable{d.store, broken}
+		}
+	}
 	if err != nil {
 		return err
 	}
 	return errors.Join(d.standIn(ctx, who, do), d.Close())
 }
+
+// storeError says that the store cannot be opened.
+type storeError struct{ error }
+
+func (e *storeError) Unwrap() error { return e.error }
+
+// unwritable takes no change, so that the responder spools each one for the real store.
+type unwritable struct {
+	responder.Store
+	why error
+}
+
+func (u unwritable) SaveGoals(context.Context, response.Change) error { return u.why }
 
 func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Client) error) error {
 	inst := d.first

@@ -20,7 +20,6 @@ import (
 // checkStore finds out whether the store is new, was lost, or was put back from a copy, and writes down where it
 // begins.
 func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since time.Duration, log logrus.FieldLogger) error {
-	s.journal = cfg.Wazuh.JournalDir()
 	h, err := s.store.History(ctx)
 	if err != nil {
 		return err

@@ -2,7 +2,7 @@ package pipeline
 
 import (
 	"cmp"
-	"strings"
+	"slices"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
@@ -10,6 +10,9 @@ import (
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
 )
+
+// renewals answer with a token that was there before.
+var renewals = []string{"auth/token/renew", "auth/token/renew-self", "auth/token/renew-accessor"}
 
 // offspring is what the actor of an alert got with its token. When that is revoked, it has to end, too.
 func (d *Decided) offspring() []response.Offspring {
@@ -28,7 +31,7 @@ func (d *Decided) offspring() []response.Offspring {
 	}
 	var all []response.Offspring
 	for _, child := range []string{record.Response.AuthAccessor, record.Response.WrapAccessor, record.Response.WrappedAccessor} {
-		if child != "" && child != maker.Accessor && !strings.Contains(record.Path, "/renew") {
+		if child != "" && child != maker.Accessor && !slices.Contains(renewals, record.Path) {
 			made.Child = child
 			all = append(all, made)
 		}

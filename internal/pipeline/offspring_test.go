@@ -105,3 +105,15 @@ func TestAnApprovalShowsHowManyTokensWouldGo(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyARenewalHandsOutATokenThatIsNotNew(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	for path, want := range map[string]int{"auth/token/renew-accessor": 0, "auth/token/create/renewable-ci": 1} {
+		record := fmt.Sprintf(`{"type":"response","time":%q,"auth":{"accessor":"maker"},"request":{"id":"r","operation":"update","path":%q},`+
+			`"response":{"auth":{"accessor":"other"}}}`, w.clock.now().Format(time.RFC3339), path)
+		if made := w.offspringOf(t, fmt.Sprint(want), record); len(made) != want {
+			t.Errorf("%s: %+v", path, made)
+		}
+	}
+}

@@ -96,6 +96,10 @@ func (o Ordered) Write(w io.Writer, _ time.Time) error {
 	for _, node := range o.Nodes {
 		s.Say("", node.String())
 	}
+	if o.Unstored {
+		s.Say("store", "it cannot be written, so Wazuh and the ledger learn of this when the daemon runs on a store that works. "+
+			"Note what you did, and for how long: if the disk is full, the daemon forgets it when it ends")
+	}
 	if o.ExitCode() == exit.Unproved || o.ExitCode() == exit.Failed {
 		s.Say("next", response.ByHand(o.Action))
 	}

@@ -50,6 +50,7 @@ func (r *Responder) Standing(ctx context.Context, plan string) (s response.Stand
 			s, ok = g.Standing(), true
 		}
 	})
+	s.Unstored = r.Memory.queue.fails()
 	return s, ok, err
 }
 

@@ -2,6 +2,7 @@ package responder
 
 import (
 	"context"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -18,6 +19,7 @@ type queue struct {
 	change        response.Change
 	reports       []report.Logged // for the log, after the next try
 	added, stored int             // counts of outputs
+	spooled       int             // the count that the spool file has; 0: there is none
 	failing       bool            // the last try has failed
 	work          wait.Signal
 	tried         chan struct{} // closed after each try
@@ -114,8 +116,18 @@ func (r *Responder) flush(ctx context.Context) (ok bool) {
 	}
 
 	q.mu.Lock()
+	spooled := q.spooled
+	q.mu.Unlock()
+	switch {
+	case err == nil && spooled > 0:
+		_, spooled = os.Remove(r.Spool), 0 // if it stays, the store takes it again without harm
+	case err != nil && spooled != added && r.Spool != "" && r.writeSpool(change) == nil: // the store's fault is told
+		spooled = added
+	}
+
+	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.failing = err != nil; q.failing {
+	if q.failing, q.spooled = err != nil, spooled; q.failing {
 		q.change = merged(change, q.change)
 	} else {
 		q.stored = added

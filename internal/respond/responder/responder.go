@@ -55,8 +55,10 @@ type Config struct {
 	// Memory is that of the responder before a reload, which has ended when Run begins; nil for a new one.
 	Memory *Memory
 
-	// The rest may be nil.
+	// The rest may be empty.
 
+	// Spool is a file apart from the store, which keeps what that cannot take for the next process.
+	Spool string
 	// PredatesReset says whether the store was lost or replaced since a time, so that what was told by then is not known.
 	PredatesReset func(at time.Time) bool
 	Took          func(observe.Revocation) // is told of each token that was taken, or could not be
@@ -66,12 +68,13 @@ type Config struct {
 
 // Memory is what outlives a reload: the core, and what the store has not taken yet.
 type Memory struct {
-	mu       sync.Mutex
-	state    response.State
-	restored bool
-	queue    queue
-	reports  []response.Report           // that the core has not had yet
-	heard    map[wazuh.AgentID]time.Time // when each agent last reported
+	mu                sync.Mutex
+	state             response.State
+	started, restored bool
+	spooled           response.Change // by the process before, until it is restored
+	queue             queue
+	reports           []response.Report           // that the core has not had yet
+	heard             map[wazuh.AgentID]time.Time // when each agent last reported
 }
 
 // Responder is safe for concurrent use.
@@ -113,6 +116,9 @@ func (r *Responder) Run(ctx context.Context) error {
 	storing, stopStoring := context.WithCancel(context.WithoutCancel(ctx))
 	var tasks, writer sync.WaitGroup
 	r.Memory.queue.open()
+	if !r.Memory.started {
+		r.Memory.started, r.Memory.spooled = true, r.queueSpool()
+	}
 	writer.Go(func() { r.write(storing) })
 	r.step(response.Configured{Site: r.Site})
 	r.load(ctx)
@@ -200,6 +206,9 @@ func (r *Responder) restore(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	latest := merged(response.Change{Plans: stored.Plans, Holds: stored.Holds, Fence: stored.Fence}, r.Memory.spooled)
+	stored, r.Memory.spooled = response.Restored{Plans: latest.Plans, Holds: latest.Holds, Fence: latest.Fence}, response.Change{}
+	slices.SortStableFunc(stored.Plans, func(a, b response.Plan) int { return a.Started.Compare(b.Started) })
 	for i := range stored.Plans {
 		plan := &stored.Plans[i]
 		if plan.State == response.PlanRunning && !r.Site.StandIn {

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/ledger"
 	. "custom-vault/internal/respond/responder"
 	. "custom-vault/internal/respond/response"
 )
@@ -114,30 +117,59 @@ func TestARuleWaitsForTheStore(t *testing.T) {
 	}
 }
 
-// It is written down when the store is back, also after a reload.
+// It is written down when the store is back: after a reload from memory, and after a restart from the spool file.
 func TestAPersonSealsWithoutTheStore(t *testing.T) {
 	t.Parallel()
-	in(t, []*agent{obeys()}, func(t *testing.T, w *world) {
-		failing := w.failsAt(1, false)
-		w.config.Memory = new(Memory)
-		r, end := w.run(t)
-		intent, err := NewCommanded(byAlice(escalation.Seal), Trigger{Plan: "plan-1"}, time.Now())
-		if err := errors.Join(err, r.Order(t.Context(), intent)); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(time.Second)
-		if s, _, err := r.Standing(t.Context(), "plan-1"); err != nil || s.State != PlanClosed || s.Ending != Met || w.states(t) != "" {
-			t.Errorf("%+v, %v; told %s", s, err, w.states(t))
-		}
-		end()
-		failing.recover()
-		_, end = w.run(t)
-		time.Sleep(2 * time.Second)
-		end()
-		if s, _, err := w.store.Ordered(t.Context(), "plan-1"); err != nil || s.State != PlanClosed || w.states(t) != "dispatched sealed" {
-			t.Errorf("stored: %+v, %v; told %s", s, err, w.states(t))
-		}
-	})
+	for _, memory := range []*Memory{new(Memory), nil} {
+		in(t, []*agent{obeys()}, func(t *testing.T, w *world) {
+			failing := w.failsAt(1, false)
+			if w.config.Memory = memory; memory == nil {
+				w.config.Spool = filepath.Join(filepath.Dir(w.path), "spool")
+			}
+			r, end := w.run(t)
+			intent, err := NewCommanded(byAlice(escalation.Seal), Trigger{Plan: "plan-1"}, time.Now())
+			if err := errors.Join(err, r.Order(t.Context(), intent)); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+			if s, _, err := r.Standing(t.Context(), "plan-1"); err != nil || s.Ending != Met || !s.Unstored || w.states(t) != "" {
+				t.Errorf("%+v, %v; told %s", s, err, w.states(t))
+			}
+			end()
+			failing.recover()
+			_, end = w.run(t)
+			time.Sleep(2 * time.Second)
+			end()
+			if s, _, err := w.store.Ordered(t.Context(), "plan-1"); err != nil || s.State != PlanClosed || w.states(t) != "dispatched sealed" {
+				t.Errorf("stored: %+v, %v; told %s", s, err, w.states(t))
+			}
+			if _, err := os.Stat(w.config.Spool); err == nil {
+				t.Error("the spool file is still there")
+			}
+		})
+	}
+}
+
+// Others may write the folder of the spool file.
+func TestOnlyAPrivateSpoolFileOfAKnownVersionIsTakenUp(t *testing.T) {
+	t.Parallel()
+	const file = `{"v":%d,"change":{"At":"2000-01-01T00:00:00Z","Entries":[{"kind":"proved","at":"2000-01-01T00:00:00Z","text":"x"}]}}`
+	for _, c := range []struct {
+		version int
+		mode    os.FileMode
+		taken   bool
+	}{{1, 0o600, true}, {2, 0o600, false}, {1, 0o660, false}} {
+		in(t, nil, func(t *testing.T, w *world) {
+			w.config.Spool = filepath.Join(filepath.Dir(w.path), "spool")
+			if err := errors.Join(os.WriteFile(w.config.Spool, fmt.Appendf(nil, file, c.version), 0o600), os.Chmod(w.config.Spool, c.mode)); err != nil {
+				t.Fatal(err)
+			}
+			w.respond(t)
+			if _, taken, err := w.store.LastEntry(t.Context(), ledger.Proved); err != nil || taken != c.taken {
+				t.Errorf("%+v: taken %t, %v", c, taken, err)
+			}
+		})
+	}
 }
 
 func TestOnlyAnObservedSealCostsBudget(t *testing.T) {

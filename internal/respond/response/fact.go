@@ -91,7 +91,7 @@ type (
 		// Only for a goal.
 		Name       string
 		Spared     string
-		TokenWorks bool // Vault does not say that it refuses the token
+		TokenWorks bool // Vault says that it still takes the token
 		Problem    Problem
 	}
 	// EntitySet answers SetEntity. It proves nothing.

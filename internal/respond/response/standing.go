@@ -27,6 +27,8 @@ type Standing struct {
 	Nodes   []NodeStanding    `json:"nodes"`
 	Began   time.Time         `json:"began,omitzero"`
 	TookMS  int64             `json:"took_ms"` // from the plan's begin to its end; 0 until then
+	// Unstored: the store cannot be written, so events and the ledger do not tell all of this yet.
+	Unstored bool `json:"unstored,omitempty"`
 }
 
 // NodeStanding is how one node stands in a plan.

@@ -24,7 +24,7 @@ type Store interface {
 type Vault interface {
 	ReadIn(ctx context.Context, namespace, path string) (vaultcluster.Fields, vaultclient.Failure)
 	Write(ctx context.Context, path string, body map[string]any) (vaultcluster.Fields, vaultclient.Failure)
-	Submit(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure
+	Submit(ctx context.Context, namespace, path string, body map[string]any) (failure vaultclient.Failure, unheard bool)
 }
 
 // Cluster is how a Vault cluster is asked.
@@ -39,7 +39,7 @@ type Cluster struct {
 	Spares func(identity.Identity) string
 	// Changed is told that an entity is not as it was, so that nothing is believed of it that was known before.
 	Changed func(entity string)
-	// Ours gives the accessors of custom-vault's own tokens, raw and hashed.
+	// Ours gives the accessors of the tokens that custom-vault, its peers and vault-seal work with, raw and hashed.
 	Ours func() []string
 	// Ready says why nothing can be asked with the responder's token now; nil: it can. It is ErrNotYet where that may
 	// pass by itself.
@@ -115,14 +115,14 @@ func (d *Driver) submit(ctx context.Context, cluster, namespace, path string, bo
 	if err != nil {
 		return response.Problem{Text: err.Error(), NoEffect: true, Lasts: response.UntilMended}
 	}
-	switch failure := c.Responder.Submit(ctx, namespace, path, body); failure {
+	switch failure, unheard := c.Responder.Submit(ctx, namespace, path, body); failure {
 	case vaultclient.None:
 		return response.Problem{}
 	case vaultclient.NotPermitted, vaultclient.OwnTokenInvalid, vaultclient.OwnTokenTooLong, vaultclient.Rejected:
-		return response.Problem{Lasts: response.UntilMended, NoEffect: true,
+		return response.Problem{Lasts: response.UntilMended, NoEffect: unheard,
 			Text: fmt.Sprintf("Vault refuses the request with the responder's token (%s): compare its policy with wazuh-respond.hcl", failure)}
-	default: // an earlier try at another node may have had its effect
-		return problemOf(vaultcluster.ErrorOf(failure))
+	default:
+		return response.Problem{Text: vaultcluster.ErrorOf(failure).Error(), NoEffect: unheard}
 	}
 }
 

@@ -29,7 +29,7 @@ func (c Cluster) inspectEntity(ctx context.Context, task response.InspectEntity)
 	default:
 		seen.Namespace, seen.Disabled, seen.Stamp = namespace, data.Yes("disabled"), data.Text("last_update_time")
 		seen.Changed, _ = time.Parse(time.RFC3339Nano, seen.Stamp)
-		seen.TokenWorks = seen.Disabled && task.Accessor != "" && !c.refuses(ctx, task.Accessor)
+		seen.TokenWorks = seen.Disabled && task.Accessor != "" && c.accepts(ctx, task.Accessor)
 	}
 	return seen
 }
@@ -48,9 +48,10 @@ func (c Cluster) readEntity(ctx context.Context, likely, id string) (namespace s
 	return namespace, data, failure
 }
 
-// refuses looks whether Vault refuses a token. Of one whose entity is disabled it says that it is invalid, and of one that
-// is gone that there is none.
-func (c Cluster) refuses(ctx context.Context, accessor string) bool {
+// accepts looks whether Vault still takes a token. Where that cannot be asked, the entity's own state has to do.
+func (c Cluster) accepts(ctx context.Context, accessor string) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // the look at the entity must stay fresh
+	defer cancel()
 	_, failure := c.Lookups.Write(ctx, vaultcluster.Capabilities, map[string]any{"accessor": accessor, "paths": []string{vaultcluster.LookupSelf}})
-	return failure == vaultclient.Rejected || failure == vaultclient.Gone
+	return failure == vaultclient.None
 }

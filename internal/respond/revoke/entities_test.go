@@ -1,6 +1,7 @@
 package revoke_test
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/test/testbed"
+	"custom-vault/test/vaultfake"
 )
 
 // held has the store say what 0.1.0 has written of an entity that it had disabled until a time.
@@ -162,5 +164,28 @@ func TestAPersonUndoesWhatAnIncidentHasLedTo(t *testing.T) {
 		if err != nil || !strings.Contains(strings.Join(said, ""), c.says) || (c.says == "") != (len(said) == 0) || w.fake.Disabled(bobsEntity) != c.disabled {
 			t.Errorf("%s: %q, %v", c.of, said, err)
 		}
+	}
+}
+
+func TestADisableNeedsNoRightToAskForCapabilities(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.fake.Always("sys/capabilities-accessor", denied)
+	w.orphan(made{Child: "orphan"})
+	if s := w.await(w.decide(escalation.Disable, bobs("bobs", time.Hour))); s.Ending != response.Met || w.alive("orphan") {
+		t.Errorf("%+v", s)
+	}
+}
+
+// Vault is sealed between the look and the request. People unseal it, and disable the entity themselves.
+func TestADisableThatVaultTurnedAwayIsNotTakenForOurs(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.fake.Next("identity/entity/id/"+bobsEntity, nil, nil, func(answer http.ResponseWriter, r *http.Request) {
+		w.setEntity(true, time.Now())
+		vaultfake.Status(http.StatusServiceUnavailable, "Vault is sealed")(answer, r)
+	})
+	if how := w.holdEnd(w.decide(escalation.Disable, bobs("", time.Second))); how != "not-needed" || !w.fake.Disabled(bobsEntity) {
+		t.Errorf("the hold ends as %s", how)
 	}
 }

@@ -62,6 +62,16 @@ func (f Failure) AnswersNothing() bool {
 	}
 }
 
+// TurnsAway reports whether a request that has failed so surely had no effect.
+func (f Failure) TurnsAway() bool {
+	switch f {
+	case OwnTokenInvalid, NotPermitted, OwnTokenTooLong, Rejected, OtherNamespace, Sealed, Standby, Lagging, Throttled, Redirect, TLS:
+		return true
+	default:
+		return false
+	}
+}
+
 // MayBeTheQuestion reports whether the failure may be about what was asked, and not about the node. One damaged record,
 // or one answer that is too long, must not make a node count as ill: another question tells the two apart.
 func (f Failure) MayBeTheQuestion() bool {

@@ -127,7 +127,7 @@ func TestUrgentCallsKeepTheirConnections(t *testing.T) {
 	for range atOnce {
 		calls.Go(func() {
 			for range 20 {
-				if failure := c.Submit(ctx, "", RevokeAccessor, map[string]any{"accessor": bob}); failure != vaultclient.None {
+				if failure, _ := c.Submit(ctx, "", RevokeAccessor, map[string]any{"accessor": bob}); failure != vaultclient.None {
 					t.Error(failure)
 				}
 			}

@@ -149,9 +149,11 @@ func (c *Cluster) ListIn(ctx context.Context, namespace, path string) (Fields, v
 
 // Submit sends a body to a path of a namespace, likewise. That there is no failure says that Vault has taken it, and
 // proves nothing more.
-func (c *Cluster) Submit(ctx context.Context, namespace, path string, body map[string]any) vaultclient.Failure {
-	_, failure := c.ask(ctx, question{operation: Update, namespace: namespace, path: path, body: body, tells: true})
-	return failure
+// unheard says that each node that was asked has turned the request away, so that it cannot have had an effect.
+func (c *Cluster) Submit(ctx context.Context, namespace, path string, body map[string]any) (failure vaultclient.Failure, unheard bool) {
+	heard := false
+	_, failure = c.ask(ctx, question{operation: Update, namespace: namespace, path: path, body: body, tells: true, heard: &heard})
+	return failure, !heard
 }
 
 // Knock tests whether Vault refuses to read a path. It drops the answer.
@@ -244,6 +246,9 @@ func (c *Cluster) send(ctx context.Context, n *node, q *question) (Answer, vault
 	failure := vaultclient.Classify(err)
 	if !q.knocks { // its refusal is no failure, and a metric must not give a honey path away
 		c.count(q.path, failure)
+	}
+	if q.heard != nil && !failure.TurnsAway() {
+		*q.heard = true
 	}
 	n.remember(failure, err)
 	if failure == vaultclient.Throttled {

@@ -19,6 +19,7 @@ type question struct {
 	doubted   bool // it has failed at a node that answers others
 	hangs     bool // it always gets no answer in time from a node that answers others
 
+	heard      *bool         // is set when a try may have had an effect; nil: nobody asks
 	retryAfter time.Duration // of its last 429
 }
 

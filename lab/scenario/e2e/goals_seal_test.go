@@ -73,6 +73,24 @@ func TestAPersonRevokesAndSealsWithoutTheStore(t *testing.T) {
 	s.enrich(t, 0, "ledger", "verify")
 }
 
+func TestAPersonSealsWithoutTheDaemonAndWithoutTheStore(t *testing.T) {
+	t.Parallel()
+	s := started(t, site.Config{})
+	must(t, s.Daemon.Stop())
+	database := s.Path("state", "state.db")
+	must(t, os.Rename(database, database+".away"))
+	must(t, os.WriteFile(database, []byte(strings.Repeat("no database ", 1000)), 0o600))
+	end := s.seal(t, 0)
+	s.wantSealed(t, true)
+	wantText(t, end.Get("unstored").Raw, "true")
+
+	must(t, os.Rename(database+".away", database))
+	must(t, s.Daemon.Start(t.Context()))
+	s.responded(t, "sealed")
+	s.certificate(t, end.Get("plan").String())
+	s.enrich(t, 0, "ledger", "verify")
+}
+
 // 0.1.0 is killed while a seal cannot leave, an entity is disabled for a time, and people are asked about a revocation.
 func TestSlowWhatTheReleaseLeftUnfinishedGoesOn(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,58 @@
+package responder
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/respond/response"
+)
+
+// spooled is a change that the store has not taken, as a file keeps it for the next process. Fields are only ever added.
+type spooled struct {
+	V      int             `json:"v"`
+	Change response.Change `json:"change"`
+}
+
+const (
+	spoolVersion = 1
+	maxSpool     = 64 << 20 // bytes
+)
+
+func (r *Responder) writeSpool(change response.Change) error {
+	text, err := json.Marshal(spooled{spoolVersion, change})
+	if err != nil {
+		return err
+	}
+	return smallfile.Replace(r.Spool, text)
+}
+
+// queueSpool queues what the process before could not store, and returns it. The file stands for an authority to act, so
+// only the daemon's own user or root may have written it.
+func (r *Responder) queueSpool() response.Change {
+	if _, err := os.Lstat(r.Spool); errors.Is(err, fs.ErrNotExist) {
+		return response.Change{}
+	}
+	var file spooled
+	text, err := smallfile.Read(r.Spool, smallfile.Want{What: "file of responses", Most: maxSpool, Guard: smallfile.Private, Verbatim: true})
+	if err == nil {
+		err = json.Unmarshal(text, &file)
+	}
+	if err == nil && file.V != spoolVersion {
+		err = fmt.Errorf("%s has version %d, which this release cannot read", r.Spool, file.V)
+	}
+	if err != nil {
+		r.Report(report.Failure("response: responses that were not stored cannot be read; the ledger lacks them", err, nil))
+		return response.Change{}
+	}
+	q := &r.Memory.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.change, q.added, q.spooled = merged(file.Change, q.change), q.added+1, q.added+1
+	q.work.Give()
+	return file.Change
+}
