@@ -64,14 +64,8 @@ func (g *Goal) event(state, reason string, at time.Time) event.Event {
 	return g.eventOf(state, g.nodeStates(), reason, said, do, at)
 }
 
-// maxNodes bounds the lines about nodes or tokens in an event, which is one datagram.
-const maxNodes = 150
-
 // eventOf makes an event about a goal. Its id depends on plan and state, and on what else is given.
 func (g *Goal) eventOf(state string, nodes []string, reason, said, do string, at time.Time, about ...string) event.Event {
-	if len(nodes) > maxNodes {
-		nodes = append(nodes[:maxNodes-1], fmt.Sprintf("and %d more", len(nodes)-maxNodes+1))
-	}
 	t := &g.Work.Trigger
 	return event.Event{
 		V: event.Version, Kind: event.KindResponse, ID: event.IDOf(event.KindResponse, append([]string{g.ID, state}, about...)...),

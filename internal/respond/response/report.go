@@ -94,6 +94,9 @@ func (e Enabled) Entry() report.Entry {
 	return report.Entry{Level: report.Warning, Text: "response: the time is over for which an entity was disabled", Fields: fields}
 }
 
+// maxLogged bounds the nodes or tokens in a line of the log.
+const maxLogged = 64
+
 // Report is what the log and the metrics learn of a note; nil: nothing.
 func (n Note) Report() report.Logged {
 	switch g := n.Goal; n.Kind {
@@ -103,7 +106,7 @@ func (n Note) Report() report.Logged {
 		return Began{g.ID, g.Cluster, g.Work.OrderedBy, g.Action}
 	case NoteEnded:
 		nodes := g.nodeStates()
-		return Ended{g.ID, g.Cluster, strings.Replace(g.State, PlanFound, PlanClosed, 1), nodes[:min(len(nodes), maxNodes)], g.Action}
+		return Ended{g.ID, g.Cluster, strings.Replace(g.State, PlanFound, PlanClosed, 1), nodes[:min(len(nodes), maxLogged)], g.Action}
 	case NoteHoldEnded:
 		return Enabled{n.Hold.Plan, n.Hold.Cluster, n.Hold.Entity, n.Hold.How}
 	case NoteReopened:

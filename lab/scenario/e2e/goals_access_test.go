@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -89,10 +90,11 @@ func BenchmarkRevokeOrphans(b *testing.B) {
 	for b.Loop() {
 		s, thief, _ := baited(b, decides("revoke: armed"))
 		var accessors []string
+		var stolen []*vault.Client
 		for range orphans {
-			orphan(b, thief, "service")
+			made, _ := orphan(b, thief, "service")
 			_, other := orphan(b, s.Vault.Root(), "service")
-			accessors = append(accessors, other.Accessor)
+			accessors, stolen = append(accessors, other.Accessor), append(stolen, made)
 		}
 		must(b, s.Idle(b.Context()))
 		began := time.Now()
@@ -103,7 +105,7 @@ func BenchmarkRevokeOrphans(b *testing.B) {
 		must(b, s.Idle(b.Context()))
 		takeBait(b, thief)
 		end := s.responded(b, "proved").Ours().Get("response")
-		if want := fmt.Sprintf("and %d more", orphans+1-149); !strings.Contains(s.Daemon.Log()+end.Raw, want) {
+		if slices.ContainsFunc(stolen, func(c *vault.Client) bool { return works(b, c) }) {
 			b.Fatalf("not all were revoked: %s", end)
 		}
 		daemon += time.Duration(end.Get("took_ms").Int()) * time.Millisecond
