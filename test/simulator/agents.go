@@ -12,7 +12,7 @@ import (
 // agents are the Wazuh agents on Vault's nodes, each with vault-seal.
 type agents struct {
 	orders []sentOrder // on their way
-	fences [maxNodes]int64
+	marks  [maxNodes]order.Mark
 }
 
 type sentOrder struct {
@@ -32,7 +32,11 @@ func (w *world) carry(o response.Order, g *goal) response.Receipt {
 		return unknown
 	}
 	if !w.faults.agentAway[slices.Index(agentIDs[:], o.Content().Agent)] {
-		w.agents.orders = append(w.agents.orders, sentOrder{o.Content(), g})
+		content := o.Content()
+		if !w.faults.vaultAway { // the nodes say what their clocks show
+			content = content.ForClock(-w.skew)
+		}
+		w.agents.orders = append(w.agents.orders, sentOrder{content, g})
 	}
 	if lose(&w.faults.lostAnswers) {
 		return unknown
@@ -59,11 +63,11 @@ func (w *world) obeyOrders() bool {
 // obey is vault-seal. On a standby it has the leader sealed, until its own node leads or the quorum is lost.
 func (w *world) obey(o sentOrder) (level, text string) {
 	node := slices.Index(agentIDs[:], o.Agent)
-	if !w.vaultClock().Before(o.Expires) || o.Fence < w.agents.fences[node] {
+	if why := o.Refusal(order.Host{Cluster: cluster, Agent: o.Agent, Now: w.vaultClock(), Last: w.agents.marks[node]}); why != "" {
 		o.goal.refused = true
-		return alert.ReportRefused, "the order is outdated"
+		return alert.ReportRefused, why
 	}
-	w.agents.fences[node] = o.Fence
+	w.agents.marks[node] = o.Mark()
 	switch resort := !w.setup.has(noResort); {
 	case w.vault.Nodes[node] == model.NodeSealed:
 		return "INFO", "already sealed"

@@ -37,6 +37,7 @@ type judge struct {
 	crashes      int
 	step         int                     // of the core
 	restartFound [maxNodes]time.Duration // when the manager last found that a node had been restarted
+	fenceLost    bool                    // a crash may have taken a fencing number away
 	calmSince    time.Duration
 }
 
@@ -192,6 +193,7 @@ func (j *judge) readClock() {
 // crashed takes back all that the store does not have.
 func (j *judge) crashed() {
 	j.crashes++
+	j.fenceLost = j.fenceLost || j.w.faults.unwritable
 	for _, g := range j.goals {
 		g.inCore, g.lost, g.charged = false, j.w.store.intent(g.intent) == nil, time.Time{}
 		if g.undone == undoUnstored {
@@ -219,8 +221,12 @@ func (j *judge) crashed() {
 		}
 	}
 	for i := range j.entities {
-		if e := &j.entities[i]; e.overruledUnstored || j.forgotten(i) {
+		e := &j.entities[i]
+		if e.overruledUnstored || j.forgotten(i) {
 			e.overruled = 0
+		}
+		if j.w.faults.unwritable {
+			e.seenEnabled = 0
 		}
 	}
 }

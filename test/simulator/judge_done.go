@@ -89,8 +89,8 @@ func (j *judge) checkAccess(g *goal) {
 		j.violated(2, "not done", "%s says that %s is gone, and it lives", g, accessor(g.token))
 	case met && g.action == escalation.Disable:
 		j.checkEntityShut(g)
-	case !rootDone && g.effectAt == 0:
-		return // it says that the thief is in, and has changed nothing
+	case !rootDone && (g.effectAt == 0 || g.forgotten):
+		return // it says that the thief is in, and knows of no change
 	}
 	// A line may reach the store between the last list and the end. That list has to be fresh, and from after the last effect.
 	rows := len(j.w.store.offspring)

@@ -140,6 +140,10 @@ func (j *judge) checkResealed(g *goal) {
 func (j *judge) closable() bool {
 	w := j.w
 	stuck := w.setup.has(noResort) && (len(w.vault.Nodes) > 1 || w.vault.Nodes[0] == model.NodeStopped)
+	// A person's order, under a clock that was ahead and a store that failed, has left a mark that no later process knows.
+	for _, mark := range w.agents.marks {
+		stuck = stuck || j.fenceLost && mark.Fence > max(w.store.fence, w.clock().UnixMilli())
+	}
 	return !w.config.agentless && w.config.nodes == len(w.vault.Nodes) && !stuck
 }
 

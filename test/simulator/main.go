@@ -4,8 +4,8 @@
 //	history ─▶ moves ─▶ world: Vault, agents, audit log, store ◀─▶ manager: pipeline, desk, drivers ◀─▶ the core
 //	                      └─────────── what is true ─▶ judge ◀─ what the core does and says ──┘
 //
-// The core, the guards, the approval desk, the encodings, the events and the ledger's check are the product's. The pipeline,
-// the drivers, the store and vault-seal are stand-ins.
+// The core, the guards, the approval desk, the encodings, the events, the ledger's check and the refusal of an order are the
+// product's. The pipeline, the drivers, the store and the rest of vault-seal are stand-ins.
 package main
 
 import (

@@ -261,6 +261,12 @@ func (m *manager) arrive() {
 
 // abandonTasks ends all tasks without an answer. Their requests arrive, or do not.
 func (m *manager) abandonTasks(arrive bool) {
+	for _, a := range m.answers {
+		if a.at == 0 { // it has not left, which the driver says at once
+			m.judge.answer(a)
+			m.step(a.fact)
+		}
+	}
 	if arrive {
 		m.arrive()
 	}

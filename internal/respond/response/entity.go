@@ -235,6 +235,7 @@ func (s *State) enable(e *entity, seen EntitySeen) {
 	switch {
 	case !last.Ended.IsZero():
 	case seen.Stamp != last.Changed && seen.Stamp != "" && (!undone || last.Enabling || seen.Changed.After(last.Until)):
+		last.Lifted = time.Time{} // it is when a person enables the entity
 		s.endHold(last, endLeft)
 	case s.site.ObserveOnly:
 		e.problem = "decide.observe_only is set"

@@ -78,6 +78,9 @@ func (s *State) prepareAccess(g *Goal) {
 		g.Work.Acted = &Progress{}
 	}
 	whom, things := g.Work.Trigger.Whom, g.Work.Acted.Things
+	for i := range things { // the budget may be another one now
+		things[i].Charged = things[i].Charged && things[i].Tried
+	}
 	g.root = &credential{Offspring: Offspring{Child: whom.Token()}, Thing: Thing{Name: aToken + whom.Token()}, suspect: true, owed: g.running()}
 	g.members, g.byID = []*credential{g.root}, map[string]*credential{whom.Token(): g.root}
 	if g.remember(); g.Action == escalation.Disable {
