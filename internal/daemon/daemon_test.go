@@ -196,7 +196,7 @@ func TestTheStoreForgetsByAgeAndBySize(t *testing.T) {
 	m.configure("")
 	cfg, err := m.load()
 	must(t, err)
-	s, err := openSharedState(t.Context(), cfg, 0, nil)
+	s, err := openSharedState(t.Context(), cfg, Options{}, nil)
 	must(t, err)
 	t.Cleanup(func() { s.close() })
 	now := time.Now()

@@ -23,7 +23,7 @@ func TestAStoreThatIsPutBackWithItsMarkIsNoticed(t *testing.T) {
 	log, _ := test.NewNullLogger()
 	serve := func() (began time.Time, told []store.LastEvent) {
 		t.Helper()
-		s, err := openSharedState(t.Context(), cfg, 0, log)
+		s, err := openSharedState(t.Context(), cfg, Options{}, log)
 		must(t, err)
 		must(t, s.store.Commit(t.Context(), store.Commit{At: time.Now(), Bookmarks: map[string]string{"alerts": `{"source":"alerts"}`}}))
 		told, err = s.store.LastEvents(t.Context(), time.Now().Add(-time.Hour))

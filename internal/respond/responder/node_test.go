@@ -68,7 +68,7 @@ func TestWhoseWordClosesANode(t *testing.T) {
 // add3 adds a third node.
 func (w *world) add3(a *agent) {
 	w.agents["003"], w.nodes["vault-3"] = a, &node{cluster: "prod", agent: "003"}
-	w.config.Site.Targets[0].Nodes = append(w.config.Site.Targets[0].Nodes, TargetNode{"vault-3", "003"})
+	w.config.Site.Targets[0].Nodes = append(w.config.Site.Targets[0].Nodes, TargetNode{Name: "vault-3", Agent: "003"})
 }
 
 // Two of three raft nodes are sealed. The third can neither be sealed nor serve, and its agent may not restart it.

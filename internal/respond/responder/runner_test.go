@@ -97,7 +97,7 @@ func TestAnInterruptedPlanGoesOnForTheNodesOfNow(t *testing.T) {
 		nodes := w.config.Site.Targets[0].Nodes
 		w.nodes["vault-4"], w.agents["004"] = &node{cluster: "prod", agent: "004"}, obeys()
 		w.nodes["vault-2"].agent, w.agents["005"] = "005", obeys()
-		w.config.Site.Targets = []Target{{Name: "prod", Nodes: []TargetNode{nodes[0], {"vault-2", "005"}, {"vault-4", "004"}}}}
+		w.config.Site.Targets = []Target{{Name: "prod", Nodes: []TargetNode{nodes[0], {Name: "vault-2", Agent: "005"}, {Name: "vault-4", Agent: "004"}}}}
 		w.respond(t)
 		if got := w.sent(); !slices.Equal(got, []string{"001,002,003", "004,005"}) {
 			t.Errorf("orders %q", got)
