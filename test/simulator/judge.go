@@ -216,7 +216,11 @@ func (j *judge) crashed() {
 		}
 		for _, plan := range j.w.store.plans {
 			if plan.Intent == g.intent {
-				g.charged = plan.Effect
+				if g.charged = plan.Effect; g.open() && g.disabled > 0 {
+					if stored, _ := response.TriggerOf(plan); stored.Disabled.IsZero() {
+						g.disabled = 0
+					}
+				}
 			}
 		}
 	}

@@ -144,7 +144,7 @@ func (j *judge) repeated(intent response.Intent) {
 		j.violated(1, "no authority", "intent %s repeats %s", intent.ID, before)
 		return
 	}
-	if before.undone != notUndone {
+	if before.undone != notUndone && j.stepped < before.endedAt { // a clock that is set back revives a watch that no undo had met
 		j.violated(6, "repeated", "%s is repeated, which a person has undone or released", before)
 	}
 	g := j.byIntent(intent.ID)

@@ -156,7 +156,8 @@ func (j *judge) excuseSeal(g *goal) {
 	g.guarded = g.guarded || j.w.manager.closure().After(seen) || c.lastOpened > g.evidence && c.lastClosing > g.evidence
 	g.guarded = g.guarded || g.approved && g.beganAt == 0 && j.reloaded > g.asked // people may have approved other nodes
 	for _, n := range c.nodes {
-		g.guarded = g.guarded || g.repeats != nil && n.byPerson && n.opened > g.repeats.beganAt
+		// A process finds no restart of a node that it meets for the first time, and takes that for key holders.
+		g.guarded = g.guarded || g.repeats != nil && (n.byPerson && n.opened > g.repeats.beganAt || j.crashes > 0 && n.opened > g.evidence)
 	}
 	g.outOfReach = g.outOfReach || !j.closable()
 }

@@ -91,7 +91,7 @@ func (s *State) revoke(g *Goal, c *credential) {
 		return
 	}
 	if !g.running() {
-		if _, named := g.stored[c.Name]; !named && g.blocked == "" && !g.repeated {
+		if _, named := g.stored[c.Name]; !named && !g.repeated {
 			s.repeat(g)
 		}
 		c.stage = stageLeft
@@ -287,6 +287,8 @@ func (f Revoked) apply(s *State) {
 	c.busy, c.owed, c.seen, c.Tried = false, !f.Problem.NoEffect, s.now, !f.Problem.NoEffect
 	if f.Problem.NoEffect {
 		s.save(g)
+	} else if c != g.root { // the goal may end before it is proved
+		g.outdated = true
 	}
 	if s.fail(g, c, f.Problem); f.Problem.NoEffect && c == g.root {
 		s.note(NoteTook, g)
