@@ -8,9 +8,9 @@ import (
 )
 
 func TestHistoriesKeepTheInvariants(t *testing.T) {
-	r := simulate(1, 8000, nil)
+	r := simulate(1, 14000, nil)
 	var out strings.Builder
-	if err := r.report(&out, nil); err != nil || !strings.HasSuffix(out.String(), "\nsimulate: 8000 histories, 0 violations\n") {
+	if err := r.report(&out, nil); err != nil || !strings.HasSuffix(out.String(), "\nsimulate: 14000 histories, 0 violations\n") {
 		t.Fatalf("%v\n%s", err, &out)
 	}
 	if r.longest == 0 {
