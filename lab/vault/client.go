@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"strings"
 	"time"
@@ -27,6 +28,7 @@ type Client struct {
 	address      string
 	token        string
 	forwardedFor string
+	headers      map[string]string
 	http         *http.Client
 	transport    *http.Transport
 }
@@ -107,6 +109,15 @@ func (c *Client) From(ip string) *Client {
 	return &other
 }
 
+// WithHeader returns a client that sends this header too, such as another User-Agent or X-Vault-Wrap-TTL.
+func (c *Client) WithHeader(name, value string) *Client {
+	other := *c
+	other.headers = make(map[string]string, len(c.headers)+1)
+	maps.Copy(other.headers, c.headers)
+	other.headers[name] = value
+	return &other
+}
+
 // WithCertificate returns a client that presents a TLS certificate, on a new connection for each request.
 func (c *Client) WithCertificate(certificate tls.Certificate) *Client {
 	other, client, transport := *c, *c.http, c.transport.Clone()
@@ -137,6 +148,9 @@ func (c *Client) Do(ctx context.Context, method, path string, body any) (Answer,
 	}
 	if c.forwardedFor != "" {
 		req.Header.Set("X-Forwarded-For", c.forwardedFor)
+	}
+	for name, value := range c.headers {
+		req.Header.Set(name, value)
 	}
 	resp, err := c.http.Do(req)
 	if err != nil {

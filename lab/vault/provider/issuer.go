@@ -135,17 +135,26 @@ func (i *issuer) browse(ctx context.Context, c *vault.Client, who Principal, cla
 	if err := json.Unmarshal(data, &answer); err != nil {
 		return vault.Auth{}, err
 	}
-	authorize, err := url.Parse(answer.URL)
-	if err != nil || answer.URL == "" {
-		return vault.Auth{}, fmt.Errorf("vault has no auth_url for role %s: %q", who.Role, answer.URL)
-	}
-	claims = maps.Clone(claims)
-	claims["nonce"] = authorize.Query().Get("nonce")
-	idToken, err := i.sign(who.Name, claims)
+	query, err := i.consent(answer.URL, who.Name, claims)
 	if err != nil {
-		return vault.Auth{}, err
+		return vault.Auth{}, fmt.Errorf("role %s: %w", who.Role, err)
+	}
+	return c.Redeem(ctx, "auth/oidc/oidc/callback?"+query)
+}
+
+// consent is what happens in the browser. It gives the query of the callback.
+func (i *issuer) consent(authURL, subject string, more jwt.MapClaims) (string, error) {
+	authorize, err := url.Parse(authURL)
+	if err != nil || authURL == "" {
+		return "", fmt.Errorf("vault gave no auth_url: %q", authURL)
+	}
+	claims := jwt.MapClaims{"nonce": authorize.Query().Get("nonce")}
+	maps.Copy(claims, more)
+	idToken, err := i.sign(subject, claims)
+	if err != nil {
+		return "", err
 	}
 	code := rand.Text()
 	i.codes.Store(code, idToken)
-	return c.Redeem(ctx, "auth/oidc/oidc/callback?"+url.Values{"state": {authorize.Query().Get("state")}, "code": {code}}.Encode())
+	return url.Values{"state": {authorize.Query().Get("state")}, "code": {code}}.Encode(), nil
 }

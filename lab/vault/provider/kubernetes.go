@@ -24,12 +24,16 @@ func (p *Providers) enrollPod(ctx context.Context, who Principal) (vault.Account
 	_, err := p.root.Write(ctx, "auth/kubernetes/role/"+who.Role, map[string]any{
 		"bound_service_account_names": "*", "bound_service_account_namespaces": Namespace, "audience": audience, "token_policies": who.Policies,
 	})
-	subject := "system:serviceaccount:" + Namespace + ":" + who.Name
-	account := map[string]string{"name": who.Name, "uid": uidOf(subject)}
-	claims := jwt.MapClaims{"kubernetes.io": map[string]any{"namespace": Namespace, "serviceaccount": account}}
+	subject, claims := serviceAccount(Namespace, who.Name)
 	return p.root.NewAccount(who.Name, func(ctx context.Context, c *vault.Client) (vault.Auth, error) {
 		return p.issuer.present(ctx, c, who, subject, claims)
 	}), err
+}
+
+func serviceAccount(namespace, name string) (subject string, claims jwt.MapClaims) {
+	subject = "system:serviceaccount:" + namespace + ":" + name
+	account := map[string]string{"name": name, "uid": uidOf(subject)}
+	return subject, jwt.MapClaims{"kubernetes.io": map[string]any{"namespace": namespace, "serviceaccount": account}}
 }
 
 func uidOf(subject string) string {
