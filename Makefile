@@ -141,7 +141,7 @@ test-all: test test-race test-slow test-vault ## run make test, the race detecto
 
 .PHONY: e2e
 e2e: build lab-vault ## run the end-to-end tests alone, the slow ones only by name: [VAULT_BIN=PATH] [RUN=NAME]
-	$(LAB_TEST) $(if $(RUN),-run '$(RUN)',-skip '$(SLOW)') ./vault/provider ./scenario/story ./scenario/e2e
+	$(LAB_TEST) $(if $(RUN),-run '$(RUN)',-skip '$(SLOW)') ./vault/provider ./scenario/company ./scenario/story ./scenario/e2e
 
 # The versions of Vault that the README names. CI plays the newest.
 VAULT_VERSIONS := 1.19.0 1.21.4 2.0.1
@@ -269,6 +269,20 @@ duel: ## change these stories as an attacker would, and show what the rules miss
 .PHONY: noise
 noise: ## count the alerts that innocent work causes, with the rules of Wazuh's article and with ours: [REQUESTS=N] [SEED=N]
 	@$(MAKE) --no-print-directory decide-report ARGS='-noise $(or $(REQUESTS),100000) $(if $(SEED),-duel $(SEED)) $(ARGS)'
+
+DAYS ?= 21
+
+.PHONY: company
+company: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play weeks of a made-up company, and write its audit log with labels: SEED=N OUT=DIR [DAYS=21] [UNSEEN=1] [VAULT_BIN=PATH]
+	@test -n "$(SEED)" -a -n "$(OUT)" || { echo 'usage: make company SEED=N OUT=DIR [DAYS=21] [UNSEEN=1] [VAULT_BIN=PATH]' >&2; exit 2; }
+	@cd lab && go build -o ../$(BIN)/company ./cmd/company
+	@VAULT_BIN='$(or $(VAULT_BIN),$<)' $(BIN)/company -seed $(SEED) -dir "$(OUT)" -days $(DAYS) $(if $(filter-out 0,$(UNSEEN)),-unseen)
+
+.PHONY: company-score
+company-score: ## compare decisions with what happened in such a company: COMPANY=DIR DECISIONS=FILE
+	@test -n "$(COMPANY)" -a -n "$(DECISIONS)" || { echo 'usage: make company-score COMPANY=DIR DECISIONS=FILE' >&2; exit 2; }
+	@cd lab && go build -o ../$(BIN)/company ./cmd/company
+	@$(BIN)/company -dir "$(COMPANY)" -score "$(DECISIONS)"
 
 .PHONY: soak
 soak: build lab-vault ## run an idle daemon for ten minutes; then somebody else uses its token, and there must be an alert
