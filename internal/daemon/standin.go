@@ -30,7 +30,7 @@ func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Cli
 		if o.scratch, err = os.MkdirTemp("", "custom-vault-"); err != nil {
 			return errors.Join(broken, err)
 		}
-		defer os.RemoveAll(o.scratch)
+		defer func() { _ = os.RemoveAll(o.scratch) }()
 		if d, err = New(ctx, o); err == nil {
 			d.first.responder.Store = unwritable{d.store, broken}
 		}
