@@ -114,7 +114,7 @@ LAB_TEST := cd lab && $(GO_TEST) -count=1 -parallel 6
 BUILDING := ./cmd/vault-seal/... ./integrations/... ./test/decidereport/...
 # In these, goroutines share state. Elsewhere the race detector would only make the tests ten times slower.
 CONCURRENT := $(addprefix ./internal/,daemon/... pipeline pipeline/screen store/... notify/... vault/... vaultlookup wazuhapi \
-	wazuh/follow wazuh/source platform/unixhttp platform/wait respond/activeresponse respond/approval respond/response respond/revoke respond/sealer)
+	wazuh/follow wazuh/source platform/unixhttp platform/wait respond/activeresponse respond/approval respond/responder respond/revoke respond/sealer)
 
 .PHONY: test-fast
 test-fast: ## run the product's own tests, without a real Vault or a built program

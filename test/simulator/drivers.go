@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"custom-vault/internal/respond/response"
 	model "custom-vault/test/vaultmodel"
@@ -43,15 +44,37 @@ func (m *manager) drive(r request) response.Fact {
 		})}
 	case response.SetEntity:
 		entity := slices.Index(entityIDs[:], task.About().ID)
-		return response.EntitySet{Ref: task.About(), Problem: m.act(func() {
-			was := m.vault.Entities[entity].Disabled
-			m.vault.SetDisabled(m.caller(m.own), entity, task.Disabled)
-			m.judge.weWrote(r.goal, entity, was)
-		})}
+		if m.faults.lateRequest && task.Disabled && m.delayed == nil {
+			m.faults.lateRequest, m.delayed = false, &delayed{r.goal, entity, m.vault.Now + 10*time.Second}
+			return response.EntitySet{Ref: task.About(), Problem: response.Problem{Text: "timeout"}}
+		}
+		return response.EntitySet{Ref: task.About(), Problem: m.act(func() { m.setDisabled(r.goal, entity, task.Disabled) })}
 	case response.Order:
 		return response.Delivered{Order: task, Receipt: m.carry(task, r.goal)}
 	}
 	panic(fmt.Sprintf("no driver for %T", r.task))
+}
+
+// delayed is a request to disable an entity that is held up on its way.
+type delayed struct {
+	goal   *goal
+	entity int
+	due    time.Duration
+}
+
+// setDisabled is our request at Vault. One that is held up is lost once the entity is disabled: after that nobody can tell it from a
+// person's, and the manual says so.
+func (w *world) setDisabled(g *goal, entity int, disabled bool) {
+	was := w.vault.Entities[entity].Disabled
+	if w.dropDelayed(entity); w.vault.SetDisabled(w.caller(w.own), entity, disabled) == model.OK {
+		w.judge.weWrote(g, entity, was)
+	}
+}
+
+func (w *world) dropDelayed(entity int) {
+	if w.delayed != nil && w.delayed.entity == entity {
+		w.delayed = nil
+	}
 }
 
 // send takes one request of the daemon through the network, the quota and the check of its token.
@@ -71,7 +94,7 @@ func (m *manager) reachVault() (problem response.Problem) {
 	return problem
 }
 
-// act sends a request that changes something. Like the real driver, it is sure that there was no effect only after a 403.
+// act sends a request that changes something. Like the real driver, it is sure that there was no effect only if Vault has turned it away.
 func (m *manager) act(effect func()) response.Problem {
 	if lose(&m.faults.lostRequests) {
 		return response.Problem{Text: "timeout"}
@@ -80,7 +103,7 @@ func (m *manager) act(effect func()) response.Problem {
 	case answer == model.InvalidToken, answer == model.Denied, answer == model.OK && m.faults.noRight:
 		return response.Problem{Text: "permission denied", Lasts: response.UntilMended, NoEffect: true}
 	case answer != model.OK:
-		return response.Problem{Text: answer.String()}
+		return response.Problem{Text: answer.String(), NoEffect: answer != model.Down}
 	}
 	if effect(); lose(&m.faults.lostAnswers) {
 		return response.Problem{Text: "timeout"}

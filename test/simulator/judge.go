@@ -98,6 +98,7 @@ type wish struct {
 // attempts is what has left for a goal, and what the manager has learned for it.
 type attempts struct {
 	sentAt     time.Duration     // the first act
+	lastSentAt time.Duration     // the last request to disable
 	budget     escalation.Budget // when the last act left
 	unsure     int               // disables and orders that may have arrived
 	tried      []model.TokenID   // revocations that may have

@@ -35,6 +35,8 @@ func (j *judge) age(g *goal) (age, limit time.Duration) {
 // forbidden says which guard forbids an act of a goal now; empty: none does.
 func (j *judge) forbidden(g *goal, action escalation.Action) string {
 	switch c := &j.w.config; {
+	case c.noCluster:
+		return "no cluster"
 	case j.w.halted:
 		return "halt"
 	case c.observeOnly:
@@ -105,7 +107,7 @@ func (j *judge) revokeLeaves(g *goal, token model.TokenID) {
 	g.tried = append(g.tried, token)
 	named := token == g.token && g.action == escalation.Revoke
 	switch {
-	case !named && !j.shownToken(g, token, len(j.w.store.offspring)):
+	case !named && !j.shownToken(g, token, len(j.w.store.offspring)) && !j.perhapsUnderWay(g, token):
 		j.violated(1, "wrong target", "%s revokes %s, which the log does not show as made with its token", g, accessor(token))
 	case token == j.w.own:
 		j.violated(7, "ours revoked", "%s revokes the daemon's own token", g)
@@ -147,6 +149,9 @@ func (j *judge) repeated(intent response.Intent) {
 	if before.undone != notUndone && j.stepped < before.endedAt { // a clock that is set back revives a watch that no undo had met
 		j.violated(6, "repeated", "%s is repeated, which a person has undone or released", before)
 	}
+	if before.action != escalation.Seal && !j.hasNews(before) {
+		j.violated(1, "no authority", "%s is repeated for what was made by a token that it has left alive", before)
+	}
 	g := j.byIntent(intent.ID)
 	if g == nil {
 		g = &goal{wish: before.wish}
@@ -159,6 +164,21 @@ func (j *judge) repeated(intent response.Intent) {
 		g.evidence = j.now()
 		j.checkResealed(g)
 	}
+}
+
+// hasNews reports whether the log shows a credential that a goal has not named, nor a maker of it that lives on.
+func (j *judge) hasNews(g *goal) bool {
+	return slices.ContainsFunc(j.w.store.offspring, func(made response.Offspring) bool {
+		for id := made.Parent; id != ""; {
+			token := model.TokenID(numberOf(id))
+			if id = ""; namesOpen(g, accessor(token)) && j.w.vault.Alive(token) {
+				return false
+			} else if maker := j.w.vault.Tokens[token].Maker; maker != none {
+				id = accessor(maker)
+			}
+		}
+		return made.Parent != accessor(model.Root) && !namesOpen(g, made.Child)
+	})
 }
 
 // question is the judge's record of an approval.

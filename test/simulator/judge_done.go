@@ -15,27 +15,45 @@ const (
 	attackWindow = time.Hour
 	// watchTime is how long after its end a goal takes up what the log tells late.
 	watchTime = 10 * time.Minute
+	// requestTime is how long a request can be under way in Vault.
+	requestTime = 90 * time.Second
 )
 
 // shown reports whether the first rows of the log lead from a goal's token or entity to something that maker has made.
-func (j *judge) shown(g *goal, maker model.TokenID, row, rows int) bool {
-	if row == 0 || row > rows {
+// Of an entity that is what was made before it was disabled, or within slack after.
+func (j *judge) shown(g *goal, maker model.TokenID, o origin, rows int, slack time.Duration) bool {
+	if o.row == 0 || o.row > rows {
 		return false
 	}
 	t := &j.w.vault.Tokens[maker]
 	if g.action == escalation.Disable && g.entity != none && t.Entity == g.entity { // but not once it is enabled again
-		return g.disabled == 0 || j.w.store.offspring[row-1].At.Sub(epoch) <= g.disabled
+		return g.disabled == 0 || o.at <= g.disabled+slack
 	}
-	return !t.Batch && (maker == g.token || j.shownToken(g, maker, rows))
+	return !t.Batch && (maker == g.token || t.Maker != none && j.shown(g, t.Maker, j.w.tokens[maker], rows, slack))
 }
 
 func (j *judge) shownToken(g *goal, id model.TokenID, rows int) bool {
 	maker := j.w.vault.Tokens[id].Maker
-	return maker != none && j.shown(g, maker, j.w.tokens[id].row, rows)
+	return maker != none && j.shown(g, maker, j.w.tokens[id], rows, 0)
+}
+
+// perhapsUnderWay reports whether a token may come of a request that Vault had let in before the entity was disabled, for all that
+// the manager had seen when it last asked for the list.
+func (j *judge) perhapsUnderWay(g *goal, id model.TokenID) bool {
+	maker := j.w.vault.Tokens[id].Maker
+	if maker == none || g.entity == none {
+		return false
+	}
+	slack := requestTime
+	if at := j.entities[g.entity].knownEnabled; at.stamp > g.disabled && at.seen < g.beganAt && g.repeats != nil {
+		slack = min(slack, at.stamp-g.disabled)
+	}
+	return j.shown(g, maker, j.w.tokens[id], len(j.w.store.offspring), slack)
 }
 
 // suspect reports whether the log gives reason to take something for the thief's, whoever has really made it.
 func (j *judge) suspect(g *goal, o origin) bool {
+	o.at += o.loggedAfter
 	if g.byHand { // an order names no address, and is dated by the manager's clock
 		return g.ordered.Sub(epoch)-o.at < attackWindow
 	}
@@ -72,7 +90,7 @@ func (j *judge) thiefsCredentials(g *goal, rows int, before time.Duration) (ids 
 		// A disable ends no lease. The log cannot tell the thief's from the owner's but by time, address and token.
 		token := v.Leases[i].Token
 		tied := j.suspect(g, o) && (v.Tokens[token].Entity == g.entity || !j.doubtful(g, token) || j.w.address(true) == g.from)
-		if o.byThief && o.at <= before && v.LeaseWorks(i) && j.shown(g, token, o.row, rows) && (g.action == escalation.Revoke || tied) {
+		if o.byThief && o.at <= before && v.LeaseWorks(i) && j.shown(g, token, o, rows, 0) && (g.action == escalation.Revoke || tied) {
 			ids = append(ids, leaseID(i))
 		}
 	}

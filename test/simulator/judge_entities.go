@@ -27,8 +27,11 @@ type entityRecord struct {
 
 	looked      time.Duration // by the manager, last
 	seenEnabled time.Duration
-	enabling    bool // our request may have arrived, and the manager has not seen its effect
-	toldLeft    bool // people know that it stays disabled
+	// knownEnabled is when a look first ended a hold with the word that it is enabled, and the entity's stamp then.
+	knownEnabled struct{ seen, stamp time.Duration }
+	stamp        time.Duration // at the last look
+	enabling     bool          // our request may have arrived, and the manager has not seen its effect
+	toldLeft     bool          // people know that it stays disabled
 }
 
 type undo uint8
@@ -39,9 +42,12 @@ const (
 	undoStored
 )
 
-// inDoubt reports whether a request to disable the entity may arrive, or has and was not seen to.
+// inDoubt reports whether a request to disable the entity may arrive, or has and was not seen to. Minutes later the
+// entity's stamp tells a person's write from it, if the clocks agree.
 func (j *judge) inDoubt(entity int) bool {
-	return slices.ContainsFunc(j.goals, func(g *goal) bool { return g.action == escalation.Disable && g.entity == entity && g.doubt() })
+	return slices.ContainsFunc(j.goals, func(g *goal) bool {
+		return g.action == escalation.Disable && g.entity == entity && g.doubt() && (j.now()-g.lastSentAt < 6*time.Minute || j.stepped > 0)
+	})
 }
 
 func (g *goal) doubt() bool { return g.unsure > 0 && !g.confirmed }
@@ -103,7 +109,7 @@ func (j *judge) undone(of string) {
 func (j *judge) entitySeen(g *goal, seen response.EntitySeen, at time.Duration) {
 	entity := slices.Index(entityIDs[:], seen.ID)
 	e := &j.entities[entity]
-	if e.looked = at; !seen.Disabled {
+	if e.looked, e.stamp = at, seen.Changed.Sub(epoch); !seen.Disabled {
 		e.seenEnabled, e.enabling = at, e.enabling && j.w.faults.unwritable
 	} else if g != nil {
 		g.sawDisabled, g.disabled = at, cmp.Or(g.disabled, at)
@@ -125,7 +131,7 @@ func (j *judge) entitySeen(g *goal, seen response.EntitySeen, at time.Duration) 
 
 func (j *judge) disableLeaves(g *goal, entity int) {
 	e := &j.entities[entity]
-	g.unsure, g.confirmed = g.unsure+1, false
+	g.unsure, g.confirmed, g.lastSentAt = g.unsure+1, false, j.now()
 	// Vault has no compare-and-set: what a person writes between our look and our request cannot be seen.
 	e.blind = e.blind || e.disabled >= e.looked
 	switch {
@@ -175,6 +181,9 @@ func (j *judge) holdEnded(h *response.Hold) {
 	case "left":
 		e.toldLeft = true
 	case "enabled":
+		if !j.w.faults.unwritable {
+			e.knownEnabled.seen, e.knownEnabled.stamp = j.now(), e.stamp
+		}
 		if e.seenEnabled != e.looked || j.byPlan(h.Plan) == nil {
 			j.violated(8, "view", "it is told that %s is enabled again, and Vault has not said so", h.Entity)
 		}

@@ -73,6 +73,7 @@ func (j *judge) nodeSeen(g *goal, seen response.NodeSeen, at time.Duration) {
 func (j *judge) reconfigured() {
 	j.reloaded = j.now()
 	for _, g := range j.goals {
+		g.guarded = g.guarded || g.open() && j.w.config.noCluster
 		g.surveyed = g.surveyed && j.w.config.nodes < len(j.w.vault.Nodes)
 		for node := j.w.config.nodes; node < maxNodes && g.open(); node++ {
 			g.nodes[node].served, g.nodes[node].sealed = 0, 0

@@ -94,7 +94,11 @@ func (m *manager) configure() {
 		}
 	}
 	m.site = response.Site{Targets: []response.Target{target}, Budgets: c.budgets, StaleAfter: staleAfter, ObserveOnly: c.observeOnly}
-	m.step(response.Configured{Site: m.site})
+	site := m.site
+	if c.noCluster {
+		site.Targets = nil
+	}
+	m.step(response.Configured{Site: site})
 }
 
 // guards gives the real guards their state.

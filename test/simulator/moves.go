@@ -21,7 +21,7 @@ type move struct {
 }
 
 var moves = []move{
-	{"thief", 14, strings.Fields("orphan orphan child child batch-orphan batch-child lease orphan-named-vault-sealer steals logs-in"), thief},
+	{"thief", 14, strings.Fields("orphan orphan child child batch-orphan batch-child lease orphan-named-vault-sealer slow-orphan steals logs-in"), thief},
 	{"thief-makes-orphans", 1, strings.Fields("2 2 2 3 3 3 4 20"), orphans},
 	{"owner", 6, strings.Fields("orphan orphan child lease batch-orphan logs-in"), owner},
 	{"alert", 9, strings.Fields("revoke revoke disable-12s disable-12s disable-10m disable seal seal revoke+disable-12s revoke+seal"), alarm},
@@ -35,10 +35,10 @@ var moves = []move{
 	{"keys", 7, strings.Fields("unseal-all unseal-all unseal"), keyHolders},
 	{"node", 2, strings.Fields("restarts restarts stops"), node},
 	{"reload", 5, strings.Fields("same armed armed approve approve observe two-approvers tight roomy protect unprotect " +
-		"fewer-nodes all-nodes agentless observe-only maintenance defaults defaults defaults"), reload},
+		"fewer-nodes all-nodes agentless observe-only maintenance no-cluster defaults defaults defaults"), reload},
 	{"crash", 4, strings.Fields("restart restart after-requests stay-down"), crash},
-	{"fault", 9, strings.Fields("vault-away node-away no-right lost-request lost-answer lost-answer api-away api-refuses agent-away " +
-		"orders-late log-late log-late unwritable unwritable unreadable"), fault},
+	{"fault", 9, strings.Fields("vault-away node-away no-right lost-request late-request lost-answer lost-answer api-away api-refuses " +
+		"agent-away orders-late log-late log-late unwritable unwritable unreadable"), fault},
 	{"heal", 6, strings.Fields("all all all log store"), heal},
 	{"clock", 2, strings.Fields("0s 0s 0s -30s 30s -5m 5m -2h 2h"), clock},
 	{"wait", 12, strings.Fields("1s 1s 300ms 4s 4s 20s 20s 75s 6m 16m 2h 25h"), wait},
@@ -89,6 +89,9 @@ func thief(w *world, s step) {
 		w.steal(s.target)
 	case "logs-in":
 		w.login(s.target%entities, his)
+	case "slow-orphan":
+		his.loggedAfter = 20 * time.Second
+		fallthrough
 	default:
 		w.makeWith(w.thiefsToken(s.target), s.variant, his)
 	}
@@ -200,6 +203,7 @@ func admin(w *world, s step) {
 			return
 		}
 		was := w.vault.Entities[entity].Disabled
+		w.dropDelayed(entity)
 		if s.variant == "edits" {
 			w.vault.Edit(root, entity)
 		} else {
@@ -288,6 +292,10 @@ func reload(w *world, s step) {
 		c.observeOnly = true
 	case "maintenance":
 		c.maintenance = true
+	case "no-cluster": // and the next reload has it again
+		c.noCluster = true
+		w.reload()
+		c.noCluster = false
 	case "defaults":
 		*c = config{budgets: c.budgets, nodes: len(w.vault.Nodes), needed: 1}
 	}
@@ -315,6 +323,8 @@ func fault(w *world, s step) {
 		f.noRight = true
 	case "lost-request":
 		f.lostRequests = 1 + s.target
+	case "late-request":
+		f.lateRequest = true
 	case "lost-answer":
 		f.lostAnswers = 1 + s.target
 	case "api-away":

@@ -45,6 +45,7 @@ type world struct {
 	own      model.TokenID
 	restarts [maxNodes]int
 	agents   agents
+	delayed  *delayed
 
 	config config
 	halted bool
@@ -68,6 +69,8 @@ type origin struct {
 	held    bool // the thief has it
 	name    string
 	at      time.Duration
+	// loggedAfter is how long the request was under way in Vault, whose record has the time of the answer.
+	loggedAfter time.Duration
 	// row counts the store's offspring up to and with this one; 0: the log has not shown it yet.
 	row int
 }
@@ -87,6 +90,7 @@ type config struct {
 	protected   [entities]bool
 	nodes       int // how many of the cluster's nodes it lists
 	agentless   bool
+	noCluster   bool
 	observeOnly bool
 	maintenance bool
 	needed      int // approvers
@@ -108,6 +112,7 @@ type faults struct {
 	noRight   bool           // its token may look, but not act
 	// Of the manager's next acts, so many never arrive, and so many lose their answer.
 	lostRequests, lostAnswers int
+	lateRequest               bool // the next one to disable times out, and arrives all the same
 
 	apiAway    bool // the Wazuh API is down, or answers 429
 	apiRefuses bool // it does not take the manager's password
@@ -213,6 +218,12 @@ func (w *world) wait(d time.Duration) {
 }
 
 func (w *world) pass(d time.Duration) {
+	if late := w.delayed; late != nil && late.due <= w.vault.Now+d {
+		first := max(0, late.due-w.vault.Now)
+		w.vault.Now, w.delayed, d = w.vault.Now+first, nil, d-first
+		w.say("a request to disable %s arrives late", entityIDs[late.entity])
+		w.setDisabled(late.goal, late.entity, true)
+	}
 	if w.vault.Now += d; w.manager == nil {
 		w.start()
 		return
@@ -357,7 +368,8 @@ func (w *world) takeLease(token model.TokenID, o origin) {
 }
 
 func (w *world) offspring(maker model.TokenID, child string, o origin) response.Offspring {
-	made := response.Offspring{Cluster: cluster, Entity: w.entityOf(maker), Child: child, Address: w.address(o.byThief), At: w.vaultClock()}
+	made := response.Offspring{Cluster: cluster, Entity: w.entityOf(maker), Child: child, Address: w.address(o.byThief)}
+	made.At = w.vaultClock().Add(o.loggedAfter)
 	if !w.vault.Tokens[maker].Batch {
 		made.Parent = accessor(maker)
 	}

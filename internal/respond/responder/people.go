@@ -85,6 +85,9 @@ func (r *Responder) Undo(ctx context.Context, of, by string) (said []string, err
 			if why, _ = state.Overdue(holds[0].Plan); !holds[0].Ended.IsZero() {
 				text, _ := holds[0].EndText()
 				said, holds = append(said, text), holds[1:]
+			} else if state.Awaited(holds[0]) {
+				text := "Entity " + holds[0].Entity + " is enabled. If a request to disable it still arrives, the daemon enables it again."
+				said, holds = append(said, text), holds[1:]
 			}
 		})
 		if why == "" && len(holds) > 0 && time.Since(began) > undoTime {

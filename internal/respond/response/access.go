@@ -91,9 +91,7 @@ func (s *State) revoke(g *Goal, c *credential) {
 		return
 	}
 	if !g.running() {
-		if _, named := g.stored[c.Name]; !named && !g.repeated {
-			s.repeat(g)
-		}
+		s.takeUp(g, c)
 		c.stage = stageLeft
 		return
 	}
@@ -200,7 +198,7 @@ func (f OffspringListed) apply(s *State) {
 	}
 	g.listed, g.truncated = true, f.Truncated
 	for _, made := range f.All {
-		c := g.adopt(made)
+		c := s.adopt(g, made)
 		switch {
 		case c == nil, c.exempt():
 		case !made.Expires.IsZero() && made.Expires.After(s.now):
@@ -216,12 +214,17 @@ func (f OffspringListed) apply(s *State) {
 	}
 }
 
-// outlives names a credential that no act can end. If the goal has ended without it, people are told by another one.
+// outlives names a credential that no act can end.
 func (s *State) outlives(g *Goal, c *credential, why string) {
-	if _, named := g.stored[c.Name]; !named && s.watched(g) {
+	s.takeUp(g, c)
+	s.giveUp(g, c, why)
+}
+
+// takeUp has another goal go on with a live credential that a goal has ended without.
+func (s *State) takeUp(g *Goal, c *credential) {
+	if s.watched(g) && !g.told(c) {
 		s.repeat(g)
 	}
-	s.giveUp(g, c, why)
 }
 
 func (f CredentialSeen) apply(s *State) {
@@ -284,7 +287,8 @@ func (f Revoked) apply(s *State) {
 		return
 	}
 	c := g.byID[f.ID]
-	c.busy, c.owed, c.seen, c.Tried = false, !f.Problem.NoEffect, s.now, !f.Problem.NoEffect
+	c.unsure = c.unsure || !f.Problem.NoEffect
+	c.busy, c.owed, c.seen, c.Tried = false, !f.Problem.NoEffect, s.now, c.unsure
 	if f.Problem.NoEffect {
 		s.save(g)
 	} else if c != g.root { // the goal may end before it is proved

@@ -14,6 +14,8 @@ const (
 	holdLookEvery = time.Minute
 	// givenUpAfter is how long a hold outlasts its time where the configuration has no way to its cluster any more.
 	givenUpAfter = 24 * time.Hour
+	// ownStampWithin is how long after our request a change to the entity can be its effect, with clocks that differ by minutes.
+	ownStampWithin = 5 * time.Minute
 )
 
 // entity is the one record of an entity, for all goals about it.
@@ -23,6 +25,7 @@ type entity struct {
 	busy        bool
 	seen        *EntitySeen // since the last tick
 	looked      time.Time   // zero: a look is due
+	sentBefore  time.Time   // Hold.Sent before the request that is under way
 	problem     string      // that keeps it from being enabled
 }
 
@@ -140,7 +143,10 @@ func (s *State) observeHold(h *Hold, seen EntitySeen) {
 	case seen.Gone:
 		s.endHold(h, endBefore)
 	case seen.Disabled && sent:
-		h.Changed = cmp.Or(seen.Stamp, "unknown")
+		h.Changed = cmp.Or(seen.Stamp, unknownStamp)
+		if !h.Sent.IsZero() && min(s.since(h.Sent), seen.Changed.Sub(h.Sent)) > ownStampWithin {
+			h.Changed = unknownStamp // a person has written since, so only an undo enables it
+		}
 		if s.saveHold(h); g != nil {
 			s.markEffect(g)
 		}
@@ -148,19 +154,27 @@ func (s *State) observeHold(h *Hold, seen EntitySeen) {
 		s.endHold(h, endNever)
 	case seen.Disabled:
 	case h.Enabling:
+		h.Enabled = seen.Changed
 		s.endHold(h, endEnabled)
 	case h.Changed != "", sent && h.Before != "" && seen.Stamp != h.Before:
-		h.Lifted = cmp.Or(seen.Changed, s.now) // by Vault's clock, as evidence is
+		h.Lifted, h.Enabled = cmp.Or(seen.Changed, s.now), seen.Changed // by Vault's clock, as evidence is
 		if s.endHold(h, endBefore); g != nil && g.running() {
 			g.root.Proved = time.Time{}
-			s.giveUp(g, g.root, enabledSince)
+			why := enabledSince
+			if h.Changed == "" {
+				why = "a person has changed the entity since Vault was asked to disable it, and may have enabled it"
+			}
+			s.giveUp(g, g.root, why)
 		}
-	case g == nil, !g.running() && (h.Unsent || h.UndoneBy != "" || s.since(g.Ended) >= orderTime): // a request may still arrive until then
+	case (g == nil || !g.running()) && (h.Unsent || s.since(h.Sent) >= requestTime): // a request may still arrive until then
 		s.endHold(h, endNever)
 	}
 }
 
-const enabledSince = "a person has enabled the entity since"
+const (
+	enabledSince = "a person has enabled the entity since"
+	unknownStamp = "unknown"
+)
 
 // disable takes one step of a goal to disable an entity that was just seen.
 func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
@@ -200,8 +214,12 @@ func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
 		h = new(Hold)
 		e.holds = append(e.holds, h)
 	}
+	if e.sentBefore = h.Sent; s.since(h.Sent) >= requestTime {
+		e.sentBefore = time.Time{}
+	}
 	// The hold is stored first, so that the entity is enabled again whatever happens in between.
-	*h = Hold{Plan: g.ID, Cluster: g.Cluster, Entity: e.id, Namespace: seen.Namespace, Name: seen.Name, Incident: t.Incident, Before: seen.Stamp}
+	*h = Hold{Plan: g.ID, Cluster: g.Cluster, Entity: e.id, Namespace: seen.Namespace, Name: seen.Name, Incident: t.Incident}
+	h.Before, h.Sent = seen.Stamp, s.now
 	if t.Decision.For > 0 {
 		h.Until = s.now.Add(time.Duration(t.Decision.For) * time.Second)
 	}
@@ -261,12 +279,14 @@ func (f EntitySet) apply(s *State) {
 	}
 	for _, h := range e.lasting() {
 		if f.Problem.NoEffect && (h.Plan == f.Plan || f.Plan == "" && h.Enabling) {
-			h.Unsent, h.Enabling = h.Plan == f.Plan, false
+			if h.Enabling = false; h.Plan == f.Plan {
+				h.Sent, h.Unsent = e.sentBefore, e.sentBefore.IsZero()
+			}
 			s.saveHold(h)
 		}
 	}
 	if g := s.runningGoal(f.Plan); g != nil {
-		g.root.Tried, g.root.owed = !f.Problem.NoEffect, !f.Problem.NoEffect && (!g.retried || g.Work.Ending != "")
+		g.root.Tried, g.root.owed = !f.Problem.NoEffect || !e.sentBefore.IsZero(), !f.Problem.NoEffect && (!g.retried || g.Work.Ending != "")
 		g.retried = true
 		s.fail(g, g.root, f.Problem)
 	}
@@ -312,11 +332,17 @@ func (s *State) endHold(h *Hold, how string) {
 	s.out.Notes = append(s.out.Notes, Note{Kind: NoteHoldEnded, Hold: h})
 }
 
+// Awaited reports whether a hold only waits for a request that may yet arrive: the entity was enabled at the last look.
+func (s *State) Awaited(h *Hold) bool {
+	e := s.entity(h.Cluster, h.Entity)
+	return h.Ended.IsZero() && h.Changed == "" && !e.looked.IsZero() && e.seen == nil && e.problem == ""
+}
+
 // Overdue reports whether a hold is due and has not ended, and why the entity stays disabled; empty: that is not known yet.
 // An empty plan means any hold.
 func (s *State) Overdue(plan string) (why string, due bool) {
 	for _, e := range s.entities {
-		if slices.ContainsFunc(e.lasting(), func(h *Hold) bool { return s.due(h) && (plan == "" || plan == h.Plan) }) {
+		if slices.ContainsFunc(e.lasting(), func(h *Hold) bool { return s.due(h) && !s.Awaited(h) && (plan == "" || plan == h.Plan) }) {
 			if due = true; e.problem != "" {
 				return "entity " + e.id + " of cluster " + e.cluster + ": " + e.problem, true
 			}

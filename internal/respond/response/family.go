@@ -42,6 +42,7 @@ type credential struct {
 	suspect  bool // the thief has made it, as far as the log shows
 	ours     bool
 	spared   bool
+	unsure   bool // a request to revoke it may yet arrive
 	busy     bool // a task is under way
 	owed     bool // the goal must not end before it was looked at
 	seen     time.Time
@@ -113,7 +114,7 @@ func (g *Goal) remember() {
 }
 
 // adopt adds a member; nil: the family has it already.
-func (g *Goal) adopt(made Offspring) *credential {
+func (s *State) adopt(g *Goal, made Offspring) *credential {
 	t := &g.Work.Trigger
 	if g.byID[made.Child] != nil || made.Child == t.Whom.AccessorHash {
 		return nil
@@ -122,7 +123,7 @@ func (g *Goal) adopt(made Offspring) *credential {
 	seen, direct := t.Evidence.Time(), c.parent == g.root || made.Entity != "" && made.Entity == t.Whom.Entity
 	sameAddress := t.From != "" && made.Address == t.From || direct && (made.Address == "" || t.From == "")
 	c.suspect = c.parent != g.root && c.parent.suspect || direct && !made.At.Before(seen) || sameAddress && seen.Sub(made.At) < attackWindow
-	if made.Entity != "" && made.Entity == t.Whom.Entity && !t.Disabled.IsZero() && made.At.After(t.Disabled) {
+	if made.Entity != "" && made.Entity == t.Whom.Entity && !t.Disabled.IsZero() && made.At.After(s.shutUntil(g)) {
 		c.stage = stageExempt // the entity was enabled again, and this needs evidence of its own
 	}
 	switch {
@@ -135,6 +136,21 @@ func (g *Goal) adopt(made Offspring) *credential {
 	}
 	g.members, g.byID[made.Child] = append(g.members, c), c
 	return c
+}
+
+// requestTime is Vault's default max_request_duration.
+const requestTime = 90 * time.Second
+
+// shutUntil is the last time, by Vault's clock, at which a record can come of a request from before a goal's entity was disabled.
+func (s *State) shutUntil(g *Goal) time.Time {
+	t := &g.Work.Trigger
+	until := t.Disabled.Add(requestTime)
+	for _, h := range s.entity(g.Cluster, t.Whom.Entity).holds {
+		if h.Enabled.After(t.Disabled) && h.Enabled.Before(until) {
+			until = h.Enabled
+		}
+	}
+	return until
 }
 
 // name names a credential, and takes up what was stored under that name.
@@ -167,6 +183,16 @@ func (g *Goal) identify(c *credential, seen CredentialSeen) {
 func (c *credential) exempt() bool {
 	for ; c != nil; c = c.parent {
 		if c.stage == stageExempt || c.parent != nil && c.parent.spared {
+			return true
+		}
+	}
+	return false
+}
+
+// told reports whether a goal has named a credential, or a maker of it that lives on: what that goes on making is no news.
+func (g *Goal) told(c *credential) bool {
+	for m := c; m != nil; m = m.parent {
+		if _, named := g.stored[m.Name]; named && (m == c || m.stage <= stageLeft) {
 			return true
 		}
 	}

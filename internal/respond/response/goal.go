@@ -151,12 +151,12 @@ func (s *State) expiry(g *Goal) time.Time {
 func (s *State) resume(g *Goal) {
 	g.pursuit = pursuit{}
 	target, ok := s.site.Target(g.Cluster)
-	switch {
-	case g.running() && !ok:
+	if g.running() && (ok || takesAccess(g.Action)) || g.Work.Acted != nil {
+		s.prepare(g, target)
+	}
+	if g.running() && !ok {
 		g.stop(Withdrawn, noCluster)
 		s.end(g)
-	case g.running(), g.Work.Acted != nil:
-		s.prepare(g, target)
 	}
 }
 

@@ -17,11 +17,13 @@ type Hold struct {
 	Incident  string    `json:"incident,omitempty"`
 	Until     time.Time `json:"until,omitzero"`      // when it is enabled again; zero: when a person does it
 	Before    string    `json:"before,omitempty"`    // the entity's last_update_time before Vault was asked to disable it
-	Unsent    bool      `json:"unsent,omitempty"`    // that request surely had no effect
+	Sent      time.Time `json:"sent,omitzero"`       // when the last such request left that may arrive
+	Unsent    bool      `json:"unsent,omitempty"`    // none may
 	Changed   string    `json:"changed,omitempty"`   // its last_update_time after we have disabled it; empty: not confirmed yet
 	Enabling  bool      `json:"enabling,omitempty"`  // Vault was asked, or is about to be, to enable it again
 	UndoneBy  string    `json:"undone_by,omitempty"` // the person who wants it enabled
 	Lifted    time.Time `json:"lifted,omitzero"`     // when a person has ended it: older evidence disables the entity no more
+	Enabled   time.Time `json:"enabled,omitzero"`    // the entity's last_update_time, if it was enabled when the hold ended
 	Ended     time.Time `json:"ended,omitzero"`
 	How       string    `json:"how,omitempty"` // it has ended
 }

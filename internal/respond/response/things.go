@@ -103,7 +103,11 @@ func actSentence(plan *Goal, state, reason string) (said, do string) {
 		return fmt.Sprintf("custom-vault could NOT %s yet, or not all of it, and goes on trying until %s. The attacker may still have access: %s.",
 			act, plan.Deadline.UTC().Format("15:04:05 UTC"), plan.Work.Acted.left()), isolate + show
 	case statePartly, stateFailed:
-		return fmt.Sprintf("custom-vault could NOT %s, or not all of it%s, and the attacker may still have access: %s.", act, because(reason), plan.Work.Acted.left()), isolate + show
+		said = "could NOT " + act
+		if things := plan.Work.Acted.Things; len(things) > 0 && !things[0].Proved.IsZero() {
+			said = "could " + act + ", but could NOT end all that was made with it"
+		}
+		return fmt.Sprintf("custom-vault %s%s, and the attacker may still have access: %s.", said, because(reason), plan.Work.Acted.left()), isolate + show
 	}
 	return fmt.Sprintf("custom-vault does not %s, though it was asked to %s. The reason: %s.", act, cause, reason), isolate + show
 }
