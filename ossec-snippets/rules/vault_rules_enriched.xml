@@ -368,7 +368,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- The seal has begun, and something is in its way. The daemon goes on trying, and says what people have to do by hand. -->
+  <!-- A response has begun, and something is in its way. The daemon goes on trying, and says what people have to do by hand. -->
   <rule id="100692" level="14">
     <if_sid>100640</if_sid>
     <field name="custom_vault.response.state">^stuck$</field>
