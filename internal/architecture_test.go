@@ -30,7 +30,8 @@ var wings = [][]wing{
 // limits narrow the arrows further.
 var limits = []limit{
 	{from: in("respond"), never: in("config"), why: "respond gets its settings as values"},
-	{from: in("domain"), except: in("domain/rules"), only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson")),
+	{from: in("domain"), except: in("domain/rules"), only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson",
+		"github.com/dlclark/regexp2")),
 		why: "domain decides without clock, file or network; rules reads rule files"},
 	{from: in("platform/display", "platform/report"), only: pure, why: "pure packages import them"},
 	{from: in("respond/order"), only: slices.Concat(pure, in("crypto", "domain/wazuh")), why: "whether an order is obeyed is a pure decision"},

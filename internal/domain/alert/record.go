@@ -94,8 +94,11 @@ const HashPrefix = "hmac-sha256:"
 func Hashed(value string) bool { return strings.HasPrefix(value, HashPrefix) }
 
 func newRecord(doc object) *Record {
-	request, response := objectOf(doc.get("request")), objectOf(doc.get("response"))
-	headers, auth := objectOf(request.get("headers")), doc.get("auth")
+	return recordFrom(doc, objectOf(doc.get("request")), objectOf(doc.get("response")), objectOf(doc.get("auth")))
+}
+
+func recordFrom(doc, request, response, auth object) *Record {
+	headers := objectOf(request.get("headers"))
 	r := &Record{
 		Type:                text(doc.get("type"), maxName),
 		Time:                stamp(doc.get("time")),
@@ -115,8 +118,8 @@ func newRecord(doc object) *Record {
 		ClientTokenAccessor: text(request.get("client_token_accessor"), maxName),
 		WrapTTL:             bounded(request.get("wrap_ttl").integer(), maxSeconds),
 		OpenBao:             strings.HasSuffix(text(request.get("mount_running_version"), maxName), "+builtin.bao"),
-		HasAuth:             auth.isObject(),
-		Auth:                newAuth(objectOf(auth)),
+		HasAuth:             doc.get("auth").isObject(),
+		Auth:                newAuth(auth),
 	}
 	r.Undated = r.RequestID != "" && !doc.get("time").exists()
 	if r.MountType == "transit" && strings.Contains(r.Path, "/decrypt/") {

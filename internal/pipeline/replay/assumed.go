@@ -26,7 +26,7 @@ func (t Trial) who(present *batch, noted *assumed) Who {
 			noted.actor = true
 			noted.hashed = noted.hashed || recorded.Accessor == "" && recorded.AccessorHash != ""
 		}
-		return confirmed(recorded, t.findsHashed()), true
+		return Confirmed(recorded, t.findsHashed()), true
 	}
 }
 

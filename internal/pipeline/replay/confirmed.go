@@ -6,9 +6,9 @@ import (
 	"custom-vault/internal/domain/identity"
 )
 
-// confirmed is what Vault would have said of an actor if it had been asked then: at the least, what the record says.
+// Confirmed is what Vault would have said of an actor if it had been asked then: at the least, what the record says.
 // hashed says whether the owner of a hashed accessor could have been found.
-func confirmed(who identity.Identity, hashed bool) identity.Identity {
+func Confirmed(who identity.Identity, hashed bool) identity.Identity {
 	switch {
 	case who.Rung != identity.RungRecord:
 		return who

@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
@@ -48,6 +49,8 @@ type Options struct {
 	Armed bool
 	// Compared: the rules are compared with others, so they must not know more of the time before than those.
 	Compared bool
+	// OneCluster: every place counts as a source of the first cluster, whatever the configuration says.
+	OneCluster bool
 }
 
 // guessed is the cluster of a configuration that has none.
@@ -55,12 +58,15 @@ const guessed = "vault"
 
 // New makes a pipeline that remembers nothing yet.
 func New(opts Options) *Replay {
-	r := &Replay{cfg: opts.Config, past: newPast(), learns: len(opts.Config.Clusters) == 0}
+	r := &Replay{cfg: opts.Config, past: newPast(), learns: len(opts.Config.Clusters) == 0 || opts.OneCluster}
 	if opts.Armed {
 		r.cfg = armed(r.cfg)
 	}
 	if r.learns {
 		r.cfg.Clusters = []config.Cluster{{Name: guessed}}
+		if len(opts.Config.Clusters) > 0 {
+			r.cfg.Clusters[0].Name = opts.Config.Clusters[0].Name
+		}
 	}
 	nobody := func(string) screen.Self { return screen.Self{} }
 	r.deps = pipeline.Deps{
@@ -73,6 +79,12 @@ func New(opts Options) *Replay {
 	r.pipeline = pipeline.New(r.cfg, r.deps)
 	return r
 }
+
+// Memory is what the pipeline remembers of the alerts so far.
+func (r *Replay) Memory() *pipeline.Memory { return r.deps.Memory }
+
+// Cluster is the name of the first cluster.
+func (r *Replay) Cluster() string { return r.cfg.Clusters[0].Name }
 
 // Next decides about an alert at the time that it has, and after all before it.
 func (r *Replay) Next(ctx context.Context, a *alert.Alert) ([]pipeline.Decided, error) {
@@ -215,10 +227,13 @@ type past struct {
 	keys  []alert.Key // a ring
 	next  int
 	seals map[string][]time.Time // that were decided, by cluster
+
+	incidents map[subjectKey]incident.Incident
+	swept     time.Time
 }
 
 func newPast() *past {
-	return &past{known: make(map[alert.Key]bool), seals: make(map[string][]time.Time)}
+	return &past{known: make(map[alert.Key]bool), seals: make(map[string][]time.Time), incidents: make(map[subjectKey]incident.Incident)}
 }
 
 // addSeal notes a seal for as long as it counts.

@@ -104,7 +104,7 @@ func (m *moody) Ask(_ context.Context, _ string, a *alert.Alert, _ vaultlookup.P
 		who.Why, who.Confidence = identity.ReasonUnreachable, identity.Unconfirmed
 		return who
 	}
-	return confirmed(who, true)
+	return Confirmed(who, true)
 }
 
 // feed gives the lines of a day in batches, at the time of their last one.

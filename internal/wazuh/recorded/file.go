@@ -33,6 +33,10 @@ type file struct {
 	number int  // of lines that were read
 	alerts bool // one of them looks like a line of alerts.json
 	ended  bool
+
+	records  bool // audit records are wanted, too
+	isRecord bool // line is one
+	scratch  alert.LogLine
 }
 
 // Fault is a file or a line that could not be read. The rest is read all the same.
@@ -75,8 +79,12 @@ func (f *file) measure() (size int64, faults []Fault, err error) {
 	defer f.close()
 	for f.at.IsZero() {
 		line, _, err := f.source.line()
-		if f.at = timeOf(line); f.at.IsZero() && isAuditRecord(line) {
+		at, isRecord := recordTime(line, &f.scratch)
+		if isRecord && !f.records {
 			return 0, nil, fmt.Errorf("%s: %w", f.path, errAuditLog)
+		}
+		if f.at = at; !isRecord {
+			f.at = timeOf(line)
 		}
 		if err != nil { // next meets it again
 			break
@@ -104,14 +112,20 @@ func (f *file) next() (faults []Fault, err error) {
 		if len(line) > 0 || long {
 			f.number++
 		}
-		f.alerts = f.alerts || long || bytes.HasPrefix(line, []byte(`{"`))
+		var at time.Time
+		if f.isRecord = false; f.records {
+			at, f.isRecord = recordTime(line, &f.scratch)
+		}
+		f.alerts = f.alerts || long || f.isRecord || bytes.HasPrefix(line, []byte(`{"`))
 		damaged := err != nil && !errors.Is(err, io.EOF)
 		switch {
 		case long:
 			faults = append(faults, Fault{f.path, f.number, alert.ErrTooLong})
-		case !damaged && alert.MayConcern(line):
-			f.line = bytes.Clone(line)
-			if at := timeOf(line); !at.IsZero() {
+		case !damaged && (f.isRecord || alert.MayConcern(line)):
+			if f.line = bytes.Clone(line); !f.isRecord {
+				at = timeOf(line)
+			}
+			if !at.IsZero() {
 				f.at = at
 			}
 		case !damaged && f.alerts && broken(line):

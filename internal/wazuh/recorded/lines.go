@@ -23,7 +23,9 @@ const maxHeld = 256 << 20
 // Line is a line that may be an alert of ours.
 type Line struct {
 	Text []byte
-	At   time.Time // by the manager's clock
+	At   time.Time // by the manager's clock; of a record, by Vault's
+	// Record: it is a record of an audit log, and no alert.
+	Record bool
 
 	round  int   // the clock was set back so often before
 	place  int64 // in the manager's log, by the alert's id
@@ -58,12 +60,21 @@ type Lines struct {
 // Open finds out in which order files follow one another. They are read when their time comes. It fails where one of
 // them is not there. A path of - is stdin.
 func Open(ctx context.Context, paths []string, lateness time.Duration) (*Lines, error) {
+	return open(ctx, paths, lateness, false)
+}
+
+// OpenLogs is Open for audit logs, too.
+func OpenLogs(ctx context.Context, paths []string, lateness time.Duration) (*Lines, error) {
+	return open(ctx, paths, lateness, true)
+}
+
+func open(ctx context.Context, paths []string, lateness time.Duration, records bool) (*Lines, error) {
 	lines := &Lines{lateness: lateness}
 	for _, path := range paths {
 		if path == "-" {
 			path = "/dev/stdin"
 		}
-		f := &file{ctx: ctx, path: path, read: &lines.read}
+		f := &file{ctx: ctx, path: path, read: &lines.read, records: records}
 		size, faults, err := f.measure()
 		if err != nil {
 			lines.Close()
@@ -125,7 +136,10 @@ func (l *Lines) first() *file {
 // take lets the next line of a file wait, and reads on.
 func (l *Lines) take(f *file) error {
 	if f.line != nil {
-		line := &Line{Text: f.line, At: f.at, place: placeOf(f.line), file: f.path, number: f.number}
+		line := &Line{Text: f.line, At: f.at, Record: f.isRecord, place: int64(f.number), file: f.path, number: f.number}
+		if !line.Record {
+			line.place = placeOf(f.line)
+		}
 		if l.newest.Sub(line.At) > l.lateness && !l.newest.IsZero() {
 			l.round, l.newest = l.round+1, line.At
 		}

@@ -1,0 +1,149 @@
+package scan
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/pipeline"
+	"custom-vault/internal/pipeline/replay"
+	"custom-vault/internal/wazuh/recorded"
+)
+
+// Report is what a scan has found. Its JSON form is a contract: fields are only ever added.
+type Report struct {
+	V          int            `json:"v" doc:"Version of this format: 1."`
+	From       time.Time      `json:"from,omitzero" doc:"Time of the first record or alert."`
+	To         time.Time      `json:"to,omitzero" doc:"Time of the last one."`
+	Records    int            `json:"records" doc:"Number of audit records and other alerts about Vault. One that stands in two files counts once."`
+	Rules      string         `json:"rules" doc:"Names of the sets and files of rules."`
+	Incidents  []Incident     `json:"incidents" doc:"The incidents with a decision of notify or higher, the gravest first."`
+	Omitted    int            `json:"omitted,omitempty" doc:"Number of decisions that are not listed, because there are more than 10,000 incidents."`
+	Unreadable int            `json:"unreadable,omitempty" doc:"Number of lines and files that could not be read."`
+	Faults     []replay.Fault `json:"faults,omitempty" doc:"Each such file, and the first 100 such lines."`
+	Disordered int            `json:"disordered,omitempty" doc:"Number of lines that could not be put in order, because there were too many."`
+	TimedOut   int            `json:"timed_out,omitempty" doc:"How often a pattern of a Wazuh rule took too long for a record, and counted as no match."`
+}
+
+// Incident is what one actor did, from the first request that was worth watching.
+type Incident struct {
+	ID       string            `json:"id" doc:"Id of the incident, as in the decisions. Empty if nobody acted."`
+	Action   escalation.Action `json:"action" doc:"The highest action that would have followed: notify, revoke, disable or seal."`
+	Severity int               `json:"severity" doc:"The highest severity of its decisions, 0 to 15."`
+	Actor    string            `json:"actor" doc:"Name of the actor."`
+	Subject  string            `json:"subject" doc:"Who acted: the entity, or else the accessor, or else the address."`
+	From     time.Time         `json:"from" doc:"When it began."`
+	To       time.Time         `json:"to" doc:"Time of its last decision of notify or higher."`
+	Findings []Finding         `json:"findings" doc:"What each rule has found, the gravest first."`
+}
+
+// Finding is what one rule has led to in an incident.
+type Finding struct {
+	Action    escalation.Action `json:"action" doc:"notify, revoke, disable or seal."`
+	Rule      string            `json:"rule" doc:"The rule that asked for it."`
+	Times     int               `json:"times" doc:"Number of such decisions."`
+	Time      time.Time         `json:"time" doc:"Time of the first one, which the other fields describe."`
+	RequestID string            `json:"request_id,omitempty" doc:"Id of the request in Vault's audit record."`
+	Operation string            `json:"operation,omitempty" doc:"Operation of the request."`
+	Path      string            `json:"path,omitempty" doc:"Path of the request, with its namespace."`
+	Address   string            `json:"address,omitempty" doc:"Where the request came from."`
+	Reasons   []string          `json:"reasons" doc:"Why the rule asked for it."`
+}
+
+// Bounds on a report.
+const (
+	maxIncidents = 10_000 // that only notify; as many again that would have acted
+	maxFaults    = 100
+)
+
+// tally gathers a report.
+type tally struct {
+	Report
+	incidents map[string]*Incident
+}
+
+func newTally() *tally {
+	return &tally{Report: Report{V: 1}, incidents: make(map[string]*Incident)}
+}
+
+func (t *tally) note(faults []recorded.Fault) {
+	t.Unreadable += len(faults)
+	for _, f := range faults {
+		if len(t.Faults) < maxFaults || f.Line == 0 {
+			t.Faults = append(t.Faults, replay.Fault{File: f.File, Line: f.Line, Text: f.Err.Error()})
+		}
+	}
+}
+
+// add takes a decision. It is not the first where the alert is decided again.
+func (t *tally) add(d *pipeline.Decided, first bool) {
+	if first {
+		t.Records++
+		if at := d.Alert.Timestamp.UTC(); !at.IsZero() {
+			if t.From.IsZero() || at.Before(t.From) {
+				t.From = at
+			}
+			if at.After(t.To) {
+				t.To = at
+			}
+		}
+	}
+	if d.Decision.Action >= escalation.Notify {
+		t.addFinding(d)
+	}
+}
+
+func (t *tally) addFinding(d *pipeline.Decided) {
+	decision := decisionOf(d)
+	key := cmp.Or(decision.Incident, decision.Actor+decision.Time.Format(time.DateOnly))
+	n := t.incidents[key]
+	if n == nil {
+		if len(t.incidents) >= maxIncidents && decision.Action == escalation.Notify || len(t.incidents) >= 2*maxIncidents {
+			t.Omitted++
+			return
+		}
+		n = &Incident{ID: decision.Incident, Actor: decision.Actor, Subject: d.Seen.Subject, From: decision.Time}
+		if d.Incident != nil && d.Incident.Opened.Before(n.From) {
+			n.From = d.Incident.Opened.UTC()
+		}
+		t.incidents[key] = n
+	}
+	n.Action, n.Severity = max(n.Action, decision.Action), max(n.Severity, d.Decision.Severity)
+	if decision.Time.After(n.To) {
+		n.To = decision.Time
+	}
+	if i := slices.IndexFunc(n.Findings, func(f Finding) bool { return f.Rule == decision.Rule && f.Action == decision.Action }); i >= 0 {
+		n.Findings[i].Times++
+		return
+	}
+	f := Finding{Action: decision.Action, Rule: decision.Rule, Times: 1, Time: decision.Time, RequestID: decision.RequestID, Reasons: decision.Reasons}
+	if r := d.Alert.Record; r != nil {
+		f.Operation, f.Path, f.Address = r.Operation, r.Namespace+r.Path, r.From()
+	}
+	n.Findings = append(n.Findings, f)
+}
+
+// report fails where there was nothing to decide about: that must not look like a quiet Vault.
+func (t *tally) report() (Report, error) {
+	r := t.Report
+	slices.SortStableFunc(r.Faults, func(a, b replay.Fault) int { return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line) })
+	if r.Records == 0 {
+		text := "there is no audit record and no alert about Vault to scan"
+		for _, f := range r.Faults {
+			text += "\n" + recorded.Fault{File: f.File, Line: f.Line, Err: errors.New(f.Text)}.String()
+		}
+		return r, errors.New(text)
+	}
+	r.Incidents = make([]Incident, 0, len(t.incidents))
+	for _, n := range t.incidents {
+		slices.SortStableFunc(n.Findings, func(a, b Finding) int { return cmp.Compare(b.Action, a.Action) })
+		r.Incidents = append(r.Incidents, *n)
+	}
+	slices.SortFunc(r.Incidents, func(a, b Incident) int {
+		return cmp.Or(cmp.Compare(b.Action, a.Action), b.Severity-a.Severity, a.From.Compare(b.From), strings.Compare(a.ID+a.Actor, b.ID+b.Actor))
+	})
+	return r, nil
+}

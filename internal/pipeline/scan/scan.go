@@ -1,0 +1,123 @@
+// Package scan takes audit logs and recorded alerts through the daemon's pipeline, with every action counted as armed,
+// and says what deserves a look. It must never reach a network or a store.
+package scan
+
+import (
+	"context"
+	"io"
+
+	"golang.org/x/sync/errgroup"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/detection"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/pipeline"
+	"custom-vault/internal/pipeline/replay"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/terminal"
+	"custom-vault/internal/wazuh/recorded"
+)
+
+// Options is what a scan goes by.
+type Options struct {
+	// Config gives declarations and budgets. All files count as one cluster, which has the name of the first one here.
+	Config     config.Config
+	Rules      *escalation.RuleSet
+	OnDecision func(Decision) error // takes each decision of notify or higher; may be nil
+	Progress   io.Writer            // gets a bar if it is a terminal; may be nil
+}
+
+// Result is what a scan has found, and what the pipeline has learnt.
+type Result struct {
+	Report  Report
+	Memory  *pipeline.Memory
+	Cluster string // under which Memory knows everybody
+}
+
+// Run scans files; - is stdin. Where one cannot be opened, or none has anything about Vault, the error has the code
+// exit.Usage.
+func Run(ctx context.Context, files []string, opts Options) (Result, error) {
+	lines, err := recorded.OpenLogs(ctx, files, opts.Config.Decide.StaleAfter)
+	if err != nil {
+		return Result{}, exit.With(exit.Usage, err)
+	}
+	defer lines.Close()
+	if opts.Progress != nil {
+		defer terminal.ShowProgress(opts.Progress, lines.Progress)()
+	}
+	s := newScanner(opts)
+	p := &parser{matcher: detection.NewMatcher()}
+	batches := make(chan batch, 1)
+	work, ctx := errgroup.WithContext(ctx)
+	work.Go(func() error {
+		defer close(batches)
+		for {
+			some, err := lines.Next(atOnce)
+			if err != nil {
+				return err
+			}
+			next := p.parse(some)
+			next.faults, lines.Faults = append(next.faults, lines.Faults...), nil
+			select {
+			case batches <- next:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+			if len(some) == 0 {
+				return nil
+			}
+		}
+	})
+	work.Go(func() error {
+		for next := range batches {
+			if err := s.decide(ctx, next); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err := work.Wait(); err != nil {
+		return Result{}, err
+	}
+	report, err := s.tally.report()
+	report.Rules, report.Disordered, report.TimedOut = opts.Rules.Name(), lines.Early, p.matcher.TimedOut
+	return Result{Report: report, Memory: s.replay.Memory(), Cluster: s.replay.Cluster()}, exit.With(exit.Usage, err)
+}
+
+// scanner decides, and counts what it sees.
+type scanner struct {
+	replay     *replay.Replay
+	tally      *tally
+	onDecision func(Decision) error
+}
+
+func newScanner(opts Options) *scanner {
+	as := replay.Options{Config: opts.Config, Rules: opts.Rules, Armed: true, OneCluster: true}
+	as.Who = func(_ *alert.Alert, recorded identity.Identity) (identity.Identity, bool) {
+		return replay.Confirmed(recorded, true), true
+	}
+	return &scanner{replay: replay.New(as), tally: newTally(), onDecision: opts.OnDecision}
+}
+
+func (s *scanner) decide(ctx context.Context, b batch) error {
+	s.tally.note(b.faults)
+	for _, a := range b.alerts {
+		decided, err := s.replay.Next(ctx, a)
+		if err != nil {
+			return err
+		}
+		for i := range decided {
+			d := &decided[i]
+			s.tally.add(d, d.Alert.Key == a.Key && i == 0)
+			if s.onDecision == nil || d.Decision.Action < escalation.Notify {
+				continue
+			}
+			if err := s.onDecision(decisionOf(d)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
