@@ -1,9 +1,10 @@
 package commands
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"os"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,6 +18,7 @@ import (
 // scanOptions are the flags of enrich scan.
 type scanOptions struct {
 	decisions string
+	html      string
 	asJSON    bool
 }
 
@@ -27,6 +29,7 @@ func newScan(opts *cli.Options) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error { return runScan(cmd, opts, flags, args) },
 	}
 	command.Flags().StringVar(&flags.decisions, "decisions", "", "write a line of JSON for each decision of notify or higher into a `file`; - is stdout")
+	command.Flags().StringVar(&flags.html, "html", "", "write the report into a `file`, too, as one page with charts")
 	command.Flags().BoolVar(&flags.asJSON, "json", false, "print the report as JSON")
 	return command
 }
@@ -52,6 +55,12 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	if flags.decisions == "-" && flags.asJSON {
 		return cli.Usage(errors.New("--json and --decisions - both write to stdout: name a file for the decisions"))
 	}
+	if err := errors.Join(scan.MayReplace(flags.decisions, `{"v":`), scan.MayReplace(flags.html, "<!DOCTYPE html>")); err != nil {
+		return cli.Usage(err)
+	}
+	if flags.html == "-" {
+		return cli.Usage(errors.New("--html needs the name of a file"))
+	}
 	settings, err := scanSettings(cmd, opts)
 	if err != nil {
 		return err
@@ -59,19 +68,30 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	if flags.decisions != "" {
 		to := cmd.OutOrStdout()
 		if flags.decisions != "-" {
-			file, failed := os.OpenFile(flags.decisions, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+			file, failed := os.OpenFile(flags.decisions, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 			if failed != nil {
 				return cli.Usage(failed)
 			}
 			defer func() { err = errors.Join(err, file.Close()) }()
 			to = file
 		}
-		lines := json.NewEncoder(to)
-		settings.OnDecision = func(d scan.Decision) error { return lines.Encode(d) }
+		settings.OnDecision = func(d scan.Decision) error { return d.WriteLine(to) }
 	}
 	result, err := scan.Run(cmd.Context(), files, settings)
-	if err != nil || flags.decisions == "-" {
-		return cli.Failed(err)
+	if err != nil {
+		return cli.Failed(cmp.Or(cli.Interrupted(cmd.Context()), err))
 	}
-	return cli.Show(cmd, flags.asJSON, result.Report, view.Scan{Report: result.Report}.WriteText)
+	found := view.Scan{Report: result.Report}
+	if flags.html != "" {
+		if err := found.SavePage(cmd.ErrOrStderr(), flags.html, time.Now()); err != nil {
+			return cli.Failed(err)
+		}
+	}
+	if flags.decisions == "-" {
+		for _, note := range found.Notes() {
+			cli.Warn(cmd.ErrOrStderr(), note)
+		}
+		return nil
+	}
+	return cli.Show(cmd, flags.asJSON, result.Report, found.WriteText)
 }

@@ -20,7 +20,9 @@ type Replay replay.Report
 // WriteText tells a person what would have been done.
 func (r Replay) WriteText(w io.Writer) error {
 	var p page
-	if r.Alerts == 0 {
+	if r.Alerts == 0 && r.Unreadable > 0 {
+		p.line("no alert could be read")
+	} else if r.Alerts == 0 {
 		p.line("no alerts about Vault")
 	} else {
 		armed := "as if everything were armed"

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/terminal"
@@ -13,13 +14,162 @@ import (
 // Scan is what a scan has found.
 type Scan struct{ scan.Report }
 
+// How much of a scan a terminal gets; JSON has all.
+const (
+	maxIncidentsShown = 20
+	maxActorsShown    = 5
+)
+
 // WriteText tells a person what a scan has found.
 func (s Scan) WriteText(w io.Writer) error {
 	p := &page{colours: terminal.ColoursOf(w)}
-	p.line("%s in %s", display.Count(len(s.Incidents), "incident"), display.Count(s.Records, "record"))
-	for _, n := range s.Incidents {
-		p.say(n.Action.String(), fmt.Sprintf("%s, %s: %s", n.From.Format(dayAndMinute), n.Actor, strings.Join(n.Findings[0].Reasons, "; ")))
+	fmt.Fprintln(p, p.colours.Paint(terminal.Bold, s.Headline()))
+	p.list(0, "", s.Span())
+	for _, n := range s.Incidents[:min(len(s.Incidents), maxIncidentsShown)] {
+		p.line("")
+		p.say(n.Action.String(), strings.TrimSpace(fmt.Sprintf("%s  %s  %s", n.From.Format(dayAndMinute), display.Word(n.Actor, maxText), n.ID)))
+		for _, f := range n.Findings {
+			p.list(indent, "- ", display.Visible(findingText(f)))
+			p.list(indent+2, "", display.Visible(findingSource(f)))
+		}
+	}
+	if more := len(s.Incidents) - maxIncidentsShown; more > 0 {
+		p.line("")
+		p.line("and %s: --html and --json have them", display.Count(more, "lesser incident"))
+	}
+	for _, f := range s.overview(maxActorsShown) {
+		p.line("")
+		p.say(f.Name, display.Visible(f.Text))
+		for _, item := range f.List {
+			p.list(indent, "- ", display.Visible(item))
+		}
+	}
+	for i, note := range s.Notes() {
+		if i == 0 {
+			p.line("")
+		}
+		p.line("%s", note)
 	}
 	_, err := io.WriteString(w, p.String())
 	return err
+}
+
+// Headline counts the incidents.
+func (s Scan) Headline() string {
+	acts := 0
+	for _, n := range s.Incidents {
+		if n.Action > escalation.Notify {
+			acts++
+		}
+	}
+	if len(s.Incidents) == 0 {
+		return "No rule found an incident"
+	}
+	return fmt.Sprintf("%s; in %d an armed daemon would have acted", display.Count(len(s.Incidents), "incident"), acts)
+}
+
+// Span says what was scanned.
+func (s Scan) Span() string {
+	return fmt.Sprintf("%s from %s to %s UTC", display.Count(s.Records, "record"), s.From.Format(dayAndMinute), s.To.Format(dayAndMinute))
+}
+
+func findingText(f scan.Finding) string {
+	if len(f.Reasons) == 0 {
+		return f.Rule
+	}
+	return strings.Join(f.Reasons, "; ")
+}
+
+// findingSource says where to look.
+func findingSource(f scan.Finding) string {
+	text := fmt.Sprintf("%s by rule %s", f.Action, f.Rule)
+	if f.Times > 1 {
+		text += fmt.Sprintf(", %d times, first", f.Times)
+	}
+	if text += " at " + f.Time.Format(clock); f.Path != "" {
+		text += fmt.Sprintf(": %s %s", display.Word(f.Operation, maxText), display.Word(f.Path, maxText))
+	}
+	if f.Address != "" {
+		text += " from " + display.Word(f.Address, maxText)
+	}
+	return text
+}
+
+// overview has at most so many entries in each list of actors.
+func (s Scan) overview(most int) []fact {
+	o := s.Overview
+	who := fact{Name: "who", Text: fmt.Sprintf("%s; %s, of which %d were refused", display.Count(o.Identities, "identity"),
+		display.Count(o.Requests, "request"), o.Refused)}
+	for _, k := range o.Kinds {
+		who.List = append(who.List, fmt.Sprintf("%s: %d, with %s", kindName(k.Kind), k.Identities, display.Count(k.Requests, "request")))
+	}
+	actors := func(name, text, none string, all []scan.Actor, more func(scan.Actor) string) fact {
+		f := fact{Name: name, Text: none}
+		for _, a := range all[:min(len(all), most)] {
+			f.Text, f.List = text, append(f.List, display.Word(a.Name, maxText)+": "+more(a))
+		}
+		return f
+	}
+	wide := fact{Name: "rights", Text: "no policy is seen to be far wider than its use"}
+	if !o.Judged {
+		wide.Text = "this log does not show how policies are used"
+	}
+	for _, r := range o.Wide[:min(len(o.Wide), most)] {
+		wide.Text, wide.List = "policies that are far wider than their use", append(wide.List, rightText(r))
+	}
+	return []fact{
+		who,
+		actors("root", display.Count(o.RootTokens, "root token")+" in use", "no root token was used", o.Root, func(a scan.Actor) string {
+			return fmt.Sprintf("%s from %s to %s, the last from %s", display.Count(a.Requests, "request"), a.First.Format(dayAndMinute),
+				a.Last.Format(dayAndMinute), display.Word(a.Address, maxText))
+		}),
+		actors("busiest", "identities with the most requests", "nobody", o.Busiest, func(a scan.Actor) string {
+			return fmt.Sprintf("%d (%s)", a.Requests, kindName(a.Kind))
+		}),
+		actors("refused", "who was refused most often", "nobody was refused", o.MostDenied, func(a scan.Actor) string {
+			return fmt.Sprintf("%d of %s", a.Refused, display.Count(a.Requests, "request"))
+		}),
+		wide,
+	}
+}
+
+func kindName(kind string) string {
+	if kind == "unknown" {
+		return "login not in the log"
+	}
+	return display.Word(kind, maxText)
+}
+
+func rightText(r scan.Right) string {
+	name, policy := display.Word(r.Name, maxText), display.Word(r.Policy, maxText)
+	if r.Allows == 0 {
+		return fmt.Sprintf("%s holds %s, and no request needed it", name, policy)
+	}
+	return fmt.Sprintf("%s read %s by %s, which allows at least %d", name, display.Count(r.Used, "secret"), policy, r.Allows)
+}
+
+// Notes say what the result leaves out.
+func (s Scan) Notes() (notes []string) {
+	for _, fault := range s.Faults[:min(len(s.Faults), maxFaultsShown)] {
+		place := fault.File
+		if fault.Line > 0 {
+			place += fmt.Sprintf(":%d", fault.Line)
+		}
+		notes = append(notes, fmt.Sprintf("not read: %s: %s", place, fault.Text))
+	}
+	for _, left := range []struct {
+		n    int
+		text string
+	}{
+		{s.Unreadable - maxFaultsShown, "not read: %d more"},
+		{s.Omitted, "decisions that are not listed, because there are too many incidents: %d"},
+		{s.Disordered, "lines that could not be put in order: %d"},
+		{s.TimedOut, "patterns that took too long for a record, and counted as no match: %d"},
+		{s.Overview.Uncounted, "records of identities that the overview has no room for: %d"},
+	} {
+		if left.n > 0 {
+			notes = append(notes, fmt.Sprintf(left.text, left.n))
+		}
+	}
+	return notes
 }

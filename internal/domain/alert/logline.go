@@ -36,7 +36,7 @@ func (l *LogLine) Read(line []byte) bool {
 	switch {
 	case l.auth.hasAny("client_token", "accessor", "token_type", "policy_results", "display_name"):
 		return true
-	case l.cut && bytes.HasPrefix(body, []byte(`{"auth":{`)):
+	case l.cut && bytes.HasPrefix(body, []byte(`{"auth":{`)), hasRequest && l.doc.get("type").isString() && l.request.get("id").exists():
 		return true
 	}
 	return hasRequest && l.request.hasAny("operation", "mount_type", "mount_point", "client_token", "remote_address", "namespace")

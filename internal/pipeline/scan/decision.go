@@ -2,10 +2,13 @@ package scan
 
 import (
 	"cmp"
+	"encoding/json"
+	"io"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/platform/display"
 )
 
 // Decision is one of notify or higher. Its JSON form is a contract: fields are only ever added.
@@ -18,6 +21,15 @@ type Decision struct {
 	Rule      string            `json:"rule" doc:"The rule that asked for the action."`
 	Actor     string            `json:"actor" doc:"Name of the actor."`
 	Reasons   []string          `json:"reasons" doc:"Why the rule asked for it."`
+}
+
+// WriteLine writes the decision as one line of JSON that does nothing on a terminal.
+func (d Decision) WriteLine(w io.Writer) error {
+	line, err := json.Marshal(d)
+	if err == nil {
+		_, err = w.Write(append(display.VisibleJSON(line), '\n'))
+	}
+	return err
 }
 
 func decisionOf(d *pipeline.Decided) Decision {

@@ -21,6 +21,7 @@ type Report struct {
 	Records    int            `json:"records" doc:"Number of audit records and other alerts about Vault. One that stands in two files counts once."`
 	Rules      string         `json:"rules" doc:"Names of the sets and files of rules."`
 	Incidents  []Incident     `json:"incidents" doc:"The incidents with a decision of notify or higher, the gravest first."`
+	Overview   Overview       `json:"overview" doc:"Who uses this Vault."`
 	Omitted    int            `json:"omitted,omitempty" doc:"Number of decisions that are not listed, because there are more than 10,000 incidents."`
 	Unreadable int            `json:"unreadable,omitempty" doc:"Number of lines and files that could not be read."`
 	Faults     []replay.Fault `json:"faults,omitempty" doc:"Each such file, and the first 100 such lines."`
@@ -63,10 +64,11 @@ const (
 type tally struct {
 	Report
 	incidents map[string]*Incident
+	census    *census
 }
 
 func newTally() *tally {
-	return &tally{Report: Report{V: 1}, incidents: make(map[string]*Incident)}
+	return &tally{Report: Report{V: 1}, incidents: make(map[string]*Incident), census: newCensus()}
 }
 
 func (t *tally) note(faults []recorded.Fault) {
@@ -82,6 +84,7 @@ func (t *tally) note(faults []recorded.Fault) {
 func (t *tally) add(d *pipeline.Decided, first bool) {
 	if first {
 		t.Records++
+		t.census.add(d)
 		if at := d.Alert.Timestamp.UTC(); !at.IsZero() {
 			if t.From.IsZero() || at.Before(t.From) {
 				t.From = at
@@ -137,6 +140,7 @@ func (t *tally) report() (Report, error) {
 		}
 		return r, errors.New(text)
 	}
+	r.Overview = t.census.overview()
 	r.Incidents = make([]Incident, 0, len(t.incidents))
 	for _, n := range t.incidents {
 		slices.SortStableFunc(n.Findings, func(a, b Finding) int { return cmp.Compare(b.Action, a.Action) })

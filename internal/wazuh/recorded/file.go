@@ -3,9 +3,10 @@ package recorded
 import (
 	"bufio"
 	"bytes"
+	"cmp"
+	"compress/bzip2"
 	"compress/gzip"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
 )
 
@@ -30,13 +32,17 @@ type file struct {
 	source *source
 	line   []byte // the next that may be an alert of ours; nil: it is not read yet
 	at     time.Time
-	number int  // of lines that were read
-	alerts bool // one of them looks like a line of alerts.json
+	number int // of lines that were read
 	ended  bool
 
 	records  bool // audit records are wanted, too
 	isRecord bool // line is one
 	scratch  alert.LogLine
+
+	sample         []byte // its beginning
+	fits, concerns bool   // a line is of a wanted kind; one may be about Vault
+	audit          bool   // a line is a record, and none is wanted
+	odd, firstOdd  int    // with records: how many lines are of no known kind, and the number of the first
 }
 
 // Fault is a file or a line that could not be read. The rest is read all the same.
@@ -52,9 +58,6 @@ func (f Fault) String() string {
 	}
 	return fmt.Sprintf("%s:%d: %v", f.File, f.Line, f.Err)
 }
-
-// errNoAlerts tells of a file that somebody has taken for another one.
-var errNoAlerts = errors.New("no line of it is an alert: alerts.json and ossec-alerts-DD.json have them, and not the files that end with .log")
 
 // measure finds out when a file begins, and how long it is. What cannot be read twice stays open.
 func (f *file) measure() (size int64, faults []Fault, err error) {
@@ -79,12 +82,10 @@ func (f *file) measure() (size int64, faults []Fault, err error) {
 	defer f.close()
 	for f.at.IsZero() {
 		line, _, err := f.source.line()
-		at, isRecord := recordTime(line, &f.scratch)
-		if isRecord && !f.records {
-			return 0, nil, fmt.Errorf("%s: %w", f.path, errAuditLog)
-		}
-		if f.at = at; !isRecord {
+		if at, isRecord := recordTime(line, &f.scratch); !isRecord {
 			f.at = timeOf(line)
+		} else if f.at = at; !f.records {
+			return 0, nil, fmt.Errorf("%s: %w", f.path, errAuditLog)
 		}
 		if err != nil { // next meets it again
 			break
@@ -112,39 +113,79 @@ func (f *file) next() (faults []Fault, err error) {
 		if len(line) > 0 || long {
 			f.number++
 		}
-		var at time.Time
-		if f.isRecord = false; f.records {
-			at, f.isRecord = recordTime(line, &f.scratch)
-		}
-		f.alerts = f.alerts || long || f.isRecord || bytes.HasPrefix(line, []byte(`{"`))
-		damaged := err != nil && !errors.Is(err, io.EOF)
-		switch {
-		case long:
-			faults = append(faults, Fault{f.path, f.number, alert.ErrTooLong})
-		case !damaged && (f.isRecord || alert.MayConcern(line)):
-			if f.line = bytes.Clone(line); !f.isRecord {
-				at = timeOf(line)
-			}
-			if !at.IsZero() {
-				f.at = at
-			}
-		case !damaged && f.alerts && broken(line):
-			faults = append(faults, Fault{f.path, f.number, alert.ErrNotJSON})
-		}
-		switch {
-		case damaged:
+		if err != nil && !errors.Is(err, io.EOF) {
 			return append(faults, f.end(err)...), f.ctx.Err()
-		case err != nil && f.line == nil:
-			if f.number > 0 && !f.alerts {
-				err = errNoAlerts
-				f.number = 0
-				return append(faults, f.end(err)...), nil
-			}
+		}
+		f.sample = append(f.sample, line[:min(len(line), maxSample-len(f.sample))]...)
+		if fault := f.take(line, long); fault != nil {
+			faults = append(faults, Fault{f.path, f.number, fault})
+		}
+		if err != nil && f.line == nil {
 			f.end(nil)
-			return faults, nil
+			return append(faults, f.verdict()...), nil
 		}
 	}
 	return faults, nil
+}
+
+// take keeps a line if it may be of use, or says what is wrong with it.
+func (f *file) take(line []byte, tooLong bool) error {
+	if tooLong {
+		f.fits = f.fits || bytes.HasPrefix(line, []byte(`{"`))
+		return alert.ErrTooLong
+	}
+	var at time.Time
+	f.isRecord = false
+	if f.records || !f.fits {
+		at, f.isRecord = recordTime(line, &f.scratch)
+	}
+	switch {
+	case f.isRecord && !f.records:
+		f.audit = true
+		return nil
+	case f.isRecord:
+	case f.fits && !f.records, isAlert(line), bytes.HasPrefix(line, []byte(`{"timestamp":"`)) && broken(line):
+		if f.fits = true; !alert.MayConcern(line) {
+			if broken(line) {
+				return alert.ErrNotJSON
+			}
+			return nil
+		}
+		at = timeOf(line)
+	default:
+		if len(bytes.TrimSpace(line)) > 0 && !serverLine.Match(line[:min(len(line), maxSample)]) {
+			f.odd, f.firstOdd = f.odd+1, cmp.Or(f.firstOdd, f.number)
+		}
+		return nil
+	}
+	if f.line, f.fits, f.concerns = bytes.Clone(line), true, true; !at.IsZero() {
+		f.at = at
+	}
+	return nil
+}
+
+// verdict says what is wrong with a file that was read to its end.
+func (f *file) verdict() []Fault {
+	fault := Fault{File: f.path}
+	switch empty := len(bytes.TrimSpace(f.sample)) == 0; {
+	case f.fits && f.odd > 0 && f.records:
+		fault.Line, fault.Err = f.firstOdd, fmt.Errorf("neither an audit record nor an alert (%s in all)", display.Count(f.odd, "such line"))
+	case f.fits && f.odd > 0:
+		fault.Line, fault.Err = f.firstOdd, alert.ErrNotJSON
+	case f.fits && (f.concerns || !f.records), empty && !f.records:
+		return nil
+	case f.fits:
+		fault.Err = errNotOfVault
+	case empty:
+		fault.Err = errEmpty
+	case f.audit:
+		fault.Err = errAuditLog
+	case f.records:
+		fault.Err = wrongKind(errNoRecords, f.sample)
+	default:
+		fault.Err = wrongKind(errNoAlerts, f.sample)
+	}
+	return []Fault{fault}
 }
 
 // broken reports whether a line is neither empty nor, by its ends, a whole alert. What it has lost may have been ours.
@@ -175,7 +216,7 @@ func timeOf(line []byte) time.Time {
 // source is what a file holds, unpacked.
 type source struct {
 	file   *os.File
-	unpack io.Closer // nil for a plain file
+	unpack io.ReadCloser // nil for a plain file
 	lines  *bufio.Reader
 	buffer []byte
 }
@@ -185,32 +226,48 @@ const maxWindow = 128 << 20
 
 // unpack goes by what a file begins with, and not by its name.
 func (f *file) unpack(opened *os.File) (*source, error) {
-	s := &source{file: opened, lines: bufio.NewReaderSize(watched{f, opened}, 1<<16)}
-	head, _ := s.lines.Peek(4)                   // a short file is a plain one, and an error comes again
-	if len(smallfile.ToUTF8(head)) < len(head) { // it has a byte order mark
-		s.lines = bufio.NewReaderSize(transform.NewReader(s.lines, unicode.BOMOverride(transform.Nop)), 1<<16)
-		head, _ = s.lines.Peek(4)
-	}
-	var unpacked io.ReadCloser
+	s := &source{file: opened}
+	s.readFrom(watched{f, opened})
 	var err error
-	switch {
+	switch head, _ := s.lines.Peek(4); { // a short file is a plain one, and an error comes again
 	case bytes.HasPrefix(head, []byte{0x1f, 0x8b}):
-		unpacked, err = gzip.NewReader(s.lines)
+		s.unpack, err = gzip.NewReader(s.lines)
+	case bytes.HasPrefix(head, []byte("BZh")):
+		s.unpack = io.NopCloser(bzip2.NewReader(s.lines))
 	case isZstd(head):
 		var decoder *zstd.Decoder
 		if decoder, err = zstd.NewReader(s.lines, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow)); err == nil {
-			unpacked = decoder.IOReadCloser()
+			s.unpack = decoder.IOReadCloser()
 		}
-	case bytes.HasPrefix(head, []byte("{\n")), bytes.HasPrefix(head, []byte("{\r\n")):
-		unpacked, err = unindented(s.lines)
-	default:
-		return s, nil
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("unpack it: %w", err), opened.Close())
 	}
-	s.unpack, s.lines = unpacked, bufio.NewReaderSize(unpacked, 1<<16)
+	if s.unpack != nil {
+		s.readFrom(s.unpack)
+	}
+	if head, _ := s.lines.Peek(4); len(smallfile.ToUTF8(head)) < len(head) { // it has a byte order mark
+		s.readFrom(transform.NewReader(s.lines, unicode.BOMOverride(transform.Nop)))
+	}
+	if head, _ := s.lines.Peek(64); indented.Match(head) {
+		s.readFrom(&relined{from: s.lines})
+	}
 	return s, nil
+}
+
+func (s *source) readFrom(r io.Reader) { s.lines = bufio.NewReaderSize(&lasting{from: r}, 1<<16) }
+
+// lasting repeats the first error, which Peek would swallow.
+type lasting struct {
+	from io.Reader
+	err  error
+}
+
+func (l *lasting) Read(p []byte) (n int, err error) {
+	if l.err == nil {
+		n, l.err = l.from.Read(p)
+	}
+	return n, l.err
 }
 
 // isZstd knows both kinds of frames (RFC 8878, 3.1). pzstd begins a file with a skippable one.
@@ -253,14 +310,4 @@ func (w watched) Read(p []byte) (int, error) {
 	n, err := w.from.Read(p)
 	w.read.Add(int64(n))
 	return n, err
-}
-
-// unindented makes one line of an alert that jq or an editor has indented. Anything else stays as it is.
-func unindented(r io.Reader) (io.ReadCloser, error) {
-	text, err := io.ReadAll(io.LimitReader(r, alert.MaxLine))
-	var line bytes.Buffer
-	if json.Compact(&line, text) == nil {
-		text = line.Bytes()
-	}
-	return io.NopCloser(io.MultiReader(bytes.NewReader(text), r)), err
 }

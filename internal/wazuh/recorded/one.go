@@ -22,7 +22,8 @@ func One(path string, stdin io.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if text = unwrap(smallfile.ToUTF8(text)); isAuditRecord(text) {
+	text = unwrap(smallfile.ToUTF8(text))
+	if _, isRecord := recordTime(text, new(alert.LogLine)); isRecord {
 		return nil, fmt.Errorf("%s: %w", path, errAuditLog)
 	}
 	if _, err := alert.Parse(text); err != nil {

@@ -31,8 +31,8 @@ func recordTime(line []byte, scratch *alert.LogLine) (at time.Time, ok bool) {
 
 // shippersTime is what a log shipper, a relay or a container says of a record whose own time is gone.
 func shippersTime(line []byte) time.Time {
-	head, object, _ := bytes.Cut(line, []byte("{"))
-	object = line[len(line)-len(object)-min(1, len(object)):]
+	head, _, _ := bytes.Cut(line, []byte("{"))
+	object := line[len(head):]
 	words := append(bytes.Fields(head), []byte(cmp.Or(
 		gjson.GetBytes(object, `\@timestamp`).Str, gjson.GetBytes(object, "timestamp").Str, gjson.GetBytes(object, "time").Str)))
 	for _, word := range words {

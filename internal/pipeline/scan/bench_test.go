@@ -1,0 +1,149 @@
+package scan
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"syscall"
+	"testing"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/rules"
+)
+
+var company = flag.String("company", "", "folder of a recorded company, with audit.raw.log.gz")
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func defaults(t testing.TB) Options {
+	t.Helper()
+	set, err := rules.Load(rules.ReadFile, rules.Default)
+	must(t, err)
+	return Options{Config: config.Default(), Rules: set.RuleSet}
+}
+
+// The scan of a company's log, uncompressed, beside a loop that decodes a few fields of each line. Then ten times that
+// log, which takes ten times its size in the folder for temporary files.
+func BenchmarkScanBesideDecoding(b *testing.B) {
+	if *company == "" {
+		b.Skip("name a company: make bench COMPANY=FOLDER")
+	}
+	var decoding, once time.Duration
+	b.Run("once", func(b *testing.B) {
+		path := repeated(b, 1)
+		for b.Loop() {
+			decoding += cpuOf(func() { decodeFields(b, path) })
+			once += cpuOf(func() { scanFile(b, path) })
+		}
+		decoding, once = decoding/time.Duration(b.N), once/time.Duration(b.N)
+		b.ReportMetric(decoding.Seconds(), "cpu-s/decoding")
+		b.ReportMetric(once.Seconds(), "cpu-s/scan")
+		b.ReportMetric(once.Seconds()/decoding.Seconds(), "times-decoding")
+	})
+	b.Run("tenfold", func(b *testing.B) {
+		path := repeated(b, 10)
+		var took time.Duration
+		for b.Loop() {
+			took += cpuOf(func() { scanFile(b, path) })
+		}
+		b.ReportMetric(took.Seconds()/float64(b.N), "cpu-s/scan")
+		if once > 0 {
+			b.ReportMetric(took.Seconds()/float64(b.N)/once.Seconds(), "times-once")
+		}
+	})
+}
+
+func cpuOf(work func()) time.Duration {
+	var before, after syscall.Rusage
+	runtime.GC()
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &before)
+	work()
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &after)
+	return time.Duration(after.Utime.Nano() + after.Stime.Nano() - before.Utime.Nano() - before.Stime.Nano())
+}
+
+func scanFile(b *testing.B, path string) {
+	result, err := Run(b.Context(), []string{path}, defaults(b))
+	must(b, err)
+	if result.Report.Unreadable > 0 {
+		b.Fatal(result.Report.Faults)
+	}
+	var used syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used)
+	b.ReportMetric(float64(result.Report.Records), "records")
+	b.ReportMetric(float64(used.Maxrss>>10), "MiB-peak")
+}
+
+func decodeFields(b *testing.B, path string) {
+	file, err := os.Open(path)
+	must(b, err)
+	defer file.Close()
+	lines := bufio.NewScanner(file)
+	lines.Buffer(nil, 4<<20)
+	for lines.Scan() {
+		var record struct {
+			Time, Type, Error string
+			Auth              struct{ Accessor string }
+			Request           struct{ Operation, Path string }
+		}
+		must(b, json.Unmarshal(lines.Bytes(), &record))
+	}
+	must(b, lines.Err())
+}
+
+var (
+	recordTime = regexp.MustCompile(`"(?:token_issue_)?time":"\d{4}-\d\d-\d\d`)
+	requestID  = regexp.MustCompile(`"id":"[0-9a-f]{2}`)
+)
+
+// repeated is the company's log several times over, each time 28 days later and with other ids of requests.
+func repeated(b *testing.B, times int) (path string) {
+	path = filepath.Join(b.TempDir(), "audit.log")
+	file, err := os.Create(path)
+	must(b, err)
+	defer file.Close()
+	out := bufio.NewWriter(file)
+	for round := range times {
+		packed, err := os.Open(filepath.Join(*company, "audit.raw.log.gz"))
+		must(b, err)
+		text, err := gzip.NewReader(packed)
+		must(b, err)
+		for lines := bufio.NewReader(text); ; {
+			line, err := lines.ReadBytes('\n')
+			if err == io.EOF {
+				break
+			}
+			must(b, err)
+			if round > 0 {
+				line = later(line, round)
+			}
+			out.Write(line)
+		}
+		packed.Close()
+	}
+	must(b, out.Flush())
+	return path
+}
+
+func later(line []byte, round int) []byte {
+	line = requestID.ReplaceAll(line, fmt.Appendf(nil, `"id":"r%d`, round))
+	return recordTime.ReplaceAllFunc(line, func(found []byte) []byte {
+		key := bytes.Clone(found[:len(found)-len(time.DateOnly)])
+		day, _ := time.Parse(time.DateOnly, string(found[len(key):]))
+		return day.AddDate(0, 0, 28*round).AppendFormat(key, time.DateOnly)
+	})
+}
