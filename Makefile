@@ -160,9 +160,10 @@ test-vaults: ## the same on each supported version of Vault, from conda-forge
 	for version in $(VAULT_VERSIONS); do $(MAKE) --no-print-directory test-vault VAULT_BIN= VAULT_VERSION=$$version; done
 
 .PHONY: docs
-docs: ## write the generated parts of the manual
+docs: ## write the generated parts of the manual, and the table of rules for enrich scan
 	$(GO_TEST) ./internal/config ./internal/domain/catalog ./internal/domain/rules ./internal/notify -update
 	$(GO_TEST) -run Reference ./internal/cli/commands -update
+	cd lab && go test -run TestTheProductsTableIsThePack ./snippets -update
 
 .PHONY: fmt
 fmt: ## format the Go code and its comments
@@ -293,7 +294,8 @@ hour: build lab-vault ## play an ordinary hour in five minutes: no alert about c
 	cd lab && go test -count=1 -timeout 30m -v ./scenario/hour -for 5m $(if $(SEED),-seed $(SEED))
 
 .PHONY: bench
-bench: build vaultserver ## measure the speed, each time beside a reference in the same run
+bench: build vaultserver ## measure the speed, each time beside a reference in the same run: [COMPANY=DIR for that of enrich scan]
+	$(if $(COMPANY),go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./internal/pipeline/scan -company "$(abspath $(COMPANY))")
 	go test -run '^$$' -bench . -benchtime 1s ./...
 	cd lab && go test -run '^$$' -bench . -benchtime 1s ./...
 
