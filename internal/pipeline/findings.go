@@ -50,7 +50,11 @@ func (p *Pipeline) settleActs(ctx context.Context) error {
 
 // addFindings keeps what rules have found in the commit of the alerts in which they did.
 func (p *Pipeline) addFindings(j *job) {
-	for _, kept := range p.findings.TakeChanged() {
+	changed := p.findings.TakeChanged()
+	if p.discards() {
+		return
+	}
+	for _, kept := range changed {
 		detail, err := json.Marshal(kept)
 		if err != nil {
 			p.report(report.Failure("keep: signals of rules could not be stored; after a restart the rules decide without them", err, nil))

@@ -26,10 +26,16 @@ func (j *job) addRow(d *Decided, kind rowKind) {
 	j.result.Decided, j.rows = append(j.result.Decided, *d), append(j.rows, kind)
 }
 
+// discards reports whether the store reads nothing that is encoded for it.
+func (p *Pipeline) discards() bool {
+	_, ok := p.deps.Store.(interface{ discards() })
+	return ok
+}
+
 // encodeRows turns the job's decisions into rows, on all processors: that takes longer than it took to decide. What
 // cannot be encoded is logged and left out, so that the rest of the alert, and all behind it, are stored.
 func (p *Pipeline) encodeRows(j *job) {
-	if _, ok := p.deps.Store.(interface{ discards() }); ok {
+	if p.discards() {
 		return
 	}
 	decided := j.result.Decided

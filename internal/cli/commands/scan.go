@@ -2,6 +2,7 @@ package commands
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"os"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/pipeline/scan"
+	"custom-vault/internal/platform/process"
 )
 
 // scanOptions are the flags of enrich scan.
@@ -77,7 +79,10 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 		}
 		settings.OnDecision = func(d scan.Decision) error { return d.WriteLine(to) }
 	}
-	result, err := scan.Run(cmd.Context(), files, settings)
+	ctx, cancel := context.WithCancel(cmd.Context())
+	defer cancel()
+	go process.CollectRarely(ctx)
+	result, err := scan.Run(ctx, files, settings)
 	if err != nil {
 		return cli.Failed(cmp.Or(cli.Interrupted(cmd.Context()), err))
 	}

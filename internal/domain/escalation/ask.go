@@ -75,10 +75,10 @@ const signalLevel = 8
 // own rule has found something, those that look at what was found. So the order of the rules does not matter.
 func (s *RuleSet) review(in Input) *review {
 	l := &review{evaluator: evaluatorOf(factsOf(in))}
-	facts := &l.facts
-	for i := range s.rules {
-		if !s.rules[i].later {
-			l.ask(&s.rules[i], &in)
+	facts, candidates := &l.facts, s.candidatesFor(l.evaluator)
+	for _, rule := range candidates {
+		if !rule.later {
+			l.ask(rule, &in)
 		}
 	}
 	l.found = signalsOf(in, l.matched)
@@ -92,9 +92,9 @@ func (s *RuleSet) review(in Input) *review {
 			facts.Signals = merge(l.found, l.past.Signals)
 		}
 		facts.sum()
-		for i := range s.rules {
-			if s.rules[i].later {
-				l.ask(&s.rules[i], &in)
+		for _, rule := range candidates {
+			if rule.later {
+				l.ask(rule, &in)
 			}
 		}
 	}

@@ -66,6 +66,7 @@ func Compile(name string, rules []Rule) (*RuleSet, error) {
 			}
 		} else {
 			next.later = names(rule.When, "signals", "around", "weight", "families")
+			next.coarse = coarseOf(rule.When)
 			if rule.Action > Notify {
 				next.may, err = mayOf(rule.When)
 				note("when", err)

@@ -61,28 +61,24 @@ func mayOf(text string) (*vm.Program, *wrong) {
 	if err != nil {
 		return nil, wrongOf(err)
 	}
-	return compileCondition(bound(tree.Node, true).String())
+	return compileCondition(bound(tree.Node, true, func(name string) bool { return brought[name] }).String())
 }
 
-// bound replaces the parts of a condition that need more than the alert. From above it holds wherever the condition can
+// bound replaces the parts of a condition that need more than is known. From above it holds wherever the condition can
 // hold, from below only where the condition must.
-func bound(node ast.Node, above bool) ast.Node {
+func bound(node ast.Node, above bool, known func(name string) bool) ast.Node {
 	switch n := node.(type) {
 	case *ast.UnaryNode:
 		if n.Operator == "not" || n.Operator == "!" {
-			return &ast.UnaryNode{Operator: n.Operator, Node: bound(n.Node, !above)}
+			return &ast.UnaryNode{Operator: n.Operator, Node: bound(n.Node, !above, known)}
 		}
 	case *ast.BinaryNode:
 		switch n.Operator {
 		case "and", "&&", "or", "||":
-			return &ast.BinaryNode{Operator: n.Operator, Left: bound(n.Left, above), Right: bound(n.Right, above)}
+			return &ast.BinaryNode{Operator: n.Operator, Left: bound(n.Left, above, known), Right: bound(n.Right, above, known)}
 		}
 	}
-	needsMore := ast.Find(node, func(part ast.Node) bool {
-		name, ok := part.(*ast.IdentifierNode)
-		return ok && !brought[name.Value]
-	})
-	if needsMore != nil {
+	if needsMore(node, known) {
 		return &ast.BoolNode{Value: above}
 	}
 	return node

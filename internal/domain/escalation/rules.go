@@ -31,6 +31,8 @@ type RuleSet struct {
 	name  string
 	hash  string
 	rules []compiled
+
+	candidates candidates
 }
 
 type compiled struct {
@@ -40,6 +42,7 @@ type compiled struct {
 	later    bool        // it looks at what other rules have found
 	reasons  []template
 	evidence []template
+	coarse   *vm.Program // holds wherever when can, by coarse facts alone; nil: always
 }
 
 // Name is the set's name.

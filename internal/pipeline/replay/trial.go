@@ -103,7 +103,7 @@ func (t Trial) timeless() config.Config {
 }
 
 // noFile is a file that is never there.
-const noFile = "/nonexistent/halt"
+const noFile = ""
 
 // findsHashed says whether somebody would find out whose a hashed accessor is.
 func (t Trial) findsHashed() bool {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -12,12 +13,14 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/platform/process"
 )
 
 var company = flag.String("company", "", "folder of a recorded company, with audit.raw.log.gz")
@@ -77,7 +80,12 @@ func cpuOf(work func()) time.Duration {
 }
 
 func scanFile(b *testing.B, path string) {
-	result, err := Run(b.Context(), []string{path}, defaults(b))
+	ctx, cancel := context.WithCancel(b.Context())
+	var collecting sync.WaitGroup
+	defer collecting.Wait()
+	defer cancel()
+	collecting.Go(func() { process.CollectRarely(ctx) }) // as the command does
+	result, err := Run(ctx, []string{path}, defaults(b))
 	must(b, err)
 	if result.Report.Unreadable > 0 {
 		b.Fatal(result.Report.Faults)

@@ -33,3 +33,21 @@ func LimitMemory(ctx context.Context) {
 		debug.SetMemoryLimit(memoryLimit(int64(alive[0].Value.Uint64())))
 	}
 }
+
+// garbageRoom is what a short run may hold beside what is alive, in bytes.
+const garbageRoom = 96 << 20
+
+// CollectRarely is for a command that makes much garbage and keeps little: until ctx ends the collector runs when that
+// room is used up, and not each time that a small heap has doubled. GOGC and GOMEMLIMIT have the last word.
+func CollectRarely(ctx context.Context) {
+	if os.Getenv("GOGC")+os.Getenv("GOMEMLIMIT") != "" {
+		return
+	}
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(garbageRoom))
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	alive := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	for wait.For(ctx, time.Second/4) {
+		metrics.Read(alive)
+		debug.SetMemoryLimit(memoryLimit(int64(alive[0].Value.Uint64())) + garbageRoom)
+	}
+}

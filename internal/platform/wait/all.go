@@ -8,7 +8,13 @@ import (
 
 // All calls do for each number below n, on all processors, and returns when all are done. It is for work that only
 // computes. A processor that is busy with something else gets less of it.
-func All(n int, do func(i int)) { AllBy(runtime.GOMAXPROCS(0), n, do) }
+func All(n int, do func(i int)) {
+	if n == 1 {
+		do(0)
+		return
+	}
+	AllBy(runtime.GOMAXPROCS(0), n, do)
+}
 
 // AllBy is All with a number of workers, for work that waits for others.
 func AllBy(workers, n int, do func(i int)) {

@@ -17,6 +17,9 @@ import (
 func On(paths ...string) (bool, error) {
 	var unknown []error
 	for _, path := range paths {
+		if path == "" { // a replay has none, and asks for each alert
+			continue
+		}
 		_, err := os.Lstat(path)
 		if err == nil {
 			return true, nil
