@@ -3,7 +3,6 @@ package daemon
 import (
 	"context"
 	"path/filepath"
-	"slices"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
@@ -51,10 +50,7 @@ func (inst *instance) newRevoker() *revoke.Driver {
 			Lookups: v.Nodes, Responder: v.Responder.Nodes, Namespaces: cluster.NamespacePaths(),
 			Who:   revoke.Confirming(v.Lookup, inst.cfg.Declared),
 			Ready: v.Responder.Ready, Changed: v.ForgetEntity,
-			Ours: func() []string {
-				p := inst.vaults.Protection(cluster.Name)
-				return slices.Concat(p.Accessors, p.Sealers, p.Peers)
-			},
+			Hashes: v.Hashes, Seeks: v.Seeks,
 			Spares: func(who identity.Identity) string { return inst.vaults.Protection(cluster.Name).Spares(who) },
 		}
 	}

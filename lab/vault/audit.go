@@ -108,6 +108,9 @@ func decodeAudit(r io.Reader) ([]AuditRecord, error) {
 	var records []AuditRecord
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, maxAuditLine)
+	lines.Split(func(data []byte, _ bool) (int, []byte, error) { // a line without its end is one that Vault is writing now
+		return bufio.ScanLines(data, false)
+	})
 	for lines.Scan() {
 		line := bytes.Clone(lines.Bytes())
 		record := AuditRecord{Line: line}

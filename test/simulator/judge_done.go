@@ -27,7 +27,8 @@ func (j *judge) shown(g *goal, maker model.TokenID, o origin, rows int, slack ti
 	}
 	t := &j.w.vault.Tokens[maker]
 	if g.action == escalation.Disable && g.entity != none && t.Entity == g.entity { // but not once it is enabled again
-		return g.disabled == 0 || o.at <= g.disabled+slack
+		loggedLate := slack == 0 && g.reenabled > 0 && o.at+o.loggedAfter > g.reenabled // so it looks like the owner's
+		return g.disabled == 0 || o.at <= g.disabled+slack && !loggedLate
 	}
 	return !t.Batch && (maker == g.token || t.Maker != none && j.shown(g, t.Maker, j.w.tokens[maker], rows, slack))
 }
@@ -55,7 +56,7 @@ func (j *judge) perhapsUnderWay(g *goal, id model.TokenID) bool {
 func (j *judge) suspect(g *goal, o origin) bool {
 	o.at += o.loggedAfter
 	if g.byHand { // an order names no address, and is dated by the manager's clock
-		return g.ordered.Sub(epoch)-o.at < attackWindow
+		return g.ordered.Sub(epoch)-o.at < attackWindow && (!g.noIncident || o.at >= g.ordered.Sub(epoch))
 	}
 	return o.at >= g.evidence || j.w.address(o.byThief) == g.from && g.evidence-o.at < attackWindow
 }

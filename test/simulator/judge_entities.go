@@ -66,11 +66,20 @@ func (j *judge) personWrote(entity int, was, disables bool) {
 			e.since, e.ours, e.toldLeft = j.now(), false, false
 		}
 	case was && !is:
+		j.enabled(entity)
 		// Who has enabled it cannot be told while our own request to do so may have arrived.
 		if e.ours && !e.enabling && !j.forgotten(entity) {
 			e.overruled, e.overruledUnstored, e.overruledSkewed = j.now(), false, false
 		}
 		e.ours, e.disabled = false, 0
+	}
+}
+
+func (j *judge) enabled(entity int) {
+	for _, g := range j.goals {
+		if g.entity == entity && g.disabled > 0 {
+			g.reenabled = cmp.Or(g.reenabled, j.now())
+		}
 	}
 }
 
@@ -169,6 +178,7 @@ func (j *judge) holds(g *goal) bool {
 func (j *judge) weWrote(g *goal, entity int, was bool) {
 	switch e, is := &j.entities[entity], j.w.vault.Entities[entity].Disabled; {
 	case !is:
+		j.enabled(entity)
 		e.ours, e.disabled = false, 0
 	case !was:
 		e.since, e.ours, e.toldLeft, g.spell = j.now(), true, false, j.now()
@@ -205,6 +215,7 @@ func (j *judge) checkNobodyLockedOut() {
 		switch {
 		case !e.ours, e.disabled > 0:
 		case e.written > e.since && e.toldLeft: // Vault does not tell a person's edit from a person's disable
+		case j.stepped > e.since && e.toldLeft: // nor, by a wrong clock, our own request from a later one
 		case slices.ContainsFunc(j.goals, func(g *goal) bool { return g.entity == entity && g.lasts == 0 && j.holds(g) }):
 		case j.forgotten(entity): // a person has ordered it for good, and no undo can find it
 		default:

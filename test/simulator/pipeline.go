@@ -176,7 +176,7 @@ func (w *world) denyAll() {
 }
 
 // order is a person's. It reaches the core past the store.
-func (m *manager) order(action escalation.Action, token model.TokenID) {
+func (m *manager) order(action escalation.Action, token model.TokenID, noIncident bool) {
 	if action == escalation.Seal {
 		token = none
 	} else if action == escalation.Revoke && m.vault.Tokens[token].Batch {
@@ -184,9 +184,13 @@ func (m *manager) order(action escalation.Action, token model.TokenID) {
 	}
 	t := m.triggerAgainst(token)
 	t.Plan = "plan-by-hand-" + strconv.Itoa(len(m.judge.goals))
+	if action == escalation.Disable && !noIncident {
+		t.Incident = "inc-" + t.Subject
+	}
 	intent, err := response.NewCommanded(response.Command{By: "ann", Why: "theft", Cluster: cluster, Action: action}, t, m.clock())
 	must(err)
 	ordered := wish{action: action, token: token, evidence: m.vault.Now, alerted: m.clock(), ordered: m.clock(), byHand: true}
+	ordered.noIncident = noIncident
 	m.judge.add(&goal{wish: ordered}, intent.ID)
 	m.take(response.Requested{Intent: intent})
 }

@@ -242,6 +242,10 @@ const (
 func (w *world) calm() {
 	w.say("calm")
 	w.work(0)
+	if w.delayed != nil {
+		w.wait(10 * time.Second)
+		w.work(0)
+	}
 	w.faults = faults{}
 	w.setSkew(0)
 	w.denyAll()
@@ -310,6 +314,7 @@ func (w *world) setSkew(skew time.Duration) {
 		return
 	}
 	w.judge.clockSteps()
+	w.delayed = nil // a process waits for that by its monotonic clock, which the simulator's times lack
 	if w.skew = skew; w.manager != nil { // a process orders these by its monotonic clock: an old word never looks new
 		for name, word := range w.manager.words {
 			word.Asked = time.Time{}

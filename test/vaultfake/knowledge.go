@@ -25,7 +25,7 @@ func (s *Server) Token(accessor string, data map[string]any) {
 func (s *Server) Entity(id string, data map[string]any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if data == nil {
+	if s.deleted[id] = data == nil; data == nil {
 		delete(s.entities, id)
 		return
 	}

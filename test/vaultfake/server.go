@@ -59,6 +59,7 @@ type Server struct {
 	salts    map[string]string              // device → salt
 	leases   map[string]map[string]any
 	parents  map[string]string            // accessor of a child → of the token that made it
+	deleted  map[string]bool              // entities
 	writes   int                          // of entities
 	recorded map[string]map[string]string // device → value → hash, in place of the salt
 	roles    map[string]string            // role id + "/" + secret id → token
@@ -101,7 +102,7 @@ func Start(kind Certificate, token, accessor string) (*Server, error) {
 	s := &Server{
 		CAPEM: ca.pem, closing: make(chan struct{}),
 		own: map[string]string{token: accessor}, tokens: map[string]map[string]any{},
-		entities: map[string]map[string]any{}, leases: map[string]map[string]any{}, parents: map[string]string{}, groups: map[string]map[string]any{}, spaces: map[string]string{},
+		entities: map[string]map[string]any{}, deleted: map[string]bool{}, leases: map[string]map[string]any{}, parents: map[string]string{}, groups: map[string]map[string]any{}, spaces: map[string]string{},
 		reach: map[string]map[string][]string{}, salts: map[string]string{}, recorded: map[string]map[string]string{}, roles: map[string]string{},
 		always: map[string]http.HandlerFunc{}, next: map[string][]http.HandlerFunc{}, poisoned: map[string]http.HandlerFunc{}, held: map[string]chan struct{}{},
 	}
@@ -273,7 +274,7 @@ func (s *Server) capabilities(w http.ResponseWriter, accessor string, paths any)
 		fail(w, 400, "1 error occurred:\n\t* invalid accessor\n\n")
 		return
 	}
-	if entity, ok := s.entities[fmt.Sprint(token["entity_id"])]; ok && entity["disabled"] == true {
+	if entity, ok := s.entities[fmt.Sprint(token["entity_id"])]; ok && entity["disabled"] == true || s.deleted[fmt.Sprint(token["entity_id"])] {
 		fail(w, 400, "1 error occurred:\n\t* invalid token\n\n")
 		return
 	}

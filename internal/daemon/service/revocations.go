@@ -49,8 +49,11 @@ func (s *Service) Revocable(ctx context.Context, who access.Principal, asked Rev
 		return said, err
 	}
 	said.Text = "custom-vault would " + r.trigger.Act(r.order.Action, r.order.Cluster)
-	if r.made > 0 {
-		said.Text += ", and what is known to have been made with it: " + display.Count(r.made, "token or lease")
+	switch made := display.Count(r.made, "token or lease"); {
+	case r.made > 0 && r.order.Action == escalation.Revoke:
+		said.Text += ", and what is known to have been made with it: " + made
+	case r.made > 0 && r.trigger.Incident != "":
+		said.Text += ", and revoke the orphans that it has made in the last hour. It is known to have made " + made
 	}
 	said.Text += ". Nothing stands against it, and nothing was done"
 	return said, nil

@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/vault/accessorindex"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/vaultlookup"
 )
 
@@ -113,6 +114,26 @@ func (v *Cluster) rehash() {
 	if v.index != nil {
 		v.index.Doubt()
 	}
+}
+
+// Hashes gives an accessor as each audit device that hashes writes it.
+func (v *Cluster) Hashes(ctx context.Context, accessor string) (hashes []string, err error) {
+	for _, device := range v.names.finder.Devices {
+		hash, failure := v.Nodes.Hash(ctx, device, accessor)
+		if failure != vaultclient.None {
+			return hashes, vaultcluster.ErrorOf(failure)
+		}
+		hashes = append(hashes, hash)
+	}
+	return hashes, nil
+}
+
+// Seeks is that of the index. Without one nothing is sought.
+func (v *Cluster) Seeks(hash string) (seeking, unlisted bool) {
+	if v.index == nil {
+		return false, false
+	}
+	return v.index.Seeks(hash)
 }
 
 // Indexed is how many hashes of accessors are known.

@@ -1,6 +1,7 @@
 package responder
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -70,15 +71,21 @@ const undoTime = 8 * time.Second
 // ended. After an error the daemon goes on trying.
 func (r *Responder) Undo(ctx context.Context, of, by string) (said []string, err error) {
 	var holds []*response.Hold
-	err = r.withState(ctx, func(*response.State) {
+	var left error
+	err = r.withState(ctx, func(state *response.State) {
 		out, _ := r.stepLocked(response.Undone{Of: of, By: by})
 		for _, g := range out.Goals {
-			if !slices.ContainsFunc(out.Holds, func(h *response.Hold) bool { return h.Plan == g.ID }) {
+			stopped := !g.Standing().Over() || g.State == response.StandingHeld
+			if stopped && !slices.ContainsFunc(out.Holds, func(h *response.Hold) bool { return h.Plan == g.ID }) {
 				said = append(said, "custom-vault no longer tries to "+g.Standing().Act+".")
 			}
 		}
-		holds = out.Holds
+		if holds = out.Holds; len(holds) == 0 && state.Left(of) != nil {
+			text, do := state.Left(of).EndText()
+			left = errors.New(text + " Next: " + do)
+		}
 	})
+	err = cmp.Or(err, left)
 	for began := time.Now(); err == nil && len(holds) > 0; wait.For(ctx, 20*time.Millisecond) {
 		why := ""
 		err = r.withState(ctx, func(state *response.State) {

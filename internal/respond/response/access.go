@@ -24,7 +24,7 @@ const (
 // and leases by itself, but not orphans. For a goal that has ended it only looks for what the log tells late.
 func (s *State) pursueAccess(g *Goal) {
 	pursued := g.Work.Ending == "" || !g.running()
-	if pursued {
+	if g.inheritAll(); pursued {
 		s.listOffspring(g)
 		s.decideBystanders(g)
 	}
@@ -35,9 +35,13 @@ func (s *State) pursueAccess(g *Goal) {
 		}
 	}
 	for _, c := range g.members {
-		switch {
-		case c.busy:
-		case !pursued && !c.owed, c.stage >= stageLeft, !c.ready(), busy >= CredentialsAtOnce:
+		switch c.inherit(); {
+		case c.busy, !pursued && !c.owed, c.stage >= stageLeft, busy >= CredentialsAtOnce:
+		case !c.ready && (c.peeked || c.exempt || c.Lease || g.root.stage != stageGone):
+		case !c.ready: // a long chain of children has ended with its root, and must not cost a round for each link
+			c.busy, c.peeked = true, true
+			busy++
+			s.do(c.inspection(g))
 		case c.stage == stageAlive && s.since(c.seen) < freshFor && pursued:
 			s.revoke(g, c)
 		case c.stage != stageBystander && (c.owed || s.since(c.seen) >= s.backoff(g)) && (c != g.root || g.Action == escalation.Revoke):
@@ -46,7 +50,7 @@ func (s *State) pursueAccess(g *Goal) {
 			s.do(c.inspection(g))
 		}
 		left = left || c.stage == stageLeft
-		waiting = waiting || c.stage < stageLeft && !c.exempt()
+		waiting = waiting || c.stage < stageLeft && !c.exempt
 	}
 	if !g.running() {
 		return
@@ -153,7 +157,7 @@ func (s *State) decideBystanders(g *Goal) {
 	for _, c := range g.members {
 		if c.stage == stageBystander {
 			count++
-		} else if c.stage == stageUnseen && !c.Lease && c.ready() {
+		} else if c.stage == stageUnseen && !c.Lease && c.ready {
 			return
 		}
 	}
@@ -196,11 +200,15 @@ func (f OffspringListed) apply(s *State) {
 		g.listed = false
 		return
 	}
-	g.listed, g.truncated = true, f.Truncated
+	g.listed, g.truncated = true, f.Truncated || g.Work.Trigger.Whom.Unhashed
+	g.inheritAll()
 	for _, made := range f.All {
 		c := s.adopt(g, made)
-		switch {
-		case c == nil, c.exempt():
+		if c == nil {
+			continue
+		}
+		switch c.inherit(); {
+		case c.exempt:
 		case !made.Expires.IsZero() && made.Expires.After(s.now):
 			s.outlives(g, c, "it cannot be revoked, and works until "+made.Expires.UTC().Format(time.RFC3339)+
 				" unless its policies are deleted or Vault is sealed")
@@ -233,10 +241,17 @@ func (f CredentialSeen) apply(s *State) {
 		return
 	}
 	c := g.byID[f.ID]
+	if whom := g.Work.Trigger.Whom; f.Unlisted && whom.Accessor != "" && whom.AccessorHash != "" { // so the index knows this device
+		f.Gone, f.Problem = true, Problem{}
+	}
+	if !c.ready && !f.Gone {
+		c.busy = false
+		return
+	}
 	retried := c.owed && c.Tried
 	c.busy, c.owed, c.seen = false, false, s.now
 	if g.identify(c, f); c.ours && !f.Gone && (f.Problem.Text == "" && !f.Orphan || f.Problem.Lasts == ForGood) {
-		g.blocked = "it has made one of custom-vault's own tokens, which would end with it: make that one an orphan"
+		g.blocked = "it has made one of custom-vault's own tokens or a protected one, which would end with it: make that one an orphan"
 	}
 	switch {
 	case f.Problem.Text != "":

@@ -187,6 +187,9 @@ func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
 		g.root.Detail = "of " + display.Word(seen.Name, maxName)
 	}
 	switch {
+	case seen.Gone && (seen.TokenWorks || t.Whom.Accessor == ""):
+		s.giveUp(g, g.root, "Vault has no such entity any more, and its tokens work on if it was merged into another: disable that one")
+		return
 	case seen.Gone:
 		g.root.Detail, g.root.Tried = "Vault has no such entity any more", false
 		s.prove(g, g.root)
@@ -330,6 +333,18 @@ func (s *State) endHold(h *Hold, how string) {
 	h.Ended, h.How, s.entity(h.Cluster, h.Entity).problem = s.now, how, ""
 	s.saveHold(h)
 	s.out.Notes = append(s.out.Notes, Note{Kind: NoteHoldEnded, Hold: h})
+}
+
+// Left finds the hold that an undo means, if it has ended with its entity disabled and nobody was seen to enable that.
+func (s *State) Left(of string) *Hold {
+	for _, e := range s.entities {
+		for _, h := range e.holds {
+			if (h.How == endLeft || h.How == endLost) && h.Lifted.IsZero() && of != "" && slices.Contains([]string{h.Plan, h.Incident, h.Entity}, of) {
+				return h
+			}
+		}
+	}
+	return nil
 }
 
 // Awaited reports whether a hold only waits for a request that may yet arrive: the entity was enabled at the last look.

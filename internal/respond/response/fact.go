@@ -60,7 +60,7 @@ type (
 	OffspringListed struct {
 		Ref
 		All       []Offspring // a maker before what it has made
-		Ours      []string    // accessors among them that are custom-vault's own
+		Ours      []string    // accessors among them that must not end: custom-vault's own, and protected ones
 		Truncated bool
 		Problem   Problem
 	}
@@ -68,6 +68,7 @@ type (
 	CredentialSeen struct {
 		Ref
 		Gone     bool
+		Unlisted bool   // it is known only by a hash that no live accessor has; Problem says so
 		Accessor string // raw; empty: it is not known
 		Name     string
 		Entity   string

@@ -47,6 +47,11 @@ type credential struct {
 	owed     bool // the goal must not end before it was looked at
 	seen     time.Time
 	problem  string
+
+	// As of the last call of inherit.
+	exempt bool // it, or one of its makers, is not the thief's to lose
+	ready  bool // its makers are dealt with, so that it may have ended with them
+	peeked bool // it was looked at before that, which shows only whether it is gone
 }
 
 type stage int
@@ -121,7 +126,8 @@ func (s *State) adopt(g *Goal, made Offspring) *credential {
 	}
 	c := &credential{Offspring: made, parent: cmp.Or(g.byID[made.Parent], g.root)}
 	seen, direct := t.Evidence.Time(), c.parent == g.root || made.Entity != "" && made.Entity == t.Whom.Entity
-	sameAddress := t.From != "" && made.Address == t.From || direct && (made.Address == "" || t.From == "")
+	anywhere := t.From == "" && (g.Action == escalation.Revoke || !g.byHand() || t.Incident != "") // else nothing speaks of a theft
+	sameAddress := t.From != "" && (made.Address == t.From || direct && made.Address == "") || direct && anywhere
 	c.suspect = c.parent != g.root && c.parent.suspect || direct && !made.At.Before(seen) || sameAddress && seen.Sub(made.At) < attackWindow
 	if made.Entity != "" && made.Entity == t.Whom.Entity && !t.Disabled.IsZero() && made.At.After(s.shutUntil(g)) {
 		c.stage = stageExempt // the entity was enabled again, and this needs evidence of its own
@@ -179,14 +185,17 @@ func (g *Goal) identify(c *credential, seen CredentialSeen) {
 	}
 }
 
-// exempt reports whether a credential, or one of its makers, is not the thief's to lose.
-func (c *credential) exempt() bool {
-	for ; c != nil; c = c.parent {
-		if c.stage == stageExempt || c.parent != nil && c.parent.spared {
-			return true
-		}
+// inherit works out what follows for a credential from its maker, whose turn comes first.
+func (c *credential) inherit() {
+	p := c.parent
+	c.exempt = c.stage == stageExempt || p != nil && (p.exempt || p.spared)
+	c.ready = p == nil || c.ours || c.owed || !c.exempt && p.ready && (p.stage >= stageLeft || p.stage == stageBystander && !c.Lease)
+}
+
+func (f *family) inheritAll() {
+	for _, c := range f.members {
+		c.inherit()
 	}
-	return false
 }
 
 // told reports whether a goal has named a credential, or a maker of it that lives on: what that goes on making is no news.
@@ -197,14 +206,6 @@ func (g *Goal) told(c *credential) bool {
 		}
 	}
 	return false
-}
-
-// ready reports whether a credential can be looked at: its maker is dealt with, so that it may have ended with that.
-func (c *credential) ready() bool {
-	if c.parent == nil || c.ours || c.owed {
-		return true
-	}
-	return !c.exempt() && (c.parent.stage >= stageLeft || c.parent.stage == stageBystander && !c.Lease) && c.parent.ready()
 }
 
 func (c *credential) inspection(g *Goal) Task {
@@ -222,8 +223,9 @@ func (g *Goal) listThings(end bool) {
 	all := (end || g.Work.StuckPublished) && (g.Work.Ordered || g.Work.Ending != Withdrawn || g.root.stage == stageGone)
 	var things []Thing
 	for _, c := range g.members {
+		c.inherit()
 		_, was := g.stored[c.Name]
-		thing, live := c.Thing, c.stage <= stageLeft && !c.exempt()
+		thing, live := c.Thing, c.stage <= stageLeft && !c.exempt
 		if live && c.stage < stageLeft {
 			thing.Detail = cmp.Or(c.problem, c.Detail)
 		}
@@ -235,6 +237,8 @@ func (g *Goal) listThings(end bool) {
 		things = append(things, slices.DeleteFunc(slices.Clone(g.Work.Acted.Things[1:]), func(t Thing) bool { return t.Name == further })...)
 	}
 	switch {
+	case g.truncated && g.Work.Trigger.Whom.Unhashed:
+		things = append(things, Thing{Name: further, Detail: "Vault did not hash the accessor, so what was made with it is not known"})
 	case g.truncated:
 		things = append(things, Thing{Name: further, Detail: "there are too many descendants to follow them all, and orphans among them live on"})
 	case end && all && (!g.listed || g.outdated) || end && g.root.stage == stageGone && g.listing:

@@ -104,7 +104,7 @@ func actSentence(plan *Goal, state, reason string) (said, do string) {
 			act, plan.Deadline.UTC().Format("15:04:05 UTC"), plan.Work.Acted.left()), isolate + show
 	case statePartly, stateFailed:
 		said = "could NOT " + act
-		if things := plan.Work.Acted.Things; len(things) > 0 && !things[0].Proved.IsZero() {
+		if acted := plan.Work.Acted; acted != nil && len(acted.Things) > 0 && !acted.Things[0].Proved.IsZero() {
 			said = "could " + act + ", but could NOT end all that was made with it"
 		}
 		return fmt.Sprintf("custom-vault %s%s, and the attacker may still have access: %s.", said, because(reason), plan.Work.Acted.left()), isolate + show

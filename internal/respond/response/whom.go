@@ -6,6 +6,7 @@ import "cmp"
 type Whom struct {
 	Accessor     string `json:"accessor,omitempty"`      // raw
 	AccessorHash string `json:"accessor_hash,omitempty"` // as the audit device wrote it
+	Unhashed     bool   `json:"unhashed,omitempty"`      // a device hashes, and Vault has not told the hash
 	Entity       string `json:"entity,omitempty"`        // id
 	Namespace    string `json:"namespace,omitempty"`     // of the entity, as the audit log has it: team1/; empty: the root one
 	Host         string `json:"host,omitempty"`          // the Wazuh agent on the machine that the requests came from; empty: none is known

@@ -39,8 +39,10 @@ type Cluster struct {
 	Spares func(identity.Identity) string
 	// Changed is told that an entity is not as it was, so that nothing is believed of it that was known before.
 	Changed func(entity string)
-	// Ours gives the accessors of the tokens that custom-vault, its peers and vault-seal work with, raw and hashed.
-	Ours func() []string
+	// Hashes gives an accessor as each audit device that hashes writes it.
+	Hashes func(ctx context.Context, accessor string) ([]string, error)
+	// Seeks reports whether an index still looks for the accessor of a hash, and whether it has found that no live one has it.
+	Seeks func(hash string) (seeking, unlisted bool)
 	// Ready says why nothing can be asked with the responder's token now; nil: it can. It is ErrNotYet where that may
 	// pass by itself.
 	Ready func() error

@@ -23,7 +23,7 @@ func (c Cluster) inspectEntity(ctx context.Context, task response.InspectEntity)
 	case failure == vaultclient.NotFound && task.Namespace != "" && !slices.Contains(c.Namespaces, task.Namespace):
 		seen.Problem = response.Problem{Text: "the entity is in a namespace that clusters[].namespaces does not name", Lasts: response.ForGood}
 	case failure == vaultclient.NotFound:
-		return response.EntitySeen{Ref: task.Ref, Gone: true}
+		return response.EntitySeen{Ref: task.Ref, Gone: true, TokenWorks: task.Accessor != "" && c.accepts(ctx, task.Accessor)}
 	case failure != vaultclient.None:
 		seen.Problem.Text = vaultcluster.ErrorOf(failure).Error()
 	default:

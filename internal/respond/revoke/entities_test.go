@@ -101,11 +101,12 @@ func TestWhatCannotBeDisabledSaysWhy(t *testing.T) {
 		says   string // why it is not done
 		detail string
 	}{
-		"nobody's":         {nil, response.Whom{Accessor: "bobs"}, "has no entity", ""},
-		"protected":        {func(w *world) { w.spares[bobsEntity] = "protected" }, bob, "protected", ""},
-		"deleted":          {func(w *world) { w.fake.Entity(bobsEntity, nil) }, bob, "", "no such entity"},
-		"disabled already": {func(w *world) { w.setEntity(true, time.Now()) }, bob, "", "disabled already"},
-		"no permission":    {func(w *world) { w.fake.Next("identity/entity/id/"+bobsEntity, nil, nil, denied) }, bob, "wazuh-respond.hcl", ""},
+		"nobody's":                        {nil, response.Whom{Accessor: "bobs"}, "has no entity", ""},
+		"protected":                       {func(w *world) { w.spares[bobsEntity] = "protected" }, bob, "protected", ""},
+		"deleted":                         {func(w *world) { w.fake.Entity(bobsEntity, nil) }, bobs("bobs", 0).Whom, "", "no such entity"},
+		"gone, and no token to ask about": {func(w *world) { w.fake.Entity(bobsEntity, nil) }, bob, "merged", ""},
+		"disabled already":                {func(w *world) { w.setEntity(true, time.Now()) }, bob, "", "disabled already"},
+		"no permission":                   {func(w *world) { w.fake.Next("identity/entity/id/"+bobsEntity, nil, nil, denied) }, bob, "wazuh-respond.hcl", ""},
 		// Vault shows an entity in its own namespace only, so "not found" in the others proves nothing.
 		"another namespace": {func(w *world) { w.fake.Entity(bobsEntity, nil) }, response.Whom{Entity: bobsEntity, Namespace: "team1/"}, "namespaces", ""},
 	} {
@@ -187,5 +188,28 @@ func TestADisableThatVaultTurnedAwayIsNotTakenForOurs(t *testing.T) {
 	})
 	if how := w.holdEnd(w.decide(escalation.Disable, bobs("", time.Second))); how != "not-needed" || !w.fake.Disabled(bobsEntity) {
 		t.Errorf("the hold ends as %s", how)
+	}
+}
+
+func TestAnEntityThatIsGoneIsNotDoneWhileItsTokenWorks(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.fake.Entity(bobsEntity, nil)
+	w.fake.Always("sys/capabilities-accessor", func(answer http.ResponseWriter, _ *http.Request) { // as after a merge
+		_, _ = answer.Write([]byte(`{"data":{"capabilities":["read"]}}`))
+	})
+	if s := w.await(w.decide(escalation.Disable, bobs("bobs", time.Hour))); s.Ending != response.Withdrawn {
+		t.Errorf("the goal is %s: %v", s.Ending, s.Nodes)
+	}
+}
+
+func TestAnUndoFailsForAnEntityThatWasLeftDisabled(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	s := w.order(escalation.Disable, bobs("bobs", 2*time.Second))
+	w.setEntity(true, time.Now().Add(time.Millisecond))
+	how := w.holdEnd(s.Plan)
+	if said, err := w.responder.Undo(t.Context(), "inc-1", "alice"); how != "left" || err == nil {
+		t.Errorf("the hold is %s, and the undo says %q", how, said)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
@@ -18,7 +19,10 @@ var ErrSpared = errors.New("custom-vault does not touch this one")
 type Found struct {
 	Action escalation.Action // revoke for a token, disable for an entity
 	Who    identity.Identity
-	Made   int // tokens and leases that are known to have been made with the token
+	Made   int // tokens and leases that are known to have been made with the token, or by the entity
+
+	hash     string // of the accessor, as the audit log has it
+	unhashed bool   // Vault did not tell that
 }
 
 // Find looks up whose access a person means, who has given an accessor or the id of an entity. The error says why it
@@ -41,17 +45,36 @@ func (d *Driver) Find(ctx context.Context, cluster, key string) (Found, error) {
 	if why := c.Spares(who); why != "" {
 		return found, errors.Join(ErrSpared, errors.New(why))
 	}
-	if found.Action == escalation.Revoke {
-		made, _ := d.listOffspring(ctx, response.ListOffspring{Ref: response.Ref{Cluster: cluster}, Accessors: []string{accessor}})
-		if found.Made = len(made.All); found.Made > 0 { // a token may be gone, and what was made with it lives on
-			err = nil
-		}
+	d.countMade(ctx, cluster, &found)
+	if found.Made > 0 { // a token may be gone, and what was made with it lives on
+		err = nil
 	}
 	return found, err
 }
 
+// countMade asks the log under each name that it may have for the token, and keeps the hash under which it has most.
+func (d *Driver) countMade(ctx context.Context, cluster string, found *Found) {
+	task, hashes := response.ListOffspring{Ref: response.Ref{Cluster: cluster}}, []string{found.Who.AccessorHash}
+	if found.Action == escalation.Disable {
+		task.Entity = found.Whom().Entity
+	} else if found.Who.AccessorHash == "" {
+		more, err := d.Clusters[cluster].Hashes(ctx, found.Who.Accessor)
+		hashes, found.unhashed = append(hashes, more...), err != nil
+	}
+	for _, hash := range hashes {
+		task.Accessors = slices.DeleteFunc([]string{found.Who.Accessor, hash}, func(a string) bool { return a == "" })
+		if made, _ := d.listOffspring(ctx, task); len(made.All) > found.Made || found.hash == "" {
+			found.Made, found.hash = len(made.All), hash
+		}
+	}
+}
+
 // Whom is whom a response to it is about.
-func (f Found) Whom() response.Whom { return WhomOf(f.Who) }
+func (f Found) Whom() response.Whom {
+	whom := WhomOf(f.Who)
+	whom.AccessorHash, whom.Unhashed = cmp.Or(whom.AccessorHash, f.hash), f.unhashed
+	return whom
+}
 
 // WhomOf is whose access a response takes away that is about somebody.
 func WhomOf(who identity.Identity) response.Whom {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
@@ -40,7 +41,15 @@ func (d *Driver) listOffspring(ctx context.Context, task response.ListOffspring)
 		}
 	}
 	if c, ok := d.Clusters[task.Cluster]; ok {
-		list.Ours = slices.DeleteFunc(slices.Clone(c.Ours()), func(accessor string) bool { return !known[accessor] })
+		for _, made := range list.All {
+			token := identity.Identity{Accessor: made.Child}
+			if alert.Hashed(made.Child) {
+				token = identity.Identity{AccessorHash: made.Child}
+			}
+			if !made.Lease && c.Spares(token) != "" {
+				list.Ours = append(list.Ours, made.Child)
+			}
+		}
 	}
 	return list, nil
 }
@@ -56,8 +65,12 @@ func (c Cluster) inspectToken(ctx context.Context, task response.InspectToken) r
 	case errors.Is(err, vaultcluster.ErrGone):
 		seen.Gone = true
 	case seen.Accessor == "" && errors.Is(err, vaultcluster.ErrUnknown):
-		seen.Problem = response.Problem{Lasts: response.ForGood,
-			Text: "the token is known only by a hash of its accessor, and no index has it (clusters[].hash_index): disable the entity instead"}
+		seeking, unlisted := c.Seeks(key)
+		seen.Unlisted, seen.Problem.Text = unlisted, "the index has not found the hashed accessor yet"
+		if !seeking {
+			seen.Problem = response.Problem{Lasts: response.ForGood,
+				Text: "the token is known only by a hash of its accessor, and no index has it (clusters[].hash_index): disable its entity, if it has one"}
+		}
 	case errors.Is(err, vaultcluster.ErrNamespace):
 		seen.Problem = response.Problem{Text: vaultcluster.ErrNamespace.Error(), Lasts: response.ForGood}
 	case err != nil:

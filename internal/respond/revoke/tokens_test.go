@@ -127,7 +127,7 @@ func TestWhatCannotBeRevokedSaysWhy(t *testing.T) {
 		asked  int
 	}{
 		"never was":               {nil, response.Whom{Accessor: "nobodys"}, "", 0},
-		"only a hash":             {nil, response.Whom{AccessorHash: "hmac-sha256:00"}, "disable the entity instead", 0},
+		"only a hash":             {nil, response.Whom{AccessorHash: "hmac-sha256:00"}, "disable its entity", 0},
 		"our own":                 {func(w *world) { w.spares["bobs"] = "it is ours" }, bob, "it is ours", 0},
 		"a protected entity's":    {func(w *world) { w.spares[bobsEntity] = "protected" }, bob, "protected", 0},
 		"the maker of our own":    {func(w *world) { w.madeOurs(false) }, bob, "make that one an orphan", 0},
@@ -203,5 +203,31 @@ func TestAccessIsTakenAwayInANamespaceOfOpenBao(t *testing.T) {
 	}
 	if s := w.order(escalation.Revoke, bobs("eves.other1", 0)); !strings.Contains(s.Reason, "clusters[].namespaces") {
 		t.Errorf("in a namespace that is not configured: %+v", s)
+	}
+}
+
+func TestAProtectedChildKeepsItsParentAlive(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.fake.Child("bobs", "protected", map[string]any{"orphan": false})
+	w.spares["protected"] = "the actor is protected"
+	w.log(made{Child: "protected"})
+	if s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0))); s.Ending != response.Withdrawn || !w.alive("protected") {
+		t.Errorf("the goal is %s: %v", s.Ending, s.Nodes)
+	}
+}
+
+func TestAnOrphanAtTheEndOfALongChainIsRevoked(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	chain, last := make([]made, 1500), "bobs"
+	for i := range chain {
+		chain[i] = made{Parent: last, Child: fmt.Sprint("link-", i)}
+		last = chain[i].Child
+	}
+	w.fake.Token(last, map[string]any{"path": "auth/token/create-orphan", "orphan": true})
+	w.log(chain...)
+	if s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0))); s.Ending != response.Met || w.alive(last) {
+		t.Errorf("the goal is %s: %v", s.Ending, names(s, false))
 	}
 }

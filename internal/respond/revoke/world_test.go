@@ -57,7 +57,7 @@ type world struct {
 func newWorld(t *testing.T, namespaces ...string) *world {
 	t.Helper()
 	w := &world{
-		t: t, fake: vaultfake.ForTest(t, vaultfake.Good), spares: make(map[string]string),
+		t: t, fake: vaultfake.ForTest(t, vaultfake.Good), spares: map[string]string{vaultfake.OwnAccessor: "it is our own"},
 		armed: map[escalation.Action]struct{}{escalation.Revoke: {}, escalation.Disable: {}},
 		site: response.Site{
 			Targets: []response.Target{{Name: "prod"}}, StaleAfter: 15 * time.Minute,
@@ -82,7 +82,8 @@ func newWorld(t *testing.T, namespaces ...string) *world {
 	t.Cleanup(func() { w.who.Close(); looks.Close(); acts.Close(); w.store.Close() })
 	w.driver = &revoke.Driver{Store: w.store, Clusters: map[string]revoke.Cluster{"prod": {
 		Namespaces: namespaces, Lookups: looks, Responder: acts, Who: w.who.Lookup, Changed: w.who.ForgetEntity,
-		Ours: func() []string { return []string{vaultfake.OwnAccessor} },
+		Hashes: func(context.Context, string) ([]string, error) { return nil, nil },
+		Seeks:  func(string) (bool, bool) { return false, false },
 		Ready: func() error {
 			w.mu.Lock()
 			defer w.mu.Unlock()

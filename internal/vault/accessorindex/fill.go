@@ -99,6 +99,7 @@ func (p *pass) list(ctx context.Context) bool {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	x.whole = p.missing == "" && len(alive) < maxIndexed
 	x.prune(alive)
 	p.pending = slices.DeleteFunc(p.pending, func(accessor string) bool { return !alive[accessor] })
 	waiting := make(map[string]bool, len(p.pending))

@@ -77,6 +77,7 @@ type Index struct {
 	wanted   map[string]time.Time         // hash → since when
 	notFound map[string]time.Time         // hash → when it was sought in vain
 	doubted  bool
+	whole    bool // the last list had all accessors
 }
 
 // New makes an index and reads what an earlier one has saved. It asks nothing yet.
@@ -138,6 +139,14 @@ func (x *Index) Find(hash string) string {
 	}
 	x.wake.Give()
 	return ""
+}
+
+// Seeks reports whether a hash is still to be found. Once it is given up, unlisted says that all of Vault's accessors were hashed.
+func (x *Index) Seeks(hash string) (seeking, unlisted bool) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	_, givenUp := x.notFound[hash]
+	return !givenUp, givenUp && x.whole
 }
 
 // Size says how many hashes are known.
