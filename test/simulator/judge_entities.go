@@ -130,8 +130,8 @@ func (j *judge) entitySeen(g *goal, seen response.EntitySeen, at time.Duration) 
 		if seen.Disabled && at >= e.since && (other == g || other.doubt() && other.spell == 0) {
 			other.spell = e.since
 		}
-		// A request arrives within a minute, or never. What the store does not take, a crash may take away.
-		over := !other.open() && at-other.endedAt > time.Minute && j.stepped < other.endedAt
+		// A request arrives within requestTime, or never. What the store does not take, a crash may take away.
+		over := !other.open() && at-other.endedAt > requestTime && j.stepped < other.endedAt
 		if !j.w.faults.unwritable && (seen.Disabled && other.sentAt < at || over) {
 			other.confirmed = true
 		}
