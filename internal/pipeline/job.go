@@ -96,7 +96,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	for _, a := range j.foreign {
 		escalation.MarkUntrusted(p.windows, a.Alert)
 	}
-	d := new(Decided) // reused: it has 4 kB
+	d := &p.deciding
 	for _, in := range j.identified {
 		switch {
 		case in.own():

@@ -209,6 +209,7 @@ type Pipeline struct {
 	budgets   map[escalation.Action]escalation.Budget
 	nodes     map[agentKey][]string
 
+	deciding          Decided // used again for each alert: it has 4 kB
 	otherManager      screen.OtherManager
 	rulesKept         time.Time   // when the store was last told which rules decide
 	noSourcesReported string      // the day of the last report
@@ -241,7 +242,13 @@ type Result struct {
 
 // Take takes one batch through every stage and the commit. Run does the same with what its sources yield.
 func (p *Pipeline) Take(ctx context.Context, batch source.Batch) (Result, error) {
+	return p.TakeInto(ctx, batch, nil)
+}
+
+// TakeInto is Take with the memory of earlier decisions, which it overwrites.
+func (p *Pipeline) TakeInto(ctx context.Context, batch source.Batch, room []Decided) (Result, error) {
 	j := p.newJob(batch)
+	j.result.Decided = room[:0]
 	err := p.process(ctx, j)
 	return j.result, err
 }

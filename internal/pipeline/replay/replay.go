@@ -88,12 +88,17 @@ func (r *Replay) Cluster() string { return r.cfg.Clusters[0].Name }
 
 // Next decides about an alert at the time that it has, and after all before it.
 func (r *Replay) Next(ctx context.Context, a *alert.Alert) ([]pipeline.Decided, error) {
+	return r.NextInto(ctx, a, nil)
+}
+
+// NextInto is Next with the memory of earlier decisions, which it overwrites.
+func (r *Replay) NextInto(ctx context.Context, a *alert.Alert, room []pipeline.Decided) ([]pipeline.Decided, error) {
 	own := *a // others may have the same alert, and the pipeline writes into it
 	if r.learns {
 		r.learn(a)
 	}
 	r.setClock(a.Timestamp)
-	result, err := r.pipeline.Take(ctx, source.Batch{Source: "replay", Alerts: []*alert.Alert{&own}})
+	result, err := r.pipeline.TakeInto(ctx, source.Batch{Source: "replay", Alerts: []*alert.Alert{&own}}, room)
 	if err != nil {
 		return nil, err
 	}

@@ -103,8 +103,9 @@ func newScanner(opts Options) *scanner {
 
 func (s *scanner) decide(ctx context.Context, b batch) error {
 	s.tally.note(b.faults)
+	room := make([]pipeline.Decided, 1)
 	for _, a := range b.alerts {
-		decided, err := s.replay.Next(ctx, a)
+		decided, err := s.replay.NextInto(ctx, a, room)
 		if err != nil {
 			return err
 		}

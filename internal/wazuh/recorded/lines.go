@@ -88,7 +88,7 @@ func open(ctx context.Context, paths []string, lateness time.Duration, records b
 
 // Next gives at most so many lines; none: there are no more.
 func (l *Lines) Next(most int) ([]Line, error) {
-	var next []Line
+	next := make([]Line, 0, min(most, 512))
 	for len(next) < most {
 		if len(l.waiting) > 0 && l.ripe() {
 			line := heap.Pop(&l.waiting).(*Line)
