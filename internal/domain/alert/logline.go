@@ -9,7 +9,7 @@ import (
 // LogLine is a line of an audit log that Wazuh has not seen. It refers to the line, and uses its memory again for the
 // next one.
 type LogLine struct {
-	body                         []byte
+	body, behind                 []byte
 	cut                          bool
 	doc, request, response, auth object
 }
@@ -21,13 +21,15 @@ func (l *LogLine) Read(line []byte) bool {
 	if inner || len(body) == 0 || len(line) > MaxLine {
 		return false
 	}
-	l.body, l.cut = body, false
+	l.body, l.behind, l.cut = body, nil, false
 	if !l.doc.reread(body) {
 		rest, whole := mended(body)
 		if whole && isInner(body[len(rest):]) {
 			return false
 		}
-		l.cut = !whole
+		if l.cut = !whole; whole {
+			l.body, l.behind = rest, body[len(rest):]
+		}
 		l.doc.reread(rest)
 	}
 	hasRequest := l.request.reread(l.doc.get("request"))
@@ -39,8 +41,11 @@ func (l *LogLine) Read(line []byte) bool {
 	case l.cut && bytes.HasPrefix(body, []byte(`{"auth":{`)), hasRequest && l.doc.get("type").isString() && l.request.get("id").exists():
 		return true
 	}
-	return hasRequest && l.request.hasAny("operation", "mount_type", "mount_point", "client_token", "remote_address", "namespace")
+	return hasRequest && l.request.hasAny("operation", "mount_type", "mount_point", "client_token")
 }
+
+// Behind is what follows the record in its line: a label, or further records whose newlines were lost.
+func (l *LogLine) Behind() []byte { return l.behind }
 
 // reread is parseObject into the memory that o has.
 func (o *object) reread(text []byte) bool {

@@ -37,6 +37,9 @@ func decisionOf(d *pipeline.Decided) Decision {
 		V: 1, Time: escalation.EvidenceTime(d.Alert).UTC(), Action: d.Decision.Action, Rule: cmp.Or(d.Decision.By, d.Decision.Rule),
 		Actor: actorOf(d), Reasons: append([]string{}, d.Decision.Reasons...),
 	}
+	if d.Decision.ByLevel { // its own reason only points to Wazuh's rule
+		out.Reasons = append([]string{d.Alert.Rule.Description}, d.Decision.Besides...)
+	}
 	if d.Alert.Record != nil {
 		out.RequestID = d.Alert.Record.RequestID
 	}

@@ -34,30 +34,32 @@ type parser struct {
 func (p *parser) parse(lines []recorded.Line) batch {
 	b := batch{alerts: make([]*alert.Alert, 0, len(lines))}
 	for i := range lines {
-		switch a, err := p.alertOf(&lines[i]); {
-		case err == nil:
-			b.alerts = append(b.alerts, a)
-		case !errors.Is(err, alert.ErrNotVault):
+		if err := p.add(&b, &lines[i]); err != nil && !errors.Is(err, alert.ErrNotVault) {
 			b.faults = append(b.faults, lines[i].Fault(err))
 		}
 	}
 	return b
 }
 
-func (p *parser) alertOf(line *recorded.Line) (*alert.Alert, error) {
+func (p *parser) add(b *batch, line *recorded.Line) error {
 	switch {
 	case !line.Record:
-		return alert.Parse(line.Text)
+		a, err := alert.Parse(line.Text)
+		if err == nil {
+			b.alerts = append(b.alerts, a)
+		}
+		return err
 	case !p.record.Read(line.Text):
-		return nil, errNoRecord
+		return errNoRecord
 	case line.At.IsZero():
-		return nil, errNoTime
+		return errNoTime
 	}
-	rule := p.matcher.Match(&p.record)
-	if rule.Level < lowestLevel {
-		return nil, alert.ErrNotVault
+	for more := true; more; more = p.record.Read(p.record.Behind()) {
+		if rule := p.matcher.Match(&p.record); rule.Level >= lowestLevel {
+			a := p.record.Alert(rule, line.At)
+			a.Agent, a.Location = alert.Agent{ID: "000", Name: "scan"}, "audit log" // rotated files and nodes are one log
+			b.alerts = append(b.alerts, a)
+		}
 	}
-	a := p.record.Alert(rule, line.At)
-	a.Agent, a.Location = alert.Agent{ID: "000", Name: "scan"}, "audit log" // rotated files and nodes are one log
-	return a, nil
+	return nil
 }

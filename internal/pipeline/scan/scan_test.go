@@ -81,7 +81,8 @@ func TestAScanDecidesAndJoinsIncidents(t *testing.T) {
 		t.Fatalf("%+v", report.Incidents)
 	}
 	n := report.Incidents[0]
-	if n.Actor != "eve" || n.Subject != "entity:id-eve" || n.Action < escalation.Notify || n.ID == "" || n.Findings[0].Path != "sys/audit/file" {
+	if n.Actor != "eve" || n.Subject != "entity:id-eve" || n.Action < escalation.Notify || n.ID == "" || n.Findings[0].Path != "sys/audit/file" ||
+		!strings.Contains(n.Findings[0].Reasons[0], "sys/audit/file") {
 		t.Errorf("%+v", n)
 	}
 	for _, d := range decisions {
@@ -138,6 +139,8 @@ func TestTheFormOfALogChangesNothing(t *testing.T) {
 		"server log, too": around("2026-11-02T12:00:00.000Z [INFO]  core: \"vault\" is well\n\n", ""),
 		"indented":        each(func(l string) string { var b bytes.Buffer; json.Indent(&b, []byte(l), "", " "); return b.String() }),
 		"list":            {[]byte("[" + strings.Join(lines, ",") + "]")},
+		"cr":              {[]byte(strings.Join(lines, "\r"))},
+		"glued":           {[]byte(strings.Join(lines, ""))},
 		"bom":             {append([]byte("\ufeff"), text(lines)...)},
 		"utf-16 in gzip":  {zipped(wide)},
 		"no last newline": {bytes.TrimSpace(text(lines))},
