@@ -103,7 +103,8 @@ func (j *judge) undone(of string) {
 		}
 		e := &j.entities[g.entity]
 		j.overrule(g)
-		if e.ours && g.spell == e.since && !e.toldLeft && (g.lasts == 0 || j.latest.Before(g.began.Add(g.lasts))) && g.repeats == nil {
+		lasts := g.lasts == 0 || j.latest.Before(g.began.Add(g.lasts))
+		if e.ours && g.spell == e.since && !e.toldLeft && lasts && g.repeats == nil && !j.forgotten(g.entity) {
 			e.overruled, e.overruledUnstored, e.overruledSkewed = j.now(), j.w.faults.unwritable, j.w.skew != 0
 		}
 	}
