@@ -105,9 +105,10 @@ type attempts struct {
 	unsure     int               // disables and orders that may have arrived
 	tried      []model.TokenID   // revocations that may have
 	firstTries []firstTry
-	effectAt   time.Duration     // its last true effect
-	charged    time.Time         // the core's Plan.Effect
-	listedAt   time.Duration     // its last list of offspring
+	effectAt   time.Duration // its last true effect
+	charged    time.Time     // the core's Plan.Effect
+	listedAt   time.Duration // its last list of offspring
+	listFailed bool
 	rows       int               // that the store had then
 	spell      time.Duration     // the entityRecord.since that it has seen or brought about
 	nodes      [maxNodes]nodeLog // what its probes have shown
@@ -292,7 +293,7 @@ func (j *judge) answer(a answer) {
 	kept := !j.w.faults.unwritable
 	switch f := a.fact.(type) {
 	case response.OffspringListed:
-		if f.Problem.Text == "" {
+		if g.listFailed = f.Problem.Text != ""; !g.listFailed {
 			g.listedAt, g.rows = a.at, a.rows
 		}
 	case response.Surveyed:

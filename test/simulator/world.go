@@ -314,7 +314,7 @@ func (w *world) setSkew(skew time.Duration) {
 		return
 	}
 	w.judge.clockSteps()
-	w.delayed = nil // a process waits for that by its monotonic clock, which the simulator's times lack
+	w.delayed = nil                      // a process waits for that by its monotonic clock, which the simulator's times lack
 	if w.skew = skew; w.manager != nil { // a process orders these by its monotonic clock: an old word never looks new
 		for name, word := range w.manager.words {
 			word.Asked = time.Time{}

@@ -122,7 +122,7 @@ func (s *State) reconcile(e *entity, seen EntitySeen) {
 	}
 	for _, h := range e.holds {
 		if h.Ended.IsZero() {
-			s.observeHold(h, seen)
+			s.observeHold(e, h, seen)
 		} else if (h.How == endLeft || h.How == endLost) && h.Lifted.IsZero() && !seen.Disabled { // only a person can have enabled it
 			h.Lifted = cmp.Or(seen.Changed, s.now)
 			s.saveHold(h)
@@ -137,14 +137,15 @@ func (s *State) reconcile(e *entity, seen EntitySeen) {
 }
 
 // observeHold confirms a hold, or ends one that Vault's word has outdated.
-func (s *State) observeHold(h *Hold, seen EntitySeen) {
+func (s *State) observeHold(e *entity, h *Hold, seen EntitySeen) {
 	g := s.Goal(h.Plan)
 	switch sent := h.Changed == "" && !h.Unsent; {
 	case seen.Gone:
 		s.endHold(h, endBefore)
 	case seen.Disabled && sent:
 		h.Changed = cmp.Or(seen.Stamp, unknownStamp)
-		if !h.Sent.IsZero() && min(s.since(h.Sent), seen.Changed.Sub(h.Sent)) > ownStampWithin {
+		last := slices.MaxFunc(e.lasting(), func(a, b *Hold) int { return a.Sent.Compare(b.Sent) }).Sent
+		if !h.Sent.IsZero() && min(s.since(last), seen.Changed.Sub(last)) > ownStampWithin {
 			h.Changed = unknownStamp // a person has written since, so only an undo enables it
 		}
 		if s.saveHold(h); g != nil {
@@ -158,7 +159,13 @@ func (s *State) observeHold(h *Hold, seen EntitySeen) {
 		s.endHold(h, endEnabled)
 	case h.Changed != "", sent && h.Before != "" && seen.Stamp != h.Before:
 		h.Lifted, h.Enabled = cmp.Or(seen.Changed, s.now), seen.Changed // by Vault's clock, as evidence is
-		if s.endHold(h, endBefore); g != nil && g.running() {
+		if h.Changed == "" && s.since(h.Sent) < requestTime {           // if the request is yet to arrive, it is undone
+			h.Before, h.Until = seen.Stamp, s.now
+			s.saveHold(h)
+		} else {
+			s.endHold(h, endBefore)
+		}
+		if g != nil && g.running() {
 			g.root.Proved = time.Time{}
 			why := enabledSince
 			if h.Changed == "" {
@@ -167,7 +174,11 @@ func (s *State) observeHold(h *Hold, seen EntitySeen) {
 			s.giveUp(g, g.root, why)
 		}
 	case (g == nil || !g.running()) && (h.Unsent || s.since(h.Sent) >= requestTime): // a request may still arrive until then
-		s.endHold(h, endNever)
+		if h.Enabled.IsZero() {
+			s.endHold(h, endNever)
+		} else {
+			s.endHold(h, endBefore)
+		}
 	}
 }
 
