@@ -14,7 +14,7 @@ func (inst *instance) serviceDeps() service.Deps {
 	return service.Deps{
 		Config: inst.cfg, Rules: inst.ruleList, Store: inst.store, Silences: inst.store, Records: inst.store.Reader(),
 		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker,
-		Vault:     operatorVault{inst.vaults, inst},
+		Vault: operatorVault{inst.vaults, inst}, Learner: inst.memory,
 		Receivers: inst.receivers, Status: inst.status, OnOrder: func() {},
 		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, Report: inst.report,
 	}

@@ -67,7 +67,7 @@ func TestAPersonTakesAccessAwayAndGivesItBack(t *testing.T) {
 		{exit.Held, "say why", []string{"revoke", "bobs", "--reason", " "}},
 		{exit.Held, whose, []string{"revoke", "own", "--reason", "x"}},
 		{exit.Held, whose, []string{"revoke", "responder", "--reason", "x"}},
-		{exit.Held, "vault-seal", []string{"revoke", "sealers", "--reason", "x"}},
+		{exit.Done, "would revoke", []string{"revoke", "sealers", "--reason", "x", "--dry-run"}}, // the name of a policy spares no token
 		{exit.Held, "--for is for entities", []string{"revoke", "bobs", "--for", "4h", "--reason", "x"}},
 		{exit.Unknown, "gone", []string{"revoke", "nobodys", "--reason", "x"}},
 		{exit.Unknown, "nobody disabled", []string{"undo", "inc-1"}},

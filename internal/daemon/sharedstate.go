@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
@@ -130,6 +131,13 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	s.memory.Restore(waits)
 	if err := s.restoreLosses(ctx, now); err != nil {
 		return err
+	}
+	baselines, err := s.store.Memories(ctx, pipeline.MemoryOfBaselines, now.Add(-baseline.Memory))
+	if err != nil {
+		return err
+	}
+	if err := s.memory.RestoreBaselines(baselines); err != nil {
+		log.WithError(err).Error("rules: some baselines cannot be read; the daemon learns them anew")
 	}
 	findings, err := s.store.Memories(ctx, pipeline.MemoryOfFindings, now.Add(-observe.Memory))
 	if unread := s.memory.RestoreFindings(findings); unread > 0 {

@@ -8,6 +8,7 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/metrics"
 	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/respond/halt"
 	"custom-vault/internal/store"
@@ -59,6 +60,7 @@ func (inst *instance) status(ctx context.Context) service.Status {
 	for _, cluster := range f.Clusters {
 		s.Clusters = append(s.Clusters, clusterStatus(cluster.Status, inst.seals.Status(cluster.Name).Sealed))
 	}
+	inst.memory.Baselines(func(b *baseline.Baselines) { s.Learning = b.Progress() })
 	for _, worker := range inst.monitor.watchdog.Workers() {
 		s.Workers[worker.Name] = time.Since(worker.Last).Milliseconds()
 	}

@@ -126,5 +126,6 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	p.reportEvicted(j, snap.now)
 	p.addWaits(j)
 	p.addFindings(j)
+	p.addBaselines(&j.commit, baselinesAtOnce)
 	j.result.Foreign, j.result.Events, j.result.Intents = len(j.foreign), len(j.commit.Events), len(j.commit.Intents)
 }

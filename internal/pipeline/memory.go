@@ -3,9 +3,11 @@ package pipeline
 import (
 	"context"
 	"io"
+	"sync"
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline/pending"
@@ -24,6 +26,10 @@ type Memory struct {
 	findings *observe.Findings
 	pending  *pending.Queue[*Decided]
 	evicted  evictions // of alerts that waited for a better identity
+
+	learning      sync.Mutex
+	baselines     *baseline.Baselines
+	baselinesKept time.Time
 
 	intruders *screen.Intruders
 	foreign   *screen.ForeignLines
@@ -61,7 +67,7 @@ func NewMemory() *Memory {
 	return &Memory{
 		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
 		intruders: screen.NewIntruders(), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
-		pending: pending.New[*Decided](),
+		pending: pending.New[*Decided](), baselines: baseline.New(),
 	}
 }
 

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"time"
 
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/observe"
@@ -24,11 +25,18 @@ func (p *Pipeline) observe(in Identified) Observed {
 	accepted := p.accepted(in.Arrived)
 	out := Observed{Identified: in, common: escalation.Note(p.windows, in.Cluster, in.Alert, accepted)}
 	if subject := in.subject(); subject != "" {
-		place := p.cfg.Declared.PlaceOf(record)
+		place, network := p.cfg.Declared.PlaceOf(record), p.cfg.Declared.SiteOf(record)
 		out.Seen = p.windows.Add(observe.Doing{
 			Cluster: in.Cluster, Subject: subject, Record: record, Accepted: accepted,
-			Network: p.cfg.Declared.SiteOf(record), Outside: place.Outside, Declared: p.declared(in.Cluster).Of(in.Identity, record).Job != "",
+			Network: network, Outside: place.Outside, Declared: p.declared(in.Cluster).Of(in.Identity, record).Job != "",
 		})
+		if record != nil && accepted.Hold(record.Time) {
+			p.learning.Lock()
+			out.Seen.Baseline = p.baselines.Observe(baseline.Sighting{
+				Cluster: in.Cluster, Subject: subject, Record: record, Network: network, Outside: place.Outside,
+			})
+			p.learning.Unlock()
+		}
 		if out.Seen.Maker != "" {
 			p.findings.Inherit(in.Cluster, subject, out.Seen.Maker, record.Time)
 		}

@@ -75,6 +75,7 @@ func (p *Pipeline) Run(ctx context.Context, sources ...source.Source) error {
 		}
 	}
 	err := readers.Wait()
+	p.keepBaselines(ctx)
 	if errors.Is(err, context.Canceled) || errors.Is(err, ctx.Err()) {
 		return nil
 	}

@@ -32,7 +32,8 @@ func NewRoot(version string) *cobra.Command {
 	}
 	root.CompletionOptions.HiddenDefaultCmd = true
 	root.PersistentFlags().StringVarP(&opts.Config, "config", "c", config.DefaultPath, "configuration file")
-	cli.Section(root, "Find out what happened", newScan(opts), newIncident(opts), newShow(opts), newLookup(opts), newExplain(opts), newTail(opts), newTexts())
+	cli.Section(root, "Find out what happened", newScan(opts), newIncident(opts), newShow(opts), newLookup(opts), newBaseline(opts),
+		newExplain(opts), newTail(opts), newTexts())
 	cli.Section(root, "Respond", newSeal(opts), newRevoke(opts), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
 		newAnswer(opts, "approve", "Approve a response that waits for people", true),
 		newAnswer(opts, "deny", "Refuse a response that waits for people", false),

@@ -12,6 +12,8 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/view"
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/process"
@@ -19,9 +21,11 @@ import (
 
 // scanOptions are the flags of enrich scan.
 type scanOptions struct {
-	decisions string
-	html      string
-	asJSON    bool
+	decisions      string
+	html           string
+	asJSON         bool
+	propose, learn bool
+	cluster        string
 }
 
 func newScan(opts *cli.Options) *cobra.Command {
@@ -33,13 +37,17 @@ func newScan(opts *cli.Options) *cobra.Command {
 	command.Flags().StringVar(&flags.decisions, "decisions", "", "write a line of JSON for each decision of notify or higher into a `file`; - is stdout")
 	command.Flags().StringVar(&flags.html, "html", "", "write the report into a `file`, too, as one page with charts")
 	command.Flags().BoolVar(&flags.asJSON, "json", false, "print the report as JSON")
+	command.Flags().BoolVar(&flags.propose, "propose", false, "print a block of declarations in place of the report")
+	command.Flags().BoolVar(&flags.learn, "learn", false, "hand the baselines to the running daemon; this reads its configuration")
+	command.Flags().StringVar(&flags.cluster, "cluster", "", "`name` of the cluster that --learn is for, if there are several")
+	command.MarkFlagsMutuallyExclusive("propose", "json")
 	return command
 }
 
 // scanSettings reads a configuration only if one is named: a scan gives the same result on every machine.
-func scanSettings(cmd *cobra.Command, opts *cli.Options) (scan.Options, error) {
+func scanSettings(cmd *cobra.Command, opts *cli.Options, learn bool) (scan.Options, error) {
 	settings := scan.Options{Config: config.Default(), Progress: cmd.ErrOrStderr()}
-	if cmd.Flag("config").Changed {
+	if cmd.Flag("config").Changed || learn { // a baseline knows declared networks by their names
 		var err error
 		if settings.Config, err = config.Load(opts.Config); err != nil {
 			return settings, opts.NotLoaded(err)
@@ -54,8 +62,8 @@ func scanSettings(cmd *cobra.Command, opts *cli.Options) (scan.Options, error) {
 }
 
 func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []string) (err error) {
-	if flags.decisions == "-" && flags.asJSON {
-		return cli.Usage(errors.New("--json and --decisions - both write to stdout: name a file for the decisions"))
+	if flags.decisions == "-" && (flags.asJSON || flags.propose) {
+		return cli.Usage(errors.New("--decisions - and the report both write to stdout: name a file for the decisions"))
 	}
 	if err := errors.Join(scan.MayReplace(flags.decisions, `{"v":`), scan.MayReplace(flags.html, "<!DOCTYPE html>")); err != nil {
 		return cli.Usage(err)
@@ -63,7 +71,7 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	if flags.html == "-" {
 		return cli.Usage(errors.New("--html needs the name of a file"))
 	}
-	settings, err := scanSettings(cmd, opts)
+	settings, err := scanSettings(cmd, opts, flags.learn)
 	if err != nil {
 		return err
 	}
@@ -86,17 +94,33 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	if err != nil {
 		return cli.Failed(cmp.Or(cli.Interrupted(cmd.Context()), err))
 	}
+	if flags.learn {
+		said, err := teach(ctx, api.Find(opts.Config, ""), flags.cluster, result.Memory)
+		if err != nil {
+			return cli.Coded(err)
+		}
+		cmd.PrintErrln(said)
+	}
+	return showScan(cmd, flags, result)
+}
+
+func showScan(cmd *cobra.Command, flags scanOptions, result scan.Result) error {
 	found := view.Scan{Report: result.Report}
 	if flags.html != "" {
 		if err := found.SavePage(cmd.ErrOrStderr(), flags.html, time.Now()); err != nil {
 			return cli.Failed(err)
 		}
 	}
-	if flags.decisions == "-" {
-		for _, note := range found.Notes() {
-			cli.Warn(cmd.ErrOrStderr(), note)
-		}
+	if flags.decisions != "-" && !flags.propose {
+		return cli.Show(cmd, flags.asJSON, result.Report, found.WriteText)
+	}
+	for _, note := range found.Notes() {
+		cli.Warn(cmd.ErrOrStderr(), note)
+	}
+	if !flags.propose {
 		return nil
 	}
-	return cli.Show(cmd, flags.asJSON, result.Report, found.WriteText)
+	var proposal baseline.Proposal
+	result.Memory.Baselines(func(b *baseline.Baselines) { proposal = b.Propose() })
+	return cli.Failed(view.Proposal(proposal).WriteYAML(cmd.OutOrStdout()))
 }

@@ -62,6 +62,9 @@ func (s Status) Write(w io.Writer, now time.Time) error {
 		}
 		say("vault", "cluster %s: %s; %s", c.Name, nodesText(c), tokenText(c, now))
 	}
+	for _, p := range s.Learning {
+		say("learning", "%s", learningText(p))
+	}
 	say("store", "%.1f of %d MiB", float64(s.StoreBytes)/(1<<20), s.StoreMost>>20)
 	_, err := io.WriteString(w, out.String())
 	return err

@@ -53,7 +53,11 @@ func Handler(current func() *service.Service, authenticate Authenticator) http.H
 const maxBody = 16 << 10
 
 func decode(r *http.Request, into any) error {
-	decoder := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxBody))
+	limit := int64(maxBody)
+	if large, ok := into.(interface{ MaxBytes() int64 }); ok {
+		limit = large.MaxBytes()
+	}
+	decoder := json.NewDecoder(http.MaxBytesReader(nil, r.Body, limit))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(into); err != nil {
 		return fmt.Errorf("%w: the request cannot be read: %w", service.ErrHeld, err)

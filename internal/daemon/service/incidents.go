@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/ledger"
@@ -53,7 +54,18 @@ func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Clo
 	if err := s.announce(ctx, entry, event.Closed(n, c.Verdict, who.Name, why, entry.At)); err != nil {
 		return Said{}, err
 	}
-	return Said{fmt.Sprintf("incident %s is closed as %s", n.ID, c.Verdict.Means())}, nil
+	said := Said{fmt.Sprintf("incident %s is closed as %s", n.ID, c.Verdict.Means())}
+	if c.Verdict != incident.Benign || n.Alerts == 0 {
+		return said, nil
+	}
+	rows := s.deps.Learner.ChangeBaselines(entry.At, func(b *baseline.Baselines) []baseline.Row {
+		return b.Accept(n.Cluster, n.Subject, n.Opened, n.Last)
+	})
+	if len(rows) == 0 {
+		return said, nil
+	}
+	said.Text += ", and what the actor did then is usual from now on"
+	return said, s.commit(ctx, store.Commit{At: entry.At, Memories: rows})
 }
 
 // Release ends the watch over the seal of an incident or a plan, and returns the incident's checklist.

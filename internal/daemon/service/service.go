@@ -99,6 +99,7 @@ type Deps struct {
 	Readiness Readiness
 	Revoker   Revoker
 	Vault     Vault
+	Learner   Learner
 	Receivers []*notify.Destination
 
 	Status    func(context.Context) Status

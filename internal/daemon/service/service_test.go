@@ -18,6 +18,7 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/pipeline"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -51,7 +52,7 @@ func newWorld(t *testing.T) (w *world, approvalID string) {
 			ClusterState: func(context.Context, string) (escalation.State, error) { return escalation.State{}, nil },
 		}),
 		Responder: readyCluster{store: w.store}, Readiness: readyCluster{}, Vault: readyCluster{}, HaltLock: new(sync.Mutex),
-		OnOrder: func() {}, Committed: func() {},
+		Learner: pipeline.NewMemory(), OnOrder: func() {}, Committed: func() {},
 		Report: func(what any) { t.Errorf("reported: %+v", what) },
 	})
 	return w, asked.ID
@@ -69,8 +70,8 @@ func TestEveryMethodChecksItsRightFirst(t *testing.T) {
 	t.Parallel()
 	needs := map[string]access.Right{}
 	for right, methods := range map[access.Right]string{
-		access.Look: "Status Approvals Answer Silences Ordered Destinations", access.Halt: "Halt", access.Resume: "Resume",
-		access.Silence: "Silence EndSilence", access.Close: "CloseIncident Rotate", access.Seal: "Release Preview Conditions Order",
+		access.Look: "Status Approvals Answer Silences Ordered Destinations Baseline", access.Halt: "Halt", access.Resume: "Resume",
+		access.Silence: "Silence EndSilence ResetBaseline Learn", access.Close: "CloseIncident Rotate", access.Seal: "Release Preview Conditions Order",
 		access.Revoke: "Revoke Revocable Undo", access.Drill: "SendSample",
 		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest",
 	} {

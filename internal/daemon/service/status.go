@@ -6,6 +6,7 @@ import (
 
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/baseline"
 )
 
 // Status looks at the daemon now.
@@ -18,24 +19,25 @@ func (s *Service) Status(ctx context.Context, who access.Principal) (Status, err
 
 // Status is how the running daemon stands. Its JSON form is a contract: fields are only ever added.
 type Status struct {
-	Healthy    bool             `json:"healthy"`
-	Faults     []health.Fault   `json:"faults"`
-	Version    string           `json:"version"`
-	PID        int              `json:"pid"`
-	Started    time.Time        `json:"started"`
-	Config     string           `json:"config"`
-	ConfigSum  string           `json:"config_sha256"` // of the file, when the daemon read it
-	Seal       string           `json:"seal"`          // armed, observe, off
-	Halted     bool             `json:"halted"`
-	Publish    string           `json:"publish"`
-	Sources    []Source         `json:"sources"`
-	Suspects   int              `json:"suspects_waiting"`
-	Outbox     Outbox           `json:"outbox"`
-	Responses  Responses        `json:"responses"`
-	Clusters   []Cluster        `json:"clusters"`
-	StoreBytes int64            `json:"store_bytes"`
-	StoreMost  int64            `json:"store_max_bytes"`
-	Workers    map[string]int64 `json:"workers_ms"` // since each last showed that it goes on
+	Healthy    bool                `json:"healthy"`
+	Faults     []health.Fault      `json:"faults"`
+	Version    string              `json:"version"`
+	PID        int                 `json:"pid"`
+	Started    time.Time           `json:"started"`
+	Config     string              `json:"config"`
+	ConfigSum  string              `json:"config_sha256"` // of the file, when the daemon read it
+	Seal       string              `json:"seal"`          // armed, observe, off
+	Halted     bool                `json:"halted"`
+	Publish    string              `json:"publish"`
+	Sources    []Source            `json:"sources"`
+	Suspects   int                 `json:"suspects_waiting"`
+	Outbox     Outbox              `json:"outbox"`
+	Responses  Responses           `json:"responses"`
+	Clusters   []Cluster           `json:"clusters"`
+	Learning   []baseline.Progress `json:"learning,omitempty"`
+	StoreBytes int64               `json:"store_bytes"`
+	StoreMost  int64               `json:"store_max_bytes"`
+	Workers    map[string]int64    `json:"workers_ms"` // since each last showed that it goes on
 }
 
 // Source is a file of alerts, and how much of it was not read yet.

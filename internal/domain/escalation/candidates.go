@@ -17,6 +17,7 @@ import (
 // coarseValues are the facts with few values, besides the booleans. One that is missing here costs time, and no more.
 var coarseValues = []string{
 	"rule.id", "rule.level", "rule.groups", "rule.rows", "kind", "operation", "outcome", "mount_type", "actor.kind", "declared.job",
+	"baseline.hands", "baseline.deed",
 }
 
 // coarseFact is one of them, and where it stands in Facts.

@@ -7,12 +7,6 @@ import (
 	"custom-vault/internal/domain/identity"
 )
 
-// methods of Vault's by which people log in, and those of machines. jwt can be either.
-var (
-	peoplesMethods  = []string{"userpass", "ldap", "oidc", "okta", "github", "radius", "saml"}
-	machinesMethods = []string{"approle", "kubernetes", "aws", "azure", "gcp", "alicloud", "oci", "cf", "cert", "kerberos", "spiffe"}
-)
-
 func actorFacts(in Input) ActorFacts {
 	who := in.Identity
 	facts := ActorFacts{
@@ -38,16 +32,10 @@ func actorFacts(in Input) ActorFacts {
 
 // KindOf tells what somebody is: root (a token that no policy binds), person or machine; empty: it is not known.
 func KindOf(who identity.Identity) string {
-	method := methodOf(who)
-	switch {
-	case slices.Contains(who.Policies.All, "root") || who.Reach != nil && who.Reach.Has(identity.PowerRoot):
+	if slices.Contains(who.Policies.All, "root") || who.Reach != nil && who.Reach.Has(identity.PowerRoot) {
 		return "root"
-	case slices.Contains(peoplesMethods, method):
-		return "person"
-	case slices.Contains(machinesMethods, method):
-		return "machine"
 	}
-	return ""
+	return identity.KindOfMethod(methodOf(who))
 }
 
 func anonymous(who identity.Identity) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/expr-lang/expr/vm"
 
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/platform/display"
 )
 
@@ -78,6 +79,8 @@ func shownValue(value any) string {
 			return "(not known)"
 		}
 		return display.Word(v, maxValue)
+	case baseline.Sentence:
+		return string(v)
 	case []string:
 		return display.Shorten(display.Words(v, maxValue), 2*maxValue)
 	case bool, int, float64:

@@ -38,6 +38,23 @@ func NewLogin(namespace, mount, method, displayName string, metadata map[string]
 	return login
 }
 
+// Kinds of identities.
+const (
+	Person  = "person"
+	Machine = "machine"
+)
+
+// KindOfMethod says who logs in by a type of auth method; empty: it can be either, as with jwt.
+func KindOfMethod(method string) string {
+	switch method {
+	case "userpass", "ldap", "oidc", "okta", "github", "radius", "saml":
+		return Person
+	case "approle", "kubernetes", "aws", "azure", "gcp", "alicloud", "oci", "cf", "cert", "kerberos", "spiffe":
+		return Machine
+	}
+	return ""
+}
+
 // MountName is an auth mount as people name it: userpass for auth/userpass/.
 func MountName(path string) string { return strings.TrimPrefix(strings.Trim(path, "/"), "auth/") }
 

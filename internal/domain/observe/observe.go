@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/baseline"
 )
 
 // Bounds on memory. What is forgotten first is the subject that was idle longest, and of a subject what it did over and
@@ -31,15 +32,16 @@ type Observations struct {
 	FirstToday bool   `json:"first_today"` // the subject's first act of that day (UTC, Vault's clock)
 	AtLeast    bool   `json:"at_least"`    // more acts than are kept: the true counts are higher
 
-	Last1m  Span    `json:"-"`
-	Last5m  Span    `json:"-"`
-	Last10m Span    `json:"-"`
-	Last1h  Span    `json:"-"`
-	Usual   Usual   `json:"-"`
-	New     Novelty `json:"-"`
-	Pattern Pattern `json:"-"`
-	Maker   string  `json:"-"` // the subject that made the token, if it was another one
-	Lately  Lately  `json:"-"` // for people; asked for only where somebody reads it
+	Last1m   Span           `json:"-"`
+	Last5m   Span           `json:"-"`
+	Last10m  Span           `json:"-"`
+	Last1h   Span           `json:"-"`
+	Usual    Usual          `json:"-"`
+	New      Novelty        `json:"-"`
+	Pattern  Pattern        `json:"-"`
+	Baseline baseline.Facts `json:"-"` // filled by the pipeline
+	Maker    string         `json:"-"` // the subject that made the token, if it was another one
+	Lately   Lately         `json:"-"` // for people; asked for only where somebody reads it
 }
 
 // Doing is an audit record, with what is known of it besides.

@@ -1,6 +1,10 @@
 package observe
 
-import "fmt"
+import (
+	"fmt"
+
+	"custom-vault/internal/domain/baseline"
+)
 
 // storedVersion is that of Stored. A new field needs no new version; one that is renamed or retyped does. Version 0,
 // which 0.1.0 wrote, has no Maker.
@@ -17,11 +21,13 @@ type Stored struct {
 	Pattern Pattern `json:",omitzero"`
 	Maker   string  `json:",omitzero"`
 	Lately  Lately  `json:",omitzero"`
+
+	Baseline baseline.Facts `json:",omitzero"`
 }
 
 // Store returns the stored form.
 func (o *Observations) Store() Stored {
-	return Stored{storedVersion, *o, [4]Span{o.Last1m, o.Last5m, o.Last10m, o.Last1h}, o.Usual, o.New, o.Pattern, o.Maker, o.Lately}
+	return Stored{storedVersion, *o, [4]Span{o.Last1m, o.Last5m, o.Last10m, o.Last1h}, o.Usual, o.New, o.Pattern, o.Maker, o.Lately, o.Baseline}
 }
 
 // Observations returns what was stored. It fails for the version of a later release.
@@ -31,6 +37,6 @@ func (s *Stored) Observations() (Observations, error) {
 	}
 	o := s.Seen
 	o.Last1m, o.Last5m, o.Last10m, o.Last1h = s.Recent[0], s.Recent[1], s.Recent[2], s.Recent[3]
-	o.Usual, o.New, o.Pattern, o.Maker, o.Lately = s.Usual, s.New, s.Pattern, s.Maker, s.Lately
+	o.Usual, o.New, o.Pattern, o.Maker, o.Lately, o.Baseline = s.Usual, s.New, s.Pattern, s.Maker, s.Lately, s.Baseline
 	return o, nil
 }

@@ -38,6 +38,7 @@ const (
 	Released   Kind = "released"   // a person has ended the watch over a sealed cluster
 	Rotated    Kind = "rotated"    // a person has ticked off items of an incident's checklist
 	Silenced   Kind = "silenced"   // alerts are not told for a while
+	Taught     Kind = "taught"     // a person has reset a baseline, or handed some over
 	Closed     Kind = "closed"     // a person has judged an incident
 )
 

@@ -32,6 +32,7 @@ var notFilled = []string{
 var later = []string{
 	".Alert.Record.OpenBao", ".Alert.Record.Forwarded", ".Alert.Record.MaybeForwarded", ".Alert.Record.Undated", ".Declared.Misnamed", ".Evidence.Own",
 	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below", ".Seen.Maker", ".Seen.Lately",
+	".Seen.Baseline",
 }
 
 // filled gives most fields a value that depends only on the seed and on the name of the field.

@@ -1,7 +1,7 @@
 # The default set. It asks for acts, and the configuration arms none of them by itself. Thresholds are starting values: try
 # them on your own alerts, and write a rule of the same name into a file of your own to change one.
 #
-# What fits a declared job or ceremony leaves no signal.
+# Rules with fixed amounts step back where baseline.covers says that enough is learned. What fits a declared job or ceremony leaves no signal.
 rules:
   # ---- What Wazuh's rules have found ------------------------------------------------------------------------------
   - name: notable
@@ -19,6 +19,7 @@ rules:
     when: >
       rule.level >= 12 and rule.id not in ["100617", "100618"] and not refuted and declared.job == ""
       and not (declared.ceremony and none(rule.rows, # matches "^[DE]")) and not (declared.responder and "E6" in rule.rows and not (outside and new.network_3d))
+      and not (baseline.routine and rule.level < 14)
     action: notify
     reasons: [the alert's level is that of an incident]
     matches:
@@ -26,6 +27,7 @@ rules:
       - {rule: {level: 13, rows: [E5]}, declared: {ceremony: true}}
       - {rule: {level: 12, rows: [A4]}, declared: {responder: true}}
       - {rule: {level: 12, rows: [E6]}, declared: {responder: true}, outside: true, new: {network_3d: true}}
+      - {rule: {level: 14}, baseline: {routine: true}}
     ignores:
       - {rule: {level: 11}}
       - {rule: {level: 14}, refuted: true}
@@ -34,6 +36,7 @@ rules:
       - {rule: {level: 12, rows: [B1]}, declared: {ceremony: true}}
       - {rule: {level: 12, rows: [E6]}, declared: {responder: true}, outside: true}
       - {rule: {level: 12, rows: [E6]}, declared: {responder: true}, new: {network_3d: true}}
+      - {rule: {level: 13}, baseline: {routine: true}}
 
   - name: grave-though-declared
     description: >
@@ -69,6 +72,54 @@ rules:
       - {declared: {ceremony: true}, operation: read, mount_type: kv, last_5m: {read_paths: 20}}
       - {declared: {ceremony: true}, operation: read, mount_type: system, last_5m: {read_paths: 21}}
       - {declared: {ceremony: true, job: nightly}, operation: read, mount_type: kv, last_5m: {read_paths: 21}}
+
+  # ---- What was learned: is the credential in other hands, and does it take, gain or hide? (docs/learning.md) ------
+  - name: other-hands
+    description: A machine comes from a new place, or a token has left its holder. Innocent for the first service that moves.
+    when: 'baseline.hands >= (baseline.machine ? 2 : 3) and not baseline.repeats and declared.job == ""'
+    severity: 12
+    action: notify
+    cooldown: 24h
+    reasons: ["somebody else may have the credential of {actor.name}. {baseline.why}"]
+    references: [T1078]
+    matches: [{baseline: {hands: 2, machine: true}}, {baseline: {hands: 3}}]
+    ignores: [{baseline: {hands: 2}}, {baseline: {hands: 3, repeats: true}}, {baseline: {hands: 3}, declared: {job: ci}}]
+
+  - name: unusual-deed
+    description: Somebody takes, gains or hides far more than is usual for them. Innocent for a new task or a migration.
+    when: (baseline.deed >= 2 or baseline.deed == 1 and baseline.hands >= 2) and not baseline.repeats and declared.job == "" and not declared.ceremony
+    severity: 12
+    action: notify
+    cooldown: 24h
+    reasons: ["{actor.name} is out of its baseline. {baseline.why}"]
+    references: [T1555.006]
+    matches: [{baseline: {deed: 2}}, {baseline: {deed: 1, hands: 2}}]
+    ignores:
+      - {baseline: {deed: 1, hands: 1}}
+      - {baseline: {deed: 2, repeats: true}}
+      - {baseline: {deed: 2}, declared: {job: ci}}
+      - {baseline: {deed: 2}, declared: {ceremony: true}}
+      - {baseline: {hands: 2}}
+
+  - name: theft
+    description: Both at once, and both strong. For a person at a new place, an overwhelming deed will do.
+    when: >
+      (baseline.hands >= 2 and baseline.deed >= 2 or baseline.new_place and baseline.deed >= 3 and not baseline.machine)
+      and declared.job == "" and not declared.responder and not declared.ceremony
+    severity: 13
+    action: revoke
+    cooldown: 10m
+    reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
+    references: [T1078, T1555.006]
+    matches: [{baseline: {hands: 2, deed: 2}}, {baseline: {hands: 1, new_place: true, deed: 3}}]
+    ignores:
+      - {baseline: {hands: 4, deed: 1}}
+      - {baseline: {hands: 1, deed: 3}}
+      - {baseline: {hands: 1, new_place: true, deed: 3, machine: true}}
+      - {baseline: {hands: 2, deed: 2}, declared: {job: ci}}
+      - {baseline: {hands: 2, deed: 2}, declared: {responder: true}}
+      - {baseline: {hands: 2, deed: 2}, declared: {ceremony: true}}
+      - {baseline: {hands: 1, new_place: true, deed: 2}}
 
   # ---- Signals about a credential (family F) ----------------------------------------------------------------------
   - name: token-in-two-networks
@@ -241,17 +292,17 @@ rules:
   - name: many-names
     description: Somebody tries many names. Innocent behind a proxy that hides its clients.
     row: F2
-    when: login and last_10m.names >= 10 and last_10m.failed_logins >= 10
+    when: login and last_1h.names >= 10 and last_1h.failed_logins >= 10
     severity: 11
-    action: watch
+    action: notify
     cooldown: 1h
-    reasons: ["somebody at {address} tried {last_10m.names} login names within 10 minutes"]
+    reasons: ["somebody at {address} tried {last_1h.names} login names within an hour"]
     references: [T1110.003, T1087]
-    matches: [{login: true, last_10m: {names: 10, failed_logins: 10}}]
+    matches: [{login: true, last_1h: {names: 10, failed_logins: 10}}]
     ignores:
-      - {login: true, last_10m: {names: 9, failed_logins: 10}}
-      - {login: true, last_10m: {names: 10, failed_logins: 9}}
-      - {last_10m: {names: 10, failed_logins: 10}}
+      - {login: true, last_1h: {names: 9, failed_logins: 10}}
+      - {login: true, last_1h: {names: 10, failed_logins: 9}}
+      - {last_1h: {names: 10, failed_logins: 10}}
 
   - name: bogus-tokens
     description: Somebody tries tokens. Innocent after a restore, when many applications have old ones.
@@ -361,7 +412,7 @@ rules:
     when: >
       operation == "read" and declared.job == ""
       and (last_5m.read_paths > max(20, 3 * usual.read_paths) or last_1h.read_paths > max(40, 3 * usual.hourly)
-      or pattern.two_networks and actor.kind == "machine" and last_1h.read_paths > max(10, 2 * usual.hourly))
+      or pattern.two_networks and actor.kind == "machine" and last_1h.read_paths > max(10, 2 * usual.hourly)) and not baseline.covers
     severity: 11
     action: watch
     cooldown: 10m
@@ -381,6 +432,7 @@ rules:
       - {operation: read, last_5m: {read_paths: 30}, usual: {read_paths: 10}}
       - {operation: update, last_5m: {read_paths: 21}}
       - {operation: read, last_5m: {read_paths: 21}, declared: {job: nightly}}
+      - {operation: read, last_5m: {read_paths: 21}, baseline: {covers: true}}
 
   - name: new-secrets-from-outside
     description: >
@@ -410,7 +462,7 @@ rules:
       Somebody whom the daemon knows well reads more than 25 secrets in a day that he has not read for a month, however slowly. Innocent for
       a new task, so the severity is too low for a revocation.
     row: D4
-    when: new.secrets_today > 25 and new.learned and new.path and operation == "read" and declared.job == ""
+    when: new.secrets_today > 25 and new.learned and new.path and operation == "read" and declared.job == "" and not baseline.covers
     severity: 9
     action: watch
     cooldown: 24h
@@ -423,18 +475,22 @@ rules:
       - {operation: read, new: {secrets_today: 26, learned: true}}
       - {operation: update, new: {secrets_today: 26, learned: true, path: true}}
       - {operation: read, new: {secrets_today: 26, learned: true, path: true}, declared: {job: nightly}}
+      - {operation: read, new: {secrets_today: 26, learned: true, path: true}, baseline: {covers: true}}
 
   - name: list-then-read
     description: Somebody lists the folders of a mount, and reads most of the secrets in them. Innocent for migration tools.
     row: D2
-    when: pattern.list_then_read and declared.job == ""
+    when: pattern.list_then_read and declared.job == "" and not baseline.covers
     severity: 12
     action: notify
     cooldown: 1h
     reasons: ["{actor.name} lists {mount} and reads most of what is there"]
     references: [T1119]
     matches: [{pattern: {list_then_read: true}}]
-    ignores: [{pattern: {list_then_read: false}}, {pattern: {list_then_read: true}, declared: {job: nightly}}]
+    ignores:
+      - {pattern: {list_then_read: false}}
+      - {pattern: {list_then_read: true}, declared: {job: nightly}}
+      - {pattern: {list_then_read: true}, baseline: {covers: true}}
 
   - name: many-refusals
     description: Somebody tries many paths that he may not use. An application with a fault tries only one.
@@ -451,19 +507,22 @@ rules:
   - name: many-roles
     description: Somebody gets credentials for many roles. Innocent if an application crashes and starts again and again.
     row: D6
-    when: last_10m.roles >= 3 and declared.job == ""
+    when: last_10m.roles >= 3 and declared.job == "" and not baseline.covers
     severity: 11
     action: watch
     cooldown: 1h
     reasons: ["{actor.name} got credentials for {last_10m.roles} roles within 10 minutes"]
     references: [T1078.004]
     matches: [{last_10m: {roles: 3}}]
-    ignores: [{last_10m: {roles: 2}}, {last_10m: {roles: 3}, declared: {job: terraform}}]
+    ignores:
+      - {last_10m: {roles: 2}}
+      - {last_10m: {roles: 3}, declared: {job: terraform}}
+      - {last_10m: {roles: 3}, baseline: {covers: true}}
 
   - name: bulk-decryption
     description: Somebody lets Vault decrypt many more items than on an ordinary day. Innocent for a batch job that is not declared.
     row: D9
-    when: last_5m.decrypted > max(500, 5 * usual.decrypted) and declared.job == ""
+    when: last_5m.decrypted > max(500, 5 * usual.decrypted) and declared.job == "" and not baseline.covers
     severity: 11
     action: watch
     cooldown: 10m
@@ -474,6 +533,7 @@ rules:
       - {last_5m: {decrypted: 500}}
       - {last_5m: {decrypted: 1000}, usual: {decrypted: 200}}
       - {last_5m: {decrypted: 501}, declared: {job: nightly}}
+      - {last_5m: {decrypted: 501}, baseline: {covers: true}}
 
   - name: new-certificate-role
     description: Somebody gets a certificate or an SSH signature for a role that he never used. Innocent after a release.
@@ -498,7 +558,7 @@ rules:
   - name: many-certificates
     description: A person gets many certificates or SSH signatures. Machines do so when they renew theirs.
     row: D11
-    when: last_10m.issued >= 20 and actor.kind == "person" and declared.job == ""
+    when: last_10m.issued >= 20 and actor.kind == "person" and declared.job == "" and not baseline.covers
     severity: 8
     action: watch
     cooldown: 1h
@@ -509,6 +569,7 @@ rules:
       - {last_10m: {issued: 19}, actor: {kind: person}}
       - {last_10m: {issued: 20}, actor: {kind: machine}}
       - {last_10m: {issued: 20}, actor: {kind: person}, declared: {job: migration}}
+      - {last_10m: {issued: 20}, actor: {kind: person}, baseline: {covers: true}}
 
   - name: first-plaintext-key
     description: Somebody gets a data key in clear for the first time. Innocent after a release.
@@ -543,7 +604,7 @@ rules:
   - name: mass-destruction
     description: Somebody deletes or destroys many secrets. Innocent for a clean-up.
     row: E1
-    when: mount_type == "kv" and last_10m.deleted_paths >= 10 and declared.job == ""
+    when: mount_type == "kv" and last_10m.deleted_paths >= 10 and declared.job == "" and not baseline.covers
     severity: 13
     action: notify
     cooldown: 10m
@@ -554,6 +615,7 @@ rules:
       - {mount_type: kv, last_10m: {deleted_paths: 9}}
       - {mount_type: pki, last_10m: {deleted_paths: 10}}
       - {mount_type: kv, last_10m: {deleted_paths: 10}, declared: {job: cleaner}}
+      - {mount_type: kv, last_10m: {deleted_paths: 10}, baseline: {covers: true}}
 
   - name: mass-revocation
     description: Somebody revokes many tokens or leases, or disables many entities. Innocent for a responder who is not declared, or who travels.
@@ -576,7 +638,7 @@ rules:
   - name: wave-of-writes
     description: Somebody overwrites many secrets. Innocent for a rotation.
     row: E4
-    when: mount_type == "kv" and last_10m.written_paths >= 20 and declared.job == ""
+    when: mount_type == "kv" and last_10m.written_paths >= 20 and declared.job == "" and not baseline.covers
     severity: 11
     action: watch
     cooldown: 10m
@@ -587,13 +649,14 @@ rules:
       - {mount_type: kv, last_10m: {written_paths: 19}}
       - {mount_type: identity, last_10m: {written_paths: 20}}
       - {mount_type: kv, last_10m: {written_paths: 20}, declared: {job: rotation}}
+      - {mount_type: kv, last_10m: {written_paths: 20}, baseline: {covers: true}}
 
   - name: unusual-wave-of-writes
     description: A person, or a machine that the daemon knows well, overwrites many secrets, and has not used this one before. Innocent for a first rotation.
     row: E4
     when: >
       last_10m.written_paths >= 20 and mount_type == "kv" and operation in ["update", "patch"] and new.path
-      and (new.learned or actor.kind == "person") and declared.job == ""
+      and (new.learned or actor.kind == "person") and declared.job == "" and not baseline.covers
     severity: 12
     action: notify
     cooldown: 1h
@@ -607,6 +670,7 @@ rules:
       - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {learned: true}}
       - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true}}
       - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}, declared: {job: rotation}}
+      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}, baseline: {covers: true}}
 
   - name: snapshot-by-stranger
     description: Somebody takes a snapshot, and it is not the declared backup. Innocent for a new job.
@@ -766,7 +830,7 @@ rules:
   - name: worm
     description: A machine reads secrets in many mounts within a minute. Innocent for a tool that makes an inventory.
     row: L2
-    when: actor.kind == "machine" and last_1m.mounts >= 5 and last_1m.read_paths >= 10 and declared.job == ""
+    when: actor.kind == "machine" and last_1m.mounts >= 5 and last_1m.read_paths >= 10 and declared.job == "" and not baseline.covers
     severity: 13
     action: notify
     cooldown: 10m
@@ -777,6 +841,7 @@ rules:
       - {actor: {kind: machine}, last_1m: {mounts: 4, read_paths: 10}}
       - {actor: {kind: machine}, last_1m: {mounts: 5, read_paths: 9}}
       - {actor: {kind: machine}, last_1m: {mounts: 5, read_paths: 10}, declared: {job: inventory}}
+      - {actor: {kind: machine}, last_1m: {mounts: 5, read_paths: 10}, baseline: {covers: true}}
 
   - name: denied-path-in-other-case
     description: Vault allows a path that it has just denied, written with other capital letters. Innocent after a typing error.
@@ -879,7 +944,7 @@ rules:
   - name: survey
     description: Somebody reads in several ways how Vault is set up. Innocent for vault debug, so the severity is too low for a revocation.
     row: F10
-    when: pattern.surveys >= 4 and declared.job == ""
+    when: pattern.surveys >= 4 and declared.job == "" and not baseline.covers
     severity: 8
     action: watch
     cooldown: 1h
@@ -889,6 +954,7 @@ rules:
     ignores:
       - {pattern: {surveys: 3}}
       - {pattern: {surveys: 4}, declared: {job: ci}}
+      - {pattern: {surveys: 4}, baseline: {covers: true}}
 
   - name: many-step-downs
     description: Somebody tells the active node to step down again and again. Innocent during an upgrade.
@@ -1002,13 +1068,16 @@ rules:
   # ---- The ladder: what several signals justify together ------------------------------------------------------------
   - name: two-signals
     description: Two signals of different families about one actor.
-    when: len(families) >= 2
+    when: len(families) >= 2 and not baseline.routine
     severity: 12
     action: notify
     cooldown: 1h
     reasons: ["{actor.name} shows signs of two different kinds of attack"]
     matches: [{signals: [{family: A, severity: 8}, {family: D, severity: 8}]}]
-    ignores: [{signals: [{family: A, severity: 8}, {family: A, severity: 8}]}, {signals: [{family: A, severity: 8}, {family: D, severity: 7}]}]
+    ignores:
+      - {signals: [{family: A, severity: 8}, {family: A, severity: 8}]}
+      - {signals: [{family: A, severity: 8}, {family: D, severity: 7}]}
+      - {signals: [{family: A, severity: 8}, {family: D, severity: 8}], baseline: {routine: true}}
 
   - name: stolen-credential
     description: >

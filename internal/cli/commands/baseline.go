@@ -1,0 +1,51 @@
+package commands
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"custom-vault/internal/cli"
+	"custom-vault/internal/cli/view"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/pipeline"
+)
+
+func newBaseline(opts *cli.Options) *cobra.Command {
+	show := cli.Asking(opts, "show NAME", "Show what is usual for an identity", cobra.ExactArgs(1),
+		func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+			found, err := api.Baseline.Call(ctx, daemon, args[0])
+			return view.Baselines(found), err
+		})
+	var why string
+	reset := cli.Asking(opts, "reset NAME", "Forget what was learned of an identity", cobra.ExactArgs(1),
+		func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+			said, err := api.ResetBaseline.Call(ctx, daemon, service.Resetting{ID: args[0], Why: why})
+			return view.Said(said), err
+		})
+	reset.Flags().StringVar(&why, "why", "", "`reason`, which the ledger keeps")
+	_ = reset.MarkFlagRequired("why") // there is such a flag
+	return cli.Group("baseline", "Show or reset what the daemon has learned", show, reset)
+}
+
+// teach hands what a scan has learned to the daemon, part by part, and says how many baselines it has taken.
+func teach(ctx context.Context, daemon *api.Client, cluster string, memory *pipeline.Memory) (said string, err error) {
+	var rows []baseline.Row
+	memory.Baselines(func(b *baseline.Baselines) { rows = b.Rows() })
+	taken, all := 0, len(rows)
+	for len(rows) > 0 {
+		n := 0
+		for size := 0; n < len(rows) && size < service.MaxLesson/2; n++ { // no row has a quarter of that
+			size += len(rows[n].Profile) + len(rows[n].Subject) + len(rows[n].Cluster)
+		}
+		more, err := api.Learn.Call(ctx, daemon, service.Lesson{Cluster: cluster, Rows: rows[:n]})
+		if err != nil {
+			return "", err
+		}
+		taken, rows = taken+more, rows[n:]
+	}
+	return fmt.Sprintf("the daemon has taken %d of %d baselines; it keeps its own where they reach as far back", taken, all), nil
+}
