@@ -265,3 +265,17 @@ func TestEachRuleStandsInItsRowOfTheDocs(t *testing.T) {
 		}
 	}
 }
+
+// Else every alert would wait for Vault, and none would go first in a flood.
+func TestNoDefaultRuleCouldActOnAnyAlert(t *testing.T) {
+	t.Parallel()
+	set, err := Load(noFile, Default)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, rule := range set.Rules {
+		if set.MayActOnAnything(i) {
+			t.Errorf("rule %s could", rule.Name)
+		}
+	}
+}

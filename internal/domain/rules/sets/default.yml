@@ -101,25 +101,37 @@ rules:
       - {baseline: {deed: 2}, declared: {ceremony: true}}
       - {baseline: {hands: 2}}
 
+  - name: strong-deed
+    description: The signal that theft looks for. It is too low for any other rule, so that nothing learned adds to a seal.
+    family: D
+    when: baseline.deed >= 2
+    severity: 5
+    action: record
+    reasons: ["{baseline.why}"]
+    matches: [{baseline: {deed: 2}}]
+    ignores: [{baseline: {deed: 1}}]
+
   - name: theft
     description: Both at once, and both strong. For a person at a new place, an overwhelming deed will do.
     when: >
-      (baseline.hands >= 2 and baseline.deed >= 2 or baseline.new_place and baseline.deed >= 3 and not baseline.machine)
-      and declared.job == "" and not declared.responder and not declared.ceremony
+      any(signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
+      and (baseline.hands >= 2 and baseline.deed >= 2 or baseline.new_place and baseline.deed >= 3 and not baseline.machine)
     severity: 13
     action: revoke
     cooldown: 10m
     reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
     references: [T1078, T1555.006]
-    matches: [{baseline: {hands: 2, deed: 2}}, {baseline: {hands: 1, new_place: true, deed: 3}}]
+    matches:
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3}}
     ignores:
-      - {baseline: {hands: 4, deed: 1}}
-      - {baseline: {hands: 1, deed: 3}}
-      - {baseline: {hands: 1, new_place: true, deed: 3, machine: true}}
-      - {baseline: {hands: 2, deed: 2}, declared: {job: ci}}
-      - {baseline: {hands: 2, deed: 2}, declared: {responder: true}}
-      - {baseline: {hands: 2, deed: 2}, declared: {ceremony: true}}
-      - {baseline: {hands: 1, new_place: true, deed: 2}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 4, deed: 1}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, deed: 3}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 2}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3, machine: true}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}, declared: {responder: true}}
+      - {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2, deed: 2}}
+      - {signals: [{rule: sweep}], baseline: {hands: 2, deed: 2}}
 
   # ---- Signals about a credential (family F) ----------------------------------------------------------------------
   - name: token-in-two-networks
