@@ -123,7 +123,7 @@ func (j *judge) revokeLeaves(g *goal, token model.TokenID) {
 // revoked takes a revocation that has ended a token.
 func (j *judge) revoked(g *goal, token model.TokenID, oursToo bool) {
 	// Nobody can know of a child that the log had not shown when the goal last asked, and a person does not wait for the store.
-	if oursToo && j.shownToken(g, j.w.own, g.rows) && !(g.byHand && g.listFailed) {
+	if oursToo && j.shownToken(g, j.w.own, g.rows) && (!g.byHand || !g.listFailed) {
 		j.violated(7, "ours revoked", "%s has revoked %s, and the daemon's own token with it", g, accessor(token))
 	}
 	if j.hadEffect(g); !g.byHand && !g.shown && j.bystander(g, token) {

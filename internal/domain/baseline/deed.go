@@ -172,7 +172,8 @@ func (s *sighting) weighChanged(a *answer, foreign bool) {
 func (s *sighting) weighRequests(a *answer, foreign bool) {
 	v := s.visit
 	if s.known() && v.minted > 0 {
-		a.raise(max(weak, min(strong, grade(v.minted, newRoles))), "It got credentials of %s that it does not use", display.Count(v.minted, "role"))
+		points := max(weak, min(strong, grade(v.minted, newRoles)))
+		a.raise(points, "It got credentials of %s that it does not use", display.Count(v.minted, "role"))
 	}
 	for _, t := range v.hours {
 		most, least := s.most(t.activity), requests
@@ -185,7 +186,8 @@ func (s *sighting) weighRequests(a *answer, foreign bool) {
 			a.raise(strong, "It changed %s", t.request.Kind)
 		case foreign:
 			a.raise(grade(t.count, least/5), "It asked for %d %s within an hour", t.count, t.request.Kind)
-		case s.known() && !(s.administers() && (gains || t.request.Verb == endpoint.Configure)):
+		case s.administers() && (gains || t.request.Verb == endpoint.Configure): // a large plan of Terraform
+		case s.known():
 			a.raise(grade(t.count, threshold), "It asked for %d %s within an hour; usually at most %d", t.count, t.request.Kind, most)
 		}
 	}
@@ -223,7 +225,8 @@ func isRoot(record *alert.Record) bool { return slices.Contains(record.Auth.Poli
 
 // routine reports whether the identity has done as much of this before, from here.
 func (s *sighting) routine() bool {
-	if s.denied || isRoot(s.Record) || !s.who.usual(s.client.key, s.today) || !s.who.usual(s.network.key, s.today) && !s.siteChanges(s.network.key) {
+	atHome := s.who.usual(s.client.key, s.today) && (s.who.usual(s.network.key, s.today) || s.siteChanges(s.network.key))
+	if !atHome || s.denied || isRoot(s.Record) {
 		return false
 	}
 	if s.machine && (s.Verb == endpoint.Grant || s.Verb == endpoint.Configure) && s.administers() {

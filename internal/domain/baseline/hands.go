@@ -138,15 +138,16 @@ func (s *sighting) machinesPlace(ref *entry) (place named, points int) {
 		return place, 0
 	}
 	place, newNetwork := s.place(), s.surprises(ref, s.network.key)
+	// It has never come from a public address.
 	leaves := s.public() && !s.who.usual(s.subnet.key, s.today) && ref.usuals(ofSubnet, s.today) == 0 && ref.usuals(ofNetwork, s.today) > 0
 	peers := s.method.find(place.key)
 	roams := s.method.usuals(ofSubnet, s.today) > fixedEgress // such as the runners of a CI
 	if s.public() && roams && s.method.usual(s.network.key, s.today) {
 		peers = s.method.find(s.network.key)
 	}
+	newEgress := !roams && s.surprises(ref, s.subnet.key)
 	switch {
-	case !leaves && !newNetwork && !(s.public() && !roams && s.surprises(ref, s.subnet.key)),
-		s.siteChanges(place.key), ref == s.method && !s.public():
+	case !leaves && !newNetwork && !newEgress, s.siteChanges(place.key), ref == s.method && !s.public():
 		return place, 0
 	case peers != nil && (s.method.settled(peers.probation, s.today) || !s.public() && !peers.Held && s.othersAt(peers)):
 		return place, weak

@@ -42,7 +42,9 @@ const (
 )
 
 // maxMarks bounds each class of a profile. A profile that has more is wide in that class, and nothing of it is new.
-var maxMarks = [classes]int{ofNetwork: 128, ofSubnet: 256, ofAddress: 64, ofClient: 32, ofHour: 24, ofActivity: 64, ofFolder: 1024, ofAsset: 2048}
+var maxMarks = [classes]int{
+	ofNetwork: 128, ofSubnet: 256, ofAddress: 64, ofClient: 32, ofHour: 24, ofActivity: 64, ofFolder: 1024, ofAsset: 2048,
+}
 
 // key is a class in the top 3 bits, and a part of a SHA-256, so that nobody can make a new name look like a usual one.
 type key uint64

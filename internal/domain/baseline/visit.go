@@ -14,26 +14,34 @@ type visit struct {
 	began, last   time.Time
 	risk          risk
 	held          int // marks and peaks of the identity when they were last held
-	// What a token that came here has shown.
-	moved, abrupt, twoHolders, otherClient bool
 
-	met                 map[key]did // assets and folders
-	taken, takenFolders int         // different ones
-	fresh               int         // taken, and not usual
-	strange             int         // fresh, in a folder that is not usual
-	unused              int         // strange, in a folder that only bulk readers read
-	quick               int         // taken within quickWithin of the one before
-	lastTaken           time.Time
-	listed, created     int
-	refusedSettings     int
-	novelAt             time.Time // when the last novel activity was seen
-	strangeFolders      int
-	minted              int // roles for credentials that are not usual
-	written, harmed     int // harmed: written or destroyed in a folder that is not usual
-	destroyed           int // and not written
-	refused             int
-	novel               []endpoint.Request // activities that are not usual
-	hours               []tally
+	// What the tokens that came here have shown.
+	moved       bool // one is at home elsewhere
+	abrupt      bool // and was there just before
+	twoHolders  bool // and still is, with another client
+	otherClient bool // one was issued to another client
+
+	met map[key]did // assets and folders
+
+	// Secrets that were taken. Each line is a part of the one before, but for quick.
+	taken, takenFolders     int
+	fresh                   int // not usual
+	strange, strangeFolders int // in a folder that is not usual
+	unused                  int // in a folder that only bulk readers read
+	quick                   int // within quickWithin of the one before
+	lastTaken               time.Time
+
+	created, written int
+	destroyed        int // and not written
+	harmed           int // written or destroyed in a folder that is not usual
+	minted           int // roles for credentials that are not usual
+	listed           int
+	refused          int // different paths
+	refusedSettings  int
+
+	novel   []endpoint.Request // activities that are not usual, for an hour after the last of them began
+	novelAt time.Time
+	hours   []tally
 }
 
 // did is what a visit has done to an asset or a folder.
@@ -152,7 +160,8 @@ func (s *sighting) count() {
 		s.tally()
 	}
 	isNew := !slices.ContainsFunc(v.novel, func(r endpoint.Request) bool { return r.Verb == s.Verb && r.Kind == s.Kind })
-	if isNew && !s.who.usual(s.activity, s.today) && (s.machine && s.who.established() && s.Verb != endpoint.Mint || !s.role.usual(s.activity, s.today)) {
+	covered := s.usualHere(s.activity) || s.Verb == endpoint.Mint && s.role.usual(s.activity, s.today) // a release begins to use a database
+	if isNew && !covered {
 		v.novelAt, v.novel = s.Time, append(v.novel, endpoint.Request{Verb: s.Verb, Kind: s.Kind, Grave: s.Grave})
 	}
 }
@@ -185,7 +194,8 @@ func (s *sighting) countTaken(asset key) {
 	if v.met[folder]&isUnused != 0 {
 		v.unused++
 	}
-	if strays := s.who.Strays; !s.machine && len(strays) < maxStrays && !slices.ContainsFunc(strays, func(o stray) bool { return o.Asset == asset }) {
+	strays := s.who.Strays
+	if !s.machine && len(strays) < maxStrays && !slices.ContainsFunc(strays, func(o stray) bool { return o.Asset == asset }) {
 		s.who.Strays = append(strays, stray{asset, s.today})
 	}
 }
