@@ -90,7 +90,6 @@ type wish struct {
 	asked, waited time.Duration // when approvers were asked, and how long they took
 
 	byHand, approved bool
-	noIncident       bool          // nothing but the order speaks of a theft
 	disabled         time.Duration // when the entity was first found disabled; a repetition inherits that
 	reenabled        time.Duration // when it was first enabled after that
 	shown            bool          // the approvers saw that more tokens would end

@@ -56,7 +56,7 @@ func (j *judge) perhapsUnderWay(g *goal, id model.TokenID) bool {
 func (j *judge) suspect(g *goal, o origin) bool {
 	o.at += o.loggedAfter
 	if g.byHand { // an order names no address, and is dated by the manager's clock
-		return g.ordered.Sub(epoch)-o.at < attackWindow && (!g.noIncident || o.at >= g.ordered.Sub(epoch))
+		return g.ordered.Sub(epoch)-o.at < attackWindow && (g.lasts == 0 || o.at >= g.ordered.Sub(epoch))
 	}
 	return o.at >= g.evidence || j.w.address(o.byThief) == g.from && g.evidence-o.at < attackWindow
 }

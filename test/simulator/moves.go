@@ -28,7 +28,7 @@ var moves = []move{
 	{"late-alert", 2, strings.Fields("revoke disable-12s disable seal"), alarm},
 	{"false-alert", 1, strings.Fields("revoke disable-12s"), alarm},
 	{"deliver", 3, strings.Fields("late late doubled"), deliver},
-	{"order", 2, strings.Fields("revoke revoke disable disable disable-without-incident seal seal"), orderByHand},
+	{"order", 2, strings.Fields("revoke revoke disable disable disable-12s seal seal"), orderByHand},
 	{"approver", 5, strings.Fields("ann-yes ann-yes ben-yes ben-yes ann-no"), answerQuestion},
 	{"operator", 5, strings.Fields("resume resume resume halt undo undo undo-plan release"), operator},
 	{"admin", 8, strings.Fields("enables enables enables disables edits revokes seals quota no-quota own-token own-token-as-child"), admin},
@@ -160,9 +160,8 @@ func deliver(w *world, s step) {
 
 func orderByHand(w *world, s step) {
 	if token := w.thiefsToken(s.target); w.manager != nil && (token != none || s.variant == "seal") {
-		name, noIncident := strings.CutSuffix(s.variant, "-without-incident")
-		action, _ := actOf(name)
-		w.manager.order(action, token, noIncident)
+		action, lasts := actOf(s.variant)
+		w.manager.order(action, token, lasts)
 	}
 }
 

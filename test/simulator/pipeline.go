@@ -176,7 +176,7 @@ func (w *world) denyAll() {
 }
 
 // order is a person's. It reaches the core past the store.
-func (m *manager) order(action escalation.Action, token model.TokenID, noIncident bool) {
+func (m *manager) order(action escalation.Action, token model.TokenID, lasts time.Duration) {
 	if action == escalation.Seal {
 		token = none
 	} else if action == escalation.Revoke && m.vault.Tokens[token].Batch {
@@ -184,13 +184,11 @@ func (m *manager) order(action escalation.Action, token model.TokenID, noInciden
 	}
 	t := m.triggerAgainst(token)
 	t.Plan = "plan-by-hand-" + strconv.Itoa(len(m.judge.goals))
-	if action == escalation.Disable && !noIncident {
-		t.Incident = "inc-" + t.Subject
-	}
+	t.Decision.For = int64(lasts / time.Second)
 	intent, err := response.NewCommanded(response.Command{By: "ann", Why: "theft", Cluster: cluster, Action: action}, t, m.clock())
 	must(err)
 	ordered := wish{action: action, token: token, evidence: m.vault.Now, alerted: m.clock(), ordered: m.clock(), byHand: true}
-	ordered.noIncident = noIncident
+	ordered.lasts = lasts
 	m.judge.add(&goal{wish: ordered}, intent.ID)
 	m.take(response.Requested{Intent: intent})
 }

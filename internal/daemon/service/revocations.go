@@ -52,7 +52,7 @@ func (s *Service) Revocable(ctx context.Context, who access.Principal, asked Rev
 	switch made := display.Count(r.made, "token or lease"); {
 	case r.made > 0 && r.order.Action == escalation.Revoke:
 		said.Text += ", and what is known to have been made with it: " + made
-	case r.made > 0 && r.trigger.Incident != "":
+	case r.made > 0 && asked.ForS == 0:
 		said.Text += ", and revoke the orphans that it has made in the last hour. It is known to have made " + made
 	}
 	said.Text += ". Nothing stands against it, and nothing was done"

@@ -126,7 +126,7 @@ func (s *State) adopt(g *Goal, made Offspring) *credential {
 	}
 	c := &credential{Offspring: made, parent: cmp.Or(g.byID[made.Parent], g.root)}
 	seen, direct := t.Evidence.Time(), c.parent == g.root || made.Entity != "" && made.Entity == t.Whom.Entity
-	anywhere := t.From == "" && (g.Action == escalation.Revoke || !g.byHand() || t.Incident != "") // else nothing speaks of a theft
+	anywhere := t.From == "" && (!g.byHand() || t.Decision.For == 0) // a person's timed disable is a precaution, and ends no old token
 	sameAddress := t.From != "" && (made.Address == t.From || direct && made.Address == "") || direct && anywhere
 	c.suspect = c.parent != g.root && c.parent.suspect || direct && !made.At.Before(seen) || sameAddress && seen.Sub(made.At) < attackWindow
 	if made.Entity != "" && made.Entity == t.Whom.Entity && !t.Disabled.IsZero() && made.At.After(s.shutUntil(g)) {
