@@ -47,14 +47,14 @@ type Baselines struct {
 	entries map[entryKey]*entry
 	idle    list.List // of *entry, the most recently active first
 	weight  int
-	changed map[entryKey]struct{}
+	changed map[*entry]struct{}
 	tokens  tokens
 	risks   map[uint64]risk // by the sum of the cluster and the name of a role
 }
 
 // New has learned nothing.
 func New() *Baselines {
-	return &Baselines{entries: make(map[entryKey]*entry), changed: make(map[entryKey]struct{}), risks: make(map[uint64]risk)}
+	return &Baselines{entries: make(map[entryKey]*entry), changed: make(map[*entry]struct{}), risks: make(map[uint64]risk)}
 }
 
 // Sighting is an audit record of somebody with a valid token.
@@ -98,8 +98,8 @@ func (b *Baselines) Observe(in Sighting) Facts {
 	s := sighting{Record: record, Request: endpoint.Of(record), origin: originOf(record, in.Network), today: dayOf(record.Time)}
 	s.denied, s.activity = record.Outcome() == alert.Denied, activityOf(s.Verb, s.Kind)
 	b.identify(&s, in, actor)
-	repeated := record.RequestID != "" && record.RequestID == s.who.lastRequest // by a second audit device
-	if s.who.lastRequest = strings.Clone(record.RequestID); !repeated {
+	if id := sumOf(record.RequestID); id != s.who.lastRequest || record.RequestID == "" { // else a second audit device repeats it
+		s.who.lastRequest = id
 		s.count()
 	}
 	hands := s.hands(b.riskOf(in.Cluster, &s))
@@ -133,6 +133,7 @@ func (b *Baselines) identify(s *sighting, in Sighting, actor alert.Actor) {
 	}
 	s.who.describe(s.Record, actor)
 	s.role, s.method, s.machine = b.touch(in.Cluster, s.who.Role), b.touch(in.Cluster, s.who.Method), s.who.machine()
+	s.who.Role, s.who.Method = s.role.subject, s.method.subject // one copy for all
 	s.role.wake(s.today, s.site.First)
 	s.method.wake(s.today, s.site.First)
 	s.visit = s.who.visitOf(s)
@@ -163,15 +164,13 @@ func (b *Baselines) account(changed ...*entry) {
 			weight += len(v.met)
 		}
 		b.weight, e.weight = b.weight+weight-e.weight, weight
-		if !e.unsaved {
-			e.unsaved, b.changed[entryKey{e.cluster, e.subject}] = true, struct{}{}
-		}
+		b.changed[e] = struct{}{}
 	}
 	for b.idle.Len() > maxProfiles || b.weight > maxWeight && b.idle.Len() > len(changed) {
 		e := b.idle.Remove(b.idle.Back()).(*entry)
 		b.weight -= e.weight
 		delete(b.entries, entryKey{e.cluster, e.subject})
-		delete(b.changed, entryKey{e.cluster, e.subject})
+		delete(b.changed, e)
 	}
 }
 

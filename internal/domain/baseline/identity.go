@@ -29,11 +29,10 @@ type entry struct {
 
 	cluster, subject string
 	visits           []*visit
-	routine          bool // its last request was
-	lastRequest      string
+	routine          bool   // its last request was
+	lastRequest      uint64 // the sum of its id
 	idle             *list.Element
 	weight           int // as counted in Baselines.weight
-	unsaved          bool
 }
 
 // alarm is the last time that an identity was out of its baseline.

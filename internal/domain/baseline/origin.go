@@ -3,6 +3,7 @@ package baseline
 import (
 	"net/netip"
 	"strings"
+	"unique"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/platform/display"
@@ -71,5 +72,5 @@ func clientOf(userAgent string) string {
 // maxName bounds a name that is kept, in bytes.
 const maxName = 80
 
-// clip also frees the alert that a name was cut from.
-func clip(text string) string { return strings.Clone(display.Clip(text, maxName)) }
+// clip also frees the alert that a name was cut from, and shares the name among profiles.
+func clip(text string) string { return unique.Make(display.Clip(text, maxName)).Value() }

@@ -203,6 +203,9 @@ func (p *profile) note(k key, name string, today day) (first bool) {
 		}
 		return false
 	}
+	if n := len(p.Marks); n == cap(p.Marks) { // append would double it, and marks are most of the memory
+		p.Marks = append(make([]mark, 0, n+n/8+3), p.Marks...)
+	}
 	p.Marks = slices.Insert(p.Marks, i, mark{Key: k, probation: probation{First: today}, Last: today, Days: 1, Name: clip(name)})
 	return true
 }

@@ -24,13 +24,12 @@ const Memory = memoryDays * 24 * time.Hour
 
 // TakeChanged gives up to limit rows that have changed since they were last taken, and reports whether more have.
 func (b *Baselines) TakeChanged(limit int) (rows []Row, more bool) {
-	for k := range b.changed {
+	for e := range b.changed {
 		if len(rows) == limit {
 			return rows, true
 		}
-		b.entries[k].unsaved = false
-		delete(b.changed, k)
-		rows = append(rows, b.entries[k].row())
+		delete(b.changed, e)
+		rows = append(rows, e.row())
 	}
 	return rows, false
 }
@@ -69,8 +68,7 @@ func (r Row) read() (e entry, err error) {
 func (b *Baselines) Restore(row Row) error {
 	read, err := row.read()
 	if err == nil {
-		b.replace(row.Cluster, row.Subject, read).unsaved = false
-		delete(b.changed, entryKey{row.Cluster, row.Subject})
+		delete(b.changed, b.replace(row.Cluster, row.Subject, read))
 	}
 	return err
 }
