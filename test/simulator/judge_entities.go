@@ -216,7 +216,9 @@ func (j *judge) checkNobodyLockedOut() {
 		switch {
 		case !e.ours, e.disabled > 0:
 		case e.written > e.since && e.toldLeft: // Vault does not tell a person's edit from a person's disable
-		case j.stepped > e.since && e.toldLeft: // nor, by a wrong clock, our own request from a later one
+		case e.toldLeft && slices.ContainsFunc(j.goals, func(g *goal) bool { // nor, if the clock is set since, our request from a later one
+			return g.entity == entity && g.lastSentAt > 0 && j.stepped > g.lastSentAt
+		}):
 		case slices.ContainsFunc(j.goals, func(g *goal) bool { return g.entity == entity && g.lasts == 0 && j.holds(g) }):
 		case j.forgotten(entity): // a person has ordered it for good, and no undo can find it
 		default:
