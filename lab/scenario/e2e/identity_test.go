@@ -319,11 +319,11 @@ func TestLookupCommand(t *testing.T) {
 	path := w.read(t, bob.ClientToken, "faults")
 	record := w.record(t, "raw", "response", path)
 
-	// A quota: the record answers, in time, and says why.
+	// A quota: the record answers, in time, and says why. After the refusal not even the entity is asked for.
 	must(t, write(w.root, t, "sys/quotas/rate-limit/lookups", map[string]any{"path": "auth/token/", "rate": 1, "interval": "1h"}))
 	expect(bob.Accessor, 0) // the first one is allowed
 	expect(bob.Accessor, 5)
-	if id := w.who(t, record); id.Rung != "entity" || id.Why != "vault rate limit" || id.Token.DisplayName != "userpass-bob" {
+	if id := w.who(t, record); id.Rung != "record" || id.Why != "vault rate limit" || id.Token.DisplayName != "userpass-bob" {
 		t.Errorf("under a quota: %+v", id)
 	}
 	w.do(t, w.admin, http.MethodDelete, "sys/quotas/rate-limit/lookups", nil)
