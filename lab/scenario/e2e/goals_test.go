@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -92,7 +93,11 @@ func TestAGuardThatIsOffHoldsNothingAfterTheClockWasSetBack(t *testing.T) {
 // People approve a seal beside a revocation, and unseal without enrich release.
 func TestAllViewsTellOfAnApprovedSeal(t *testing.T) {
 	t.Parallel()
-	s, thief, _ := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "seal": "approve"}})
+	settings := decides("revoke: armed", "seal: approve")
+	if os.Geteuid() != 0 {
+		settings["access"] = map[string]any{"people": []any{map[string]any{"user": fmt.Sprint(os.Getuid()), "approve": "seal"}}}
+	}
+	s, thief, _ := baited(t, settings)
 	takeBait(t, thief)
 	s.responded(t, "proved")
 	s.enrich(t, 0, "approve", s.question(t))
