@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"os"
+	"reflect"
 	"time"
 
 	"custom-vault/internal/daemon/health"
@@ -39,26 +40,54 @@ func (inst *instance) snapshot(ctx context.Context) metrics.Snapshot {
 	return s
 }
 
+// condition is what status says of Vault and of the halt.
+type condition struct {
+	clusters []service.Cluster
+	halted   bool
+}
+
+func (inst *instance) condition() condition {
+	c := condition{clusters: []service.Cluster{}}
+	c.halted, _ = halt.On(inst.cfg.HaltFiles()...) // an error is a fault
+	for _, cluster := range inst.cfg.Clusters {
+		if _, ok := inst.vaults.Clusters[cluster.Name]; ok {
+			c.clusters = append(c.clusters, clusterStatus(inst.vaults.Status(cluster, inst.seals), inst.seals.Status(cluster.Name).Sealed))
+		}
+	}
+	return c
+}
+
+// verdictTries bounds how often verdict looks again at a condition that keeps changing.
+const verdictTries = 5
+
+// verdict collects the faults between two readings of the condition that agree, so that both are of one moment.
+func (inst *instance) verdict(ctx context.Context) ([]health.Fault, condition) {
+	before := inst.condition()
+	for try := 1; ; try++ {
+		faults, after := inst.monitor.faults.Current(ctx), inst.condition()
+		if try == verdictTries || reflect.DeepEqual(before, after) {
+			return faults, after
+		}
+		before = after
+	}
+}
+
 // status looks at the daemon now. Right after a start or a reload it waits for the first checks.
 func (inst *instance) status(ctx context.Context) service.Status {
-	faults := inst.monitor.faults.Current(ctx)
+	faults, now := inst.verdict(ctx)
 	f := inst.snapshot(ctx)
-	halted, _ := halt.On(inst.cfg.HaltFiles()...) // an error is a fault
 	s := service.Status{
 		Healthy: health.Healthy(faults), Faults: faults, Version: inst.version, PID: os.Getpid(), Started: inst.monitor.faults.Started,
 		Config: inst.monitor.configFile,
-		Seal:   inst.cfg.Decide.SealState(), Halted: halted, Publish: inst.cfg.Publish.What, Suspects: f.Suspects,
+		Seal:   inst.cfg.Decide.SealState(), Halted: now.halted, Publish: inst.cfg.Publish.What, Suspects: f.Suspects,
 		Outbox:    outboxStatus(f.Store),
 		Responses: service.Responses{Waiting: f.Store.Waiting, Running: f.Store.Running},
-		Sources:   []service.Source{}, Clusters: []service.Cluster{}, StoreBytes: f.Store.Bytes,
+		Sources:   []service.Source{}, Clusters: now.clusters, StoreBytes: f.Store.Bytes,
 		StoreMost: int64(inst.cfg.Store.MaxSize) << 20,
 		ConfigSum: inst.cfg.Sum, Workers: make(map[string]int64),
 	}
 	for _, source := range f.Sources {
 		s.Sources = append(s.Sources, service.Source{Name: source.Name, Unread: source.Unread})
-	}
-	for _, cluster := range f.Clusters {
-		s.Clusters = append(s.Clusters, clusterStatus(cluster.Status, inst.seals.Status(cluster.Name).Sealed))
 	}
 	inst.memory.Baselines(func(b *baseline.Baselines) { s.Learning = b.Progress() })
 	for _, worker := range inst.monitor.watchdog.Workers() {
