@@ -207,7 +207,7 @@ func TestTheStoreForgetsByAgeAndBySize(t *testing.T) {
 	s.monitor = newMonitor(Options{}, health.NewMonitor(t.Context(), s.store, nil))
 	kept := func() bool {
 		t.Helper()
-		known, err := s.store.Known(t.Context(), []*alert.Alert{{Key: alert.Key{1}}})
+		known, err := s.store.Known(t.Context(), []*alert.Alert{{Key: alert.Key{1}, Timestamp: now}})
 		must(t, err)
 		return known[alert.Key{1}]
 	}

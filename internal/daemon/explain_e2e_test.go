@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tidwall/gjson"
+
 	"custom-vault/internal/platform/exit"
 )
 
@@ -43,4 +45,21 @@ func TestAnAlertIsExplainedAsTheDaemonSawIt(t *testing.T) {
 	}
 	m.configure("decide: {rules: article}")
 	explained("\nrules that matched:\n  notable (watch)\n", "the rules have changed since", "the configuration has changed since")
+}
+
+func TestARoutineAlertIsExplainedFromWazuhsFile(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	m.configure("publish: {what: notable}")
+	m.start()
+	m.alerts(alertLine("1792507940.1", 3) + alertLine("1792507940.2", 3) + alertLine("1792507940.3", 12))
+	m.receives(2) // the first of the day, and the notable one
+	code, said := m.quiet("explain", "--json", "1792507940.2")
+	if code != exit.Done || gjson.Get(said, "alert_id").Str != "1792507940.2" || gjson.Get(said, "decision.action").Str != "record" ||
+		!strings.Contains(gjson.Get(said, "notes.0").Str, "alerts.json and the 1 alert before it") {
+		t.Errorf("exit code %d:\n%s", code, said)
+	}
+	if code, said := m.quiet("explain", "1792507940.4"); code != exit.Unknown {
+		t.Errorf("exit code %d:\n%s", code, said)
+	}
 }

@@ -17,8 +17,8 @@ import (
 // commit stores all that a batch has led to, in one transaction. It does so also when ctx has ended: after a reload the
 // memory still knows what was decided.
 func (p *Pipeline) commit(ctx context.Context, c store.Commit) error {
-	if len(c.Bookmarks)+len(c.Alerts)+len(c.Late)+len(c.Incidents)+len(c.Events)+len(c.Intents)+len(c.Seen)+len(c.Suspects)+
-		len(c.Settled)+len(c.Waits)+len(c.Memories) == 0 {
+	if len(c.Bookmarks)+len(c.Alerts)+len(c.Routine)+len(c.Late)+len(c.Incidents)+len(c.Events)+len(c.Intents)+len(c.Seen)+
+		len(c.Suspects)+len(c.Settled)+len(c.Waits)+len(c.Memories) == 0 {
 		return nil
 	}
 	began := time.Now()

@@ -91,7 +91,7 @@ func (p *Pipeline) runStages(ctx context.Context, j *job) error {
 // decideBatch observes and decides each alert, and gathers the commit. It cannot fail: what it needs is in the
 // snapshot.
 func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
-	j.commit.At, j.commit.Alerts = snap.now, make([]store.Alert, 0, len(j.identified))
+	j.commit.At = snap.now
 	j.result.Decided = slices.Grow(j.result.Decided, len(j.identified))
 	for _, a := range j.foreign {
 		escalation.MarkUntrusted(p.windows, a.Alert)

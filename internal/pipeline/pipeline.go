@@ -212,6 +212,7 @@ type Pipeline struct {
 	deciding          Decided // used again for each alert: it has 4 kB
 	otherManager      screen.OtherManager
 	rulesKept         time.Time   // when the store was last told which rules decide
+	nodeKept          string      // the manager node of the last alert that was stored whole
 	noSourcesReported string      // the day of the last report
 	catchingUp        atomic.Bool // the first source has alerts from before Run that are not handled yet
 	lastIntents       sync.Map    // cluster → time of the evidence of its last intent

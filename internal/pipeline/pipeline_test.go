@@ -197,7 +197,7 @@ func TestOurOwnLookupsAreKeptAndNotEnriched(t *testing.T) {
 	if len(w.vault.asked) != 0 {
 		t.Error("Vault was asked about our own question")
 	}
-	if known, err := w.store.Known(t.Context(), []*alert.Alert{{Key: alert.KeyOf([]byte(line))}}); len(known) != 1 || err != nil {
+	if known, err := w.store.Known(t.Context(), batchOf("alerts", "", line).Alerts); len(known) != 1 || err != nil {
 		t.Errorf("known %v, %v", known, err)
 	}
 }

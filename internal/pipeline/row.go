@@ -19,6 +19,7 @@ const (
 	firstRow   rowKind = iota
 	lateRow            // brings the alert's row up to date
 	foreignRow         // of a line from no source
+	routineRow         // a brief in place of the decision; see routine.go
 )
 
 // addRow notes that a decision is to be stored.
@@ -39,13 +40,24 @@ func (p *Pipeline) encodeRows(j *job) {
 		return
 	}
 	decided := j.result.Decided
+	for i := range decided {
+		if j.rows[i] == firstRow && p.isRoutine(&decided[i]) {
+			j.rows[i] = routineRow
+		}
+	}
 	rows := make([]store.Alert, len(decided))
 	wait.All(len(rows), func(i int) {
 		var err error
-		if rows[i], err = decided[i].row(p.deps.Rules.Hash()); err != nil {
+		if j.rows[i] == routineRow {
+			rows[i], err = decided[i].briefRow()
+		} else {
+			rows[i], err = decided[i].row(p.deps.Rules.Hash())
+		}
+		if err != nil {
 			p.report(encodeFailure(&decided[i], err))
 		}
 	})
+	j.commit.LeadUps = leadUpsOf(decided)
 	for i, row := range rows {
 		switch j.rows[i] {
 		case lateRow:
@@ -54,6 +66,14 @@ func (p *Pipeline) encodeRows(j *job) {
 				Decision: row.Decision, Identity: row.Identity, Grounds: row.Grounds,
 			})
 			continue
+		case routineRow:
+			if n := decided[i].Incident; n == nil || !n.Acute(row.At) || row.Grounds == nil {
+				j.commit.Routine = append(j.commit.Routine, store.Routine{
+					Key: row.Key, AlertID: row.AlertID, At: row.At, Cluster: row.Cluster, Subject: row.Subject, Incident: row.Incident,
+					Brief: row.Grounds,
+				})
+				continue
+			}
 		case foreignRow:
 			row.Outcome = "foreign"
 		case firstRow:

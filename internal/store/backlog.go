@@ -83,9 +83,9 @@ func (s *Store) Backlog(ctx context.Context) (Backlog, error) {
 	return b, err
 }
 
-// ManagerNode is the manager node of the alert that was kept last; empty where none is kept.
+// ManagerNode is the manager node of the alert that was last kept whole; empty where none is kept.
 func (s *Store) ManagerNode(ctx context.Context) (string, error) {
 	var node string
-	_, err := s.find(ctx, "the manager's name", []any{&node}, `SELECT node FROM alerts ORDER BY kept DESC LIMIT 1`)
+	_, err := s.find(ctx, "the manager's name", []any{&node}, `SELECT node FROM alerts WHERE node<>'' ORDER BY kept DESC LIMIT 1`)
 	return node, err
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,7 @@ import (
 	"custom-vault/internal/respond/response"
 )
 
-// Alert is what the store keeps of an alert.
+// Alert is what the store keeps of an alert that has led to something, or is evidence.
 type Alert struct {
 	Key      alert.Key
 	AlertID  string
@@ -52,6 +53,8 @@ type Commit struct {
 	At        time.Time
 	Bookmarks map[string]string // source → bookmark
 	Alerts    []Alert
+	Routine   []Routine
+	LeadUps   []LeadUp
 	Late      []LateDecision // alerts of before, decided again with a better identity
 	Incidents []incident.Incident
 	Events    []event.Message
@@ -69,8 +72,6 @@ type Commit struct {
 // statements are what a commit consists of. Rows that are there already stay as they are: the same line, the same event
 // and the same intent have the same id, so doing them again changes nothing.
 const (
-	// Whoever inserts an alert has taken it. To look first whether it is there, and then insert, would be a gap between
-	// both.
 	insertAlert = `INSERT INTO alerts
   (key, alert_id, node, at, source, kind, rule_id, level, agent, cluster, subject, outcome, incident, decision, identity, grounds, kept)
   VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9,$10,$11,$12,$13,$14,$15,$16,$17) ON CONFLICT DO NOTHING`
@@ -81,11 +82,12 @@ const (
 	insertIntent = `INSERT INTO intents (id, cluster, action, severity, created, state, reason, detail, sum)
   VALUES ($1,$2,$3,$4,$5,'waiting','',$6,$7) ON CONFLICT DO NOTHING`
 	// An incident only grows. A copy that knows less than the row changes nothing of what it does not know.
-	upsertIncident = `INSERT INTO incidents (id, cluster, subject, name, opened, last, alerts, highest, rule)
-  VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9)
+	upsertIncident = `INSERT INTO incidents (id, cluster, subject, name, opened, last, alerts, highest, rule, grave)
+  VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9,$10)
   ON CONFLICT (id) DO UPDATE SET
   name=CASE WHEN excluded.last>=incidents.last THEN excluded.name ELSE incidents.name END,
   last=CASE WHEN excluded.last>incidents.last THEN excluded.last ELSE incidents.last END,
+  grave=CASE WHEN excluded.grave>incidents.grave THEN excluded.grave ELSE incidents.grave END,
   alerts=CASE WHEN excluded.alerts>incidents.alerts THEN excluded.alerts ELSE incidents.alerts END,
   rule=CASE WHEN ` + graver + ` OR incidents.rule='' THEN excluded.rule ELSE incidents.rule END,
   highest=CASE WHEN ` + graver + ` THEN excluded.highest ELSE incidents.highest END`
@@ -100,13 +102,13 @@ const (
 // Commit writes everything in one transaction. When it returns nil, all of it is on the disk.
 func (s *Store) Commit(ctx context.Context, c Commit) error {
 	err := s.write(ctx, func(w *transaction) error {
-		if err := w.take(c.Alerts, c.At); err != nil {
+		if err := cmp.Or(w.alerts(c.Alerts, c.At), w.routine(c.Routine, c.At)); err != nil {
 			return err
 		}
 		if err := w.late(c.Late); err != nil {
 			return err
 		}
-		if err := w.incidents(c.Incidents); err != nil {
+		if err := cmp.Or(w.incidents(c.Incidents), w.leadUps(c.LeadUps)); err != nil {
 			return err
 		}
 		if err := w.events(c.Events, c.At); err != nil {
@@ -133,21 +135,28 @@ func (s *Store) Commit(ctx context.Context, c Commit) error {
 		return w.marks(c)
 	})
 	if err != nil {
-		return fmt.Errorf("store alerts (%d): %w", len(c.Alerts), err)
+		return fmt.Errorf("store alerts (%d): %w", len(c.Alerts)+len(c.Routine), err)
 	}
 	return nil
 }
 
-// take keeps alerts, and notes which of them somebody has taken before.
-func (w *transaction) take(alerts []Alert, at time.Time) error {
+// alerts keeps alerts, and notes which of them somebody has taken before.
+func (w *transaction) alerts(alerts []Alert, at time.Time) error {
 	for i := range alerts {
 		a := &alerts[i]
+		first, err := w.take(a.Key, a.At, at)
+		if err != nil {
+			return err
+		}
+		if !first {
+			continue
+		}
 		taken, err := w.changed(insertAlert, a.Key[:], a.AlertID, a.Node, millis(a.At), a.Source, a.Kind, a.RuleID, a.Level, a.Agent,
 			a.Cluster, a.Subject, a.Outcome, a.Incident, a.Decision, a.Identity, a.Grounds, millis(at))
 		if err != nil {
 			return fmt.Errorf("keep alert %s: %w", a.Key, err)
 		}
-		if taken == 0 {
+		if taken == 0 { // it was handled before DedupeWindow
 			w.before[a.Key] = true
 		}
 	}
@@ -168,7 +177,7 @@ func (w *transaction) incidents(incidents []incident.Incident) error {
 	for i := range incidents {
 		n := &incidents[i]
 		if err := w.exec(upsertIncident, n.ID, n.Cluster, n.Subject, n.Name, millis(n.Opened), millis(n.Last), n.Alerts,
-			n.Highest.String(), n.Rule); err != nil {
+			n.Highest.String(), n.Rule, millis(n.Grave)); err != nil {
 			return fmt.Errorf("keep incident %s: %w", n.ID, err)
 		}
 	}
@@ -222,7 +231,14 @@ func (w *transaction) marks(c Commit) error {
 	return nil
 }
 
-const selectLastIncident = selectIncidents + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
+// selectOngoing reads incidents that alerts may join. A Reader does without the last column, which 0.1.0 did not have.
+const selectOngoing = `SELECT id, cluster, subject, name, opened, last, alerts, highest, rule, grave FROM incidents `
+
+func ongoingFields(n *incident.Incident) []any {
+	return append(incidentFields(n), (*unixMillis)(&n.Grave))
+}
+
+const selectLastIncident = selectOngoing + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
 
 // places lists n placeholders: $1,$2,...
 func places(n int) string { return placesFrom(1, n) }
@@ -244,14 +260,14 @@ func (s *Store) Bookmark(ctx context.Context, source string) (mark string, ok bo
 // LastIncident returns the subject's latest incident on a cluster, or nil.
 func (s *Store) LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error) {
 	var n incident.Incident
-	ok, err := s.find(ctx, "the incident of "+subject, incidentFields(&n), selectLastIncident, cluster, subject)
+	ok, err := s.find(ctx, "the incident of "+subject, ongoingFields(&n), selectLastIncident, cluster, subject)
 	if !ok {
 		return nil, err
 	}
 	return &n, nil
 }
 
-var selectLastIncidents = selectIncidents + `AS n WHERE cluster=$1 AND subject IN (` + placesFrom(2, knownAtOnce) + `)
+var selectLastIncidents = selectOngoing + `AS n WHERE cluster=$1 AND subject IN (` + placesFrom(2, knownAtOnce) + `)
   AND last=(SELECT MAX(last) FROM incidents WHERE cluster=$1 AND subject=n.subject)`
 
 // LastIncidents is LastIncident for the subjects of a batch, most of which have none and are missing from the result.
@@ -262,7 +278,7 @@ func (s *Store) LastIncidents(ctx context.Context, cluster string, subjects []st
 		for i := range knownAtOnce {
 			args = append(args, chunk[min(i, len(chunk)-1)]) // the last one fills up
 		}
-		found, err := list(ctx, s, "incidents", incidentFields, selectLastIncidents, args...)
+		found, err := list(ctx, s, "incidents", ongoingFields, selectLastIncidents, args...)
 		if err != nil {
 			return nil, err
 		}
@@ -277,8 +293,8 @@ func (s *Store) LastIncidents(ctx context.Context, cluster string, subjects []st
 // were told; nil: there is none.
 func (s *Store) GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error) {
 	var n incident.Incident
-	ok, err := s.find(ctx, "what goes on at "+cluster, incidentFields(&n),
-		selectIncidents+`WHERE cluster=$1 AND last>=$2 AND highest IN ('notify','revoke','disable','seal') ORDER BY last DESC LIMIT 1`, cluster, millis(since))
+	ok, err := s.find(ctx, "what goes on at "+cluster, ongoingFields(&n),
+		selectOngoing+`WHERE cluster=$1 AND last>=$2 AND highest IN ('notify','revoke','disable','seal') ORDER BY last DESC LIMIT 1`, cluster, millis(since))
 	if !ok {
 		return nil, err
 	}

@@ -35,7 +35,19 @@ func (r *Reader) Incidents(ctx context.Context, since time.Time) ([]incident.Inc
 
 // IncidentsLike gives the incidents with an id that begins so, at most a few.
 func (r *Reader) IncidentsLike(ctx context.Context, beginning string) ([]incident.Incident, error) {
-	return r.incidents(ctx, `WHERE substr(id, 1, $2)=$1 ORDER BY last DESC, id LIMIT 10`, beginning, len(beginning))
+	return r.incidents(ctx, `WHERE id>=$1 AND id<$2 ORDER BY id LIMIT 10`, beginning, beginning+"zzzz")
+}
+
+// NewestIncident gives the incident to which an alert has come last, or none.
+func (r *Reader) NewestIncident(ctx context.Context) ([]incident.Incident, error) {
+	return r.incidents(ctx, `WHERE last=(SELECT MAX(last) FROM incidents) ORDER BY id LIMIT 1`)
+}
+
+// IncidentsAround gives at most so many incidents of a cluster that began on the day before a time, and went on until
+// LookBack before it or longer. The one that began last comes first.
+func (r *Reader) IncidentsAround(ctx context.Context, cluster string, at time.Time, most int) ([]incident.Incident, error) {
+	return r.incidents(ctx, `WHERE cluster=$1 AND opened BETWEEN $2 AND $3 AND last>=$4 ORDER BY opened DESC LIMIT $5`,
+		cluster, millis(at.Add(-24*time.Hour)), millis(at), millis(at.Add(-LookBack)), most)
 }
 
 // IncidentsOf gives the incidents of some subjects at a cluster, the oldest first.
@@ -58,12 +70,13 @@ func (r *Reader) IncidentsOf(ctx context.Context, cluster string, subjects ...st
 // first.
 func (r *Reader) AlertsOf(ctx context.Context, id string, most int) ([]Alert, error) {
 	return r.kept(ctx, `WHERE key IN (SELECT key FROM alerts WHERE incident=$1 AND incident<>''
-  ORDER BY CASE WHEN decision LIKE '{"action":"record","wanted":"record"%' THEN 1 ELSE 0 END, at LIMIT $2) ORDER BY at, kept`, id, most)
+  ORDER BY CASE WHEN outcome='`+OutcomeRoutine+`' OR decision LIKE '{"action":"record","wanted":"record"%' THEN 1 ELSE 0 END,
+  at LIMIT $2) ORDER BY at, kept`, id, most)
 }
 
 // AlertsBefore gives what somebody did before an incident began, within a time, at most so many of the last ones.
 func (r *Reader) AlertsBefore(ctx context.Context, n incident.Incident, within time.Duration, most int) ([]Alert, error) {
-	all, err := r.kept(ctx, `WHERE kept>=$1 AND at>=$1 AND at<=$2 AND cluster=$3 AND subject=$4 AND incident='' ORDER BY at DESC, kept DESC LIMIT $5`,
+	all, err := r.kept(ctx, `WHERE at>=$1 AND at<=$2 AND cluster=$3 AND subject=$4 AND incident='' ORDER BY at DESC, kept DESC LIMIT $5`,
 		millis(n.Opened.Add(-within)), millis(n.Opened), n.Cluster, n.Subject, most)
 	slices.Reverse(all)
 	return all, err

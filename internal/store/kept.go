@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"custom-vault/internal/domain/alert"
 )
@@ -70,13 +68,7 @@ func (r *Reader) Find(ctx context.Context, id string) (found Alert, ok bool, err
 		found, ok = known[one]
 		return found, ok, err
 	}
-	epoch, _, _ := strings.Cut(id, ".")
-	seconds, err := strconv.ParseInt(epoch, 10, 64)
-	if err != nil {
-		return Alert{}, false, nil
-	}
-	// An alert is handled when it is made or later, so the index leads there. Clocks may differ by a while.
-	rows, err := r.db.QueryContext(ctx, selectKept+`WHERE kept>=$1 AND alert_id=$2 ORDER BY kept LIMIT 1`, (seconds-3600)*1000, id)
+	rows, err := r.db.QueryContext(ctx, selectKept+`WHERE alert_id=$1 ORDER BY at LIMIT 1`, id)
 	all, err := scanned(rows, err, keptFields)
 	if err != nil || len(all) == 0 {
 		return Alert{}, false, err

@@ -38,6 +38,9 @@ func steps() ([]string, error) {
 	return texts, nil
 }
 
+// fillers do what portable SQL cannot, after the step of their version.
+var fillers = map[int]func(*transaction) error{summed: (*transaction).sum, deduped: (*transaction).takeKept}
+
 // migrate brings the database to the newest schema. Each step is one transaction, which also says that it was done:
 // after a crash the rest follows at the next start.
 func (s *Store) migrate(ctx context.Context, steps []string) error {
@@ -56,11 +59,11 @@ func (s *Store) migrate(ctx context.Context, steps []string) error {
 					return err
 				}
 			}
-			if err := w.exec(steps[version]); err != nil {
+			if err := w.exec(s.engine.Dialect(steps[version])); err != nil {
 				return err
 			}
-			if version+1 == summed {
-				if err := w.sum(); err != nil {
+			if fill := fillers[version+1]; fill != nil {
+				if err := fill(w); err != nil {
 					return err
 				}
 			}

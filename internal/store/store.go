@@ -22,6 +22,9 @@ type Engine interface {
 	// Pools returns the connections for transactions and those for queries; they may be the same. Transactions of the
 	// writer must be serializable, and durable when Commit returns.
 	Pools() (writer, reader *sql.DB)
+	// Dialect adapts a step of the schema, which is portable as it is. The comment /* clustered */ behind a table says
+	// that its rows are best kept in the order of its primary key.
+	Dialect(schema string) string
 	// Check fails if a write would be lost although the database reports success. The store calls it before each one.
 	Check() error
 	// Explain adds to an error of the driver what the operator can do. It returns other errors unchanged.

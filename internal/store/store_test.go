@@ -24,6 +24,7 @@ var _ publish.Outbox = Outbox{}
 type bare struct{ *sql.DB }
 
 func (bare) Name() string                        { return "memory" }
+func (b bare) Dialect(schema string) string      { return schema }
 func (b bare) Pools() (writer, reader *sql.DB)   { return b.DB, b.DB }
 func (bare) Check() error                        { return nil }
 func (bare) Explain(err error) error             { return err }

@@ -72,6 +72,7 @@ func commitOf(id string) store.Commit {
 	return store.Commit{
 		At:        now,
 		Alerts:    []store.Alert{{Key: sha256.Sum256([]byte(id)), AlertID: id, At: now, Source: "alerts", Outcome: "decided", Incident: "inc-" + id}},
+		Routine:   []store.Routine{{Key: sha256.Sum256([]byte("routine-" + id)), At: now, Subject: "entity:other", Brief: []byte{3}}},
 		Incidents: []incident.Incident{{ID: "inc-" + id, Cluster: "prod", Subject: "entity:" + id, Opened: now, Last: now, Alerts: 1, Highest: escalation.Watch}},
 		Events:    []event.Message{{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte(`{"id":"` + id + `"}`)}},
 		Intents:   []response.Intent{{ID: "int-" + id, Cluster: "cluster-" + id, Action: escalation.Seal, Severity: 14, Created: now, Detail: "{}"}},

@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,16 +20,17 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/grounds"
+	"custom-vault/internal/vaultlookup"
 )
 
 // ErrNone says that there is no incident, or no alert, of that name.
 var ErrNone = errors.New("there is no such incident")
 
 const (
-	maxAlerts = 20_000    // of an incident
-	maxBefore = 200       // of its actor, before it began
-	lookBack  = time.Hour // how long before
-	maxOthers = 20        // incidents in which the maker of a token is looked for
+	maxAlerts = 20_000 // of an incident
+	maxBefore = store.MaxBefore
+	lookBack  = store.LookBack
+	maxOthers = 20 // incidents in which the maker of a token is looked for
 )
 
 const (
@@ -40,6 +42,8 @@ const (
 type Store interface {
 	Incidents(ctx context.Context, since time.Time) ([]incident.Incident, error)
 	IncidentsLike(ctx context.Context, prefix string) ([]incident.Incident, error)
+	NewestIncident(ctx context.Context) ([]incident.Incident, error)
+	IncidentsAround(ctx context.Context, cluster string, at time.Time, limit int) ([]incident.Incident, error)
 	IncidentsOf(ctx context.Context, cluster string, subjects ...string) ([]incident.Incident, error)
 	Find(ctx context.Context, id string) (a store.Alert, found bool, err error)
 	AlertsOf(ctx context.Context, incident string, limit int) ([]store.Alert, error)
@@ -74,7 +78,8 @@ func readAlert(ctx context.Context, from Store, id string, now time.Time) (*Inci
 		return nil, err
 	}
 	if !ok {
-		return nil, fmt.Errorf("%w: the store knows no alert %s", ErrNone, display.Word(id, maxText))
+		return nil, fmt.Errorf("%w: the store knows no alert %s. If it was routine, enrich explain finds it in Wazuh's files",
+			ErrNone, display.Word(id, maxText))
 	}
 	s, err := decode(row)
 	if err != nil {
@@ -115,8 +120,9 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	if err != nil {
 		return m, nil, err
 	}
-	if len(own) == maxAlerts {
-		notes = append(notes, "of "+display.Count(m.row.Alerts, "alert")+" some are left out, about which no rule asked anything")
+	if len(own) == maxAlerts || len(own) >= incident.KeptWhole && len(own) < m.row.Alerts {
+		notes = append(notes, "of "+display.Count(m.row.Alerts, "alert")+" some are left out, about which no rule asked anything. "+
+			"Wazuh's alerts.json has them")
 	}
 	losses, err := from.Losses(ctx, m.row.Opened.Add(-2*lookBack))
 	if err != nil {
@@ -166,8 +172,7 @@ func (m *material) readResponses(ctx context.Context, from Store) (err error) {
 func Find(ctx context.Context, from Store, id string) (n incident.Incident, err error) {
 	var found []incident.Incident
 	if id == newest {
-		found, err = from.Incidents(ctx, time.Time{})
-		found = found[:min(len(found), 1)]
+		found, err = from.NewestIncident(ctx)
 	} else {
 		found, err = from.IncidentsLike(ctx, id)
 	}
@@ -221,6 +226,9 @@ func entriesOf(ctx context.Context, from Store, id string) ([]ledger.Entry, erro
 // decode reads what the daemon knew of an alert when it decided. Without an alert in it, that was not kept.
 func decode(row store.Alert) (s seen, err error) {
 	s.Alert = row
+	if row.Outcome == store.OutcomeRoutine {
+		return decodeBrief(row)
+	}
 	if row.Decision == "" || len(row.Grounds) == 0 {
 		return s, nil
 	}
@@ -234,6 +242,19 @@ func decode(row store.Alert) (s seen, err error) {
 		return s, fmt.Errorf("alert %s: %w", row.AlertID, err)
 	}
 	return s, nil
+}
+
+// decodeBrief reads a routine request. Its record says who acted.
+func decodeBrief(row store.Alert) (seen, error) {
+	went, err := grounds.Read(row.Grounds, row.Key, identity.Identity{})
+	if err != nil {
+		return seen{}, fmt.Errorf("alert %s: %w", row.AlertID, err)
+	}
+	in, known := went.Input, went.Identity
+	in.Alert.ID, in.Seen.Subject, in.Identity = row.AlertID, row.Subject, vaultlookup.FromRecord(in.Alert)
+	in.Identity.Accessor, in.Identity.Login = cmp.Or(known.Accessor, in.Identity.Accessor), known.Login
+	row.RuleID, row.Level, row.Agent = in.Alert.Rule.ID, in.Alert.Rule.Level, string(in.Alert.Agent.ID)
+	return seen{Alert: row, in: in, decision: escalation.Decision{Rule: "none", Severity: row.Level}}, nil
 }
 
 // relate finds the other incidents of the same actor, and those of tokens that were made here, or with which ours were
@@ -280,16 +301,14 @@ func (n *Incident) findMaker(ctx context.Context, from Store, m material) error 
 	if !byToken {
 		return nil
 	}
-	others, err := from.Incidents(ctx, m.row.Opened.Add(-lookBack))
+	others, err := from.IncidentsAround(ctx, n.Cluster, m.row.Opened, maxOthers+1)
 	if err != nil {
 		return err
 	}
-	looked := 0
 	for _, other := range others {
-		if other.ID == n.ID || other.Cluster != n.Cluster || other.Opened.After(m.row.Opened) || looked == maxOthers {
+		if other.ID == n.ID {
 			continue
 		}
-		looked++
 		rows, err := from.AlertsOf(ctx, other.ID, maxBefore)
 		if err != nil {
 			return err

@@ -130,6 +130,15 @@ func (*memoryStore) Find(context.Context, string) (store.Alert, bool, error) {
 	return store.Alert{}, false, nil
 }
 
+func (m *memoryStore) NewestIncident(ctx context.Context) ([]incident.Incident, error) {
+	all, err := m.Incidents(ctx, time.Time{})
+	return all[:min(len(all), 1)], err
+}
+
+func (*memoryStore) IncidentsAround(context.Context, string, time.Time, int) ([]incident.Incident, error) {
+	return nil, nil
+}
+
 func (*memoryStore) AlertsOf(context.Context, string, int) ([]store.Alert, error) { return nil, nil }
 
 func (*memoryStore) AlertsBefore(context.Context, incident.Incident, time.Duration, int) ([]store.Alert, error) {

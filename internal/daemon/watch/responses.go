@@ -133,6 +133,6 @@ func (w *Retention) Report(r *catalog.Report, size, limit int64) {
 	case over == nil && size > limit:
 		r.Undecided("", catalog.StoreTooBig)
 	case over != nil && *over:
-		r.Add(catalog.StoreTooBig, "", "the database uses %d MiB of %d MiB, and nothing in it is old enough to be forgotten", size>>20, limit>>20)
+		r.Add(catalog.StoreTooBig, "", "the database uses %d MiB of %d MiB, and nothing more may be deleted", size>>20, limit>>20)
 	}
 }

@@ -41,9 +41,9 @@ var (
 	})
 	StoreTooBig = daemon.fault(Fault{
 		Code: "store-too-big", Severity: Warning,
-		What: "the database is over store.max_size, and nothing in it is old enough to be deleted",
+		What: "the database is over store.max_size, and nothing more may be deleted: incidents and their evidence never go early",
 		Why:  "the disk may fill up",
-		Do:   "raise store.max_size, or find out why there are so many alerts",
+		Do:   "raise store.max_size or lower store.keep, or find out why there are so many alerts",
 		Run:  "df -h {store}; grep -n max_size {config}",
 	})
 )

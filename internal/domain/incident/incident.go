@@ -13,6 +13,9 @@ import (
 // Idle is how long an incident stays open without a further alert.
 const Idle = time.Hour
 
+// KeptWhole is how many of an incident's first alerts are stored with their decisions, even if they are ordinary.
+const KeptWhole = 200
+
 // Incident is what one subject did to one cluster, from the first alert that was worth watching.
 type Incident struct {
 	ID      string
@@ -21,6 +24,7 @@ type Incident struct {
 	Name    string // what to call the subject
 	Opened  time.Time
 	Last    time.Time
+	Grave   time.Time // when a rule last asked to tell people, or for more; zero: none has
 	Alerts  int
 	Highest escalation.Action
 	Rule    string // the rule that asked for Highest
@@ -28,6 +32,10 @@ type Incident struct {
 
 // Open reports whether a further alert at that time still belongs to the incident.
 func (i *Incident) Open(at time.Time) bool { return at.Sub(i.Last) < Idle }
+
+// Acute reports whether an ordinary request at that time is evidence. The incident of a busy service never becomes
+// idle, so being open is not enough.
+func (i *Incident) Acute(at time.Time) bool { return !i.Grave.IsZero() && at.Sub(i.Grave) < Idle }
 
 // Sighting is one decided alert, as far as it concerns incidents.
 type Sighting struct {
@@ -59,6 +67,10 @@ func Join(current *Incident, s Sighting) *Incident {
 	next.Name = s.Name
 	if s.At.After(next.Last) {
 		next.Last = s.At
+	}
+	goesOn := len(s.Decision.Rested) > 0 && !next.Grave.IsZero() // a rule would ask again, but for its cooldown
+	if (s.Decision.Wanted >= escalation.Notify || goesOn) && s.At.After(next.Grave) {
+		next.Grave = s.At
 	}
 	if s.Decision.Wanted > next.Highest || next.Rule == "" {
 		next.Highest, next.Rule = s.Decision.Wanted, s.Decision.Rule

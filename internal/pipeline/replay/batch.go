@@ -21,6 +21,11 @@ type Kept interface {
 	Kept(ctx context.Context, keys []alert.Key) (map[alert.Key]store.Alert, error)
 }
 
+// Lines gives recorded lines in their order, at most so many at a time; none: there are no more.
+type Lines interface {
+	Next(most int) ([]recorded.Line, error)
+}
+
 // Alerts are parsed some at a time, while those before are decided on.
 const atOnce = 512
 
@@ -53,7 +58,7 @@ func (b *batch) recall(key alert.Key) (grounds.Grounds, bool) {
 }
 
 // next reads and parses some lines, and asks the daemon's store about them; ok is false where there are no more.
-func (t Trial) next(ctx context.Context, lines *recorded.Lines) (b batch, ok bool, err error) {
+func (t Trial) next(ctx context.Context, lines Lines) (b batch, ok bool, err error) {
 	some, err := lines.Next(atOnce)
 	if err != nil || len(some) == 0 {
 		return batch{}, false, err

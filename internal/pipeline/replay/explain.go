@@ -8,7 +8,6 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/store/grounds"
-	"custom-vault/internal/wazuh/recorded"
 )
 
 // Explanation is why an alert led to what it did.
@@ -30,7 +29,7 @@ func Why(rules *escalation.RuleSet, in escalation.Input) *Explanation {
 
 // Explain takes lines through the pipeline up to an alert, under the configuration as it is; an empty id is that of the
 // last alert. It returns nil where there is none.
-func (t Trial) Explain(ctx context.Context, lines *recorded.Lines, id string) (*Explanation, error) {
+func (t Trial) Explain(ctx context.Context, lines Lines, id string) (*Explanation, error) {
 	var present batch
 	var noted assumed
 	var why *Explanation

@@ -39,7 +39,7 @@ type Result struct {
 	Hash      string      `json:"hash" doc:"SHA-256 of the rules. With it the daemon checks that somebody has tried the rules that are armed."`
 	Done      []Outcome   `json:"done" doc:"What would have been done: notify, revoke, disable or seal. The highest action comes first."`
 	Held      []Outcome   `json:"held" doc:"What rules asked for and guards held back, in the same order."`
-	Same      int         `json:"same,omitempty" doc:"With as_set: number of alerts about which the daemon had decided the same."`
+	Same      int         `json:"same,omitempty" doc:"With as_set: number of alerts about which the daemon had decided the same. Routine alerts are not compared."`
 	Otherwise int         `json:"otherwise,omitempty" doc:"With as_set: number of alerts about which the daemon had decided something else."`
 	Omitted   int         `json:"omitted,omitempty" doc:"Number of alerts that are not listed, because they are about too many actors."`
 	Matched   []RuleCount `json:"matched" doc:"How many alerts each rule matched."`

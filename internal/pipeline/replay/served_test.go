@@ -169,8 +169,8 @@ func serve(t testing.TB, cfg config.Config, set *escalation.RuleSet, lines []str
 	return dir
 }
 
-// decidedAgain counts the alerts of which the daemon learnt more later.
-func decidedAgain(t *testing.T, kept Kept, lines []string) (again int) {
+// stored counts the alerts of which the store has the decision, and those of which the daemon learnt more later.
+func stored(t *testing.T, kept Kept, lines []string) (decided, again int) {
 	t.Helper()
 	b := batch{}
 	for _, line := range lines {
@@ -183,12 +183,15 @@ func decidedAgain(t *testing.T, kept Kept, lines []string) (again int) {
 		if known.went != nil && known.went.Again != nil {
 			again++
 		}
+		if known.Outcome == "decided" {
+			decided++
+		}
 	}
-	return again
+	return decided, again
 }
 
 // Whatever a daemon knew, forgot and learnt late: replayed from its store, the day leads to the decisions that it has
-// made.
+// stored.
 func TestAReplayDecidesAsTheDaemonThatServedTheDay(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*config.Config){
@@ -205,7 +208,8 @@ func TestAReplayDecidesAsTheDaemonThatServedTheDay(t *testing.T) {
 			set := defaultRules(t)
 			var lines []string
 			var kept *store.Reader
-			for again := 0; again == 0; again = decidedAgain(t, kept, lines) { // another day, if the daemon learnt nothing late on this one
+			var decided, again int
+			for ; again == 0; decided, again = stored(t, kept, lines) { // another day, if the daemon learnt nothing late on this one
 				lines = randomDay(t, random, dayAlerts(t))
 				var err error
 				kept, err = sqlite.OpenReader(serve(t, cfg, set, lines, random))
@@ -214,8 +218,8 @@ func TestAReplayDecidesAsTheDaemonThatServedTheDay(t *testing.T) {
 			}
 			trial := Trial{Config: cfg, Rules: []*escalation.RuleSet{set}, Kept: kept, AsSet: true}
 			got := try(t, trial, lines)
-			if r := got.Results[0]; r.Otherwise > 0 || r.Same < len(lines)*9/10 {
-				t.Errorf("%d decisions are the same, %d are not, of %d alerts", r.Same, r.Otherwise, len(lines))
+			if r := got.Results[0]; r.Otherwise > 0 || r.Same != decided {
+				t.Errorf("%d decisions are the same, %d are not, of %d", r.Same, r.Otherwise, decided)
 			}
 			trial.Rules = []*escalation.RuleSet{articleRules(t)}
 			if r := try(t, trial, lines).Results[0]; r.Otherwise == 0 {
@@ -247,7 +251,7 @@ func TestSlowAReplayDecidesAsTheDaemonInAnyMode(t *testing.T) {
 		must(t, err)
 		defer kept.Close()
 		got := try(t, Trial{Config: cfg, Rules: []*escalation.RuleSet{set}, Kept: kept, AsSet: true}, lines).Results[0]
-		if got.Otherwise > 0 || got.Same < len(lines)/2 {
+		if decided, _ := stored(t, kept, lines); got.Otherwise > 0 || got.Same != decided || decided == 0 {
 			r.Fatalf("%d decisions are the same, %d are not, of %d alerts", got.Same, got.Otherwise, len(lines))
 		}
 	})

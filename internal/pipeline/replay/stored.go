@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -38,14 +39,14 @@ type StoredAlert struct {
 }
 
 // ExplainStored reads what the store has kept of an alert, by its id or its key: who acted, what was counted, and the
-// rules and the configuration of then. The daemon may run.
+// rules and the configuration of then. The daemon may run. A routine alert is decided again from Wazuh's files.
 func ExplainStored(ctx context.Context, reader Decisions, cfg config.Config, id string) (kept StoredAlert, err error) {
 	row, ok, err := reader.Find(ctx, id)
 	if err != nil {
 		return kept, err
 	}
-	if !ok {
-		return kept, fmt.Errorf("%s: %w in the store", id, ErrNoAlert)
+	if !ok || row.Outcome == store.OutcomeRoutine {
+		return explainRoutine(ctx, cfg, cmp.Or(row.AlertID, id))
 	}
 	kept = StoredAlert{ExplainedAlert: ExplainedAlert{AlertID: row.AlertID, Key: row.Key.String(), Cluster: row.Cluster}, Row: row}
 	if row.Decision != "" {

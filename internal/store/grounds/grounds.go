@@ -24,6 +24,7 @@ type Grounds struct {
 const (
 	formJSON   = 1 // see json.go
 	formBinary = 2 // only read; see binary.go
+	formBrief  = 3 // see brief.go
 )
 
 // maxText bounds what is read, in bytes: an alert has at most some hundred texts of 2 kB.
@@ -34,8 +35,8 @@ var (
 	errDamaged = errors.New("it is damaged")
 )
 
-// Read reads what Write has written, in this release or an earlier one. The alert's key and who acted are kept beside
-// it.
+// Read reads what Write or WriteBrief has written, in this release or an earlier one. The alert's key is kept beside
+// it, and so is who acted, unless it is a brief.
 func Read(text []byte, key alert.Key, who identity.Identity) (Grounds, error) {
 	g, err := unpack(text)
 	if err == nil && g.Alert == nil {
@@ -44,7 +45,9 @@ func Read(text []byte, key alert.Key, who identity.Identity) (Grounds, error) {
 	if err != nil {
 		return Grounds{}, fmt.Errorf("read the grounds of a decision: %w", err)
 	}
-	g.Alert.Key, g.Identity = key, who
+	if g.Alert.Key = key; text[0] != formBrief {
+		g.Identity = who
+	}
 	return g, nil
 }
 
@@ -61,6 +64,8 @@ func unpack(text []byte) (Grounds, error) {
 		return readJSON(packed)
 	case formBinary:
 		return readBinary(packed)
+	case formBrief:
+		return readBrief(packed)
 	}
 	return Grounds{}, errForm
 }

@@ -52,14 +52,22 @@ func Write(in *escalation.Input, rules string) ([]byte, error) {
 	if noted, ok := in.Past.(*Past); ok {
 		doc.Past = noted.written()
 	}
+	text, err := pack(formJSON, withDictionary, &doc)
+	if err != nil {
+		return nil, fmt.Errorf("write down the grounds of a decision: %w", err)
+	}
+	return text, nil
+}
+
+func pack[T document | brief](form byte, with *s2.Dict, doc *T) ([]byte, error) {
 	b := bufferPool.Get().(*buffers)
 	defer bufferPool.Put(b)
 	b.text.Reset()
-	if err := json.NewEncoder(&b.text).Encode(&doc); err != nil {
-		return nil, fmt.Errorf("write down the grounds of a decision: %w", err)
+	if err := json.NewEncoder(&b.text).Encode(doc); err != nil {
+		return nil, err
 	}
-	b.packed = withDictionary.Encode(b.packed[:cap(b.packed)], b.text.Bytes())
-	return slices.Concat([]byte{formJSON}, b.packed), nil
+	b.packed = with.Encode(b.packed[:cap(b.packed)], b.text.Bytes())
+	return slices.Concat([]byte{form}, b.packed), nil
 }
 
 // buffers spare Write 4 kB of garbage for each alert.

@@ -131,7 +131,7 @@ func TestADamagedTableIsToldWithWhatToDo(t *testing.T) {
 	if err := s.Commit(t.Context(), storetest.CommitOf("a")); err != nil {
 		t.Fatal(err)
 	}
-	pages := storetest.Ask(t, s.SQL, `SELECT rootpage FROM sqlite_master WHERE tbl_name='alerts'`)
+	pages := storetest.Ask(t, s.SQL, `SELECT rootpage FROM sqlite_master WHERE tbl_name IN ('alerts', 'handled')`)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -99,6 +99,10 @@ func (e *engine) Name() string { return e.path }
 
 func (e *engine) Pools() (writer, reader *sql.DB) { return e.writer, e.reader }
 
+func (e *engine) Dialect(schema string) string {
+	return strings.ReplaceAll(schema, "/* clustered */", "WITHOUT ROWID")
+}
+
 // Size leaves out free pages: SQLite reuses them, and the file does not shrink.
 func (e *engine) Size(ctx context.Context) (size int64, err error) {
 	err = e.reader.QueryRowContext(ctx, `SELECT (c.page_count - f.freelist_count) * s.page_size

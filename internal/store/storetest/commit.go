@@ -20,10 +20,10 @@ import (
 	"custom-vault/internal/store"
 )
 
-// undated are alerts about which only the database can answer.
-func undated(keys ...alert.Key) (alerts []*alert.Alert) {
+// dated are alerts with one timestamp.
+func dated(at time.Time, keys ...alert.Key) (alerts []*alert.Alert) {
 	for _, k := range keys {
-		alerts = append(alerts, &alert.Alert{Key: k})
+		alerts = append(alerts, &alert.Alert{Key: k, Timestamp: at})
 	}
 	return alerts
 }
@@ -70,7 +70,7 @@ func Kept(t *testing.T, s DB, id string) []string {
 	if mark == "mark-"+id {
 		there = append(there, "bookmark")
 	}
-	known, err := s.Known(ctx, undated(keyOf(id)))
+	known, err := s.Known(ctx, dated(now, keyOf(id)))
 	must(err)
 	if known[keyOf(id)] {
 		there = append(there, "alert")

@@ -45,6 +45,9 @@ func (m *Memory) Commit(ctx context.Context, c store.Commit) error {
 		key := c.Alerts[i].Key
 		before[key], m.alerts[key] = m.alerts[key], true
 	}
+	for i := range c.Routine {
+		m.alerts[c.Routine[i].Key] = true
+	}
 	for _, n := range c.Incidents {
 		m.incidents[n.ID] = merged(m.incidents[n.ID], n)
 	}
@@ -68,6 +71,9 @@ func merged(stored, n incident.Incident) incident.Incident {
 	}
 	if !n.Last.Before(stored.Last) {
 		stored.Name, stored.Last = n.Name, n.Last
+	}
+	if n.Grave.After(stored.Grave) {
+		stored.Grave = n.Grave
 	}
 	if n.Highest > stored.Highest || stored.Rule == "" {
 		stored.Rule = n.Rule

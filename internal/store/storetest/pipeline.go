@@ -166,15 +166,18 @@ func testKnownTellsHandledAlertsHoweverManyAreAsked(t *testing.T, s PipelineStor
 	for i := range 97 {
 		key := keyOf(string(rune('a' + i)))
 		keys = append(keys, key)
-		if i%2 == 0 {
-			c.Alerts = append(c.Alerts, store.Alert{Key: key})
+		switch i % 4 {
+		case 0:
+			c.Alerts = append(c.Alerts, store.Alert{Key: key, At: now})
+		case 2:
+			c.Routine = append(c.Routine, store.Routine{Key: key, At: now})
 		}
 	}
 	if err := s.Commit(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
 	for n := range len(keys) + 1 {
-		known, err := s.Known(t.Context(), undated(keys[:n]...))
+		known, err := s.Known(t.Context(), dated(now, keys[:n]...))
 		if err != nil {
 			t.Fatal(err)
 		}

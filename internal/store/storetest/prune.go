@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
@@ -47,10 +46,10 @@ func testWhatIsDoneWithIsForgotten(t *testing.T, open Open) {
 		t.Fatal(err)
 	}
 
-	if gone := ForgetAll(t, s, now); cmp.Diff(gone, map[string]int{"alerts": 0, "outbox": 0, "approvals": 0, "incidents": 0, "plans": 0, "intents": 0, "memories": 0, "told": 0, "offspring": 0, "disabled": 0}) != "" {
+	if gone := ForgetAll(t, s, now); cmp.Diff(gone, map[string]int{"trail": 0, "handled": 0, "alerts": 0, "outbox": 0, "approvals": 0, "incidents": 0, "plans": 0, "intents": 0, "memories": 0, "told": 0, "offspring": 0, "disabled": 0}) != "" {
 		t.Fatalf("what is no older than the time was forgotten: %v", gone)
 	}
-	want := map[string]int{"alerts": 1, "outbox": 3, "approvals": 1, "incidents": 1, "plans": 1, "intents": 1, "memories": 1, "told": 1, "offspring": 1, "disabled": 0}
+	want := map[string]int{"trail": 0, "handled": 1, "alerts": 1, "outbox": 3, "approvals": 1, "incidents": 1, "plans": 1, "intents": 1, "memories": 1, "told": 1, "offspring": 1, "disabled": 0}
 	if diff := cmp.Diff(want, ForgetAll(t, s, now.Add(time.Second))); diff != "" {
 		t.Error(diff)
 	}
@@ -96,8 +95,8 @@ func testAgeIsWhenAnAlertWasHandled(t *testing.T, open Open) {
 		t.Fatal(err)
 	}
 	ForgetAll(t, s, now.Add(-48*time.Hour))
-	keys := []alert.Key{keyOf("a year old"), keyOf("without a time")}
-	if known, err := s.Known(t.Context(), undated(keys...)); len(known) != 2 || err != nil {
+	both := append(dated(now.Add(-365*24*time.Hour), keyOf("a year old")), dated(time.Time{}, keyOf("without a time"))...)
+	if known, err := s.Known(t.Context(), both); len(known) != 2 || err != nil {
 		t.Errorf("known: %v, %v", known, err)
 	}
 }
@@ -114,15 +113,15 @@ func testForgettingGoesInSmallSteps(t *testing.T, open Open) {
 		}
 	}
 	later := now.Add(time.Hour)
-	n, err := s.Prune(t.Context(), "alerts", later)
+	n, err := s.Prune(t.Context(), "handled", later)
 	if n != store.PruneRows || err != nil {
 		t.Fatalf("the first step took %d: %v", n, err)
 	}
 	first, second := keyOf(fmt.Sprint(0, 0)), keyOf(fmt.Sprint(1, 0))
-	if known, err := s.Known(t.Context(), undated(first, second)); known[first] || !known[second] || err != nil {
+	if known, err := s.Known(t.Context(), dated(time.Time{}, first, second)); known[first] || !known[second] || err != nil {
 		t.Errorf("%v, %v: the oldest go first", known, err)
 	}
-	if gone := ForgetAll(t, s, later); gone["alerts"] != store.PruneRows {
+	if gone := ForgetAll(t, s, later); gone["handled"] != store.PruneRows {
 		t.Errorf("the rest: %v", gone)
 	}
 	if _, err := s.Prune(t.Context(), "bookmarks", later); err == nil {

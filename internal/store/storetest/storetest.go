@@ -65,6 +65,9 @@ func Run(t *testing.T, open Open) {
 		testAgeIsWhenAnAlertWasHandled,
 		testForgettingGoesInSmallSteps,
 		testBacklogCountsWhatWaits,
+		testAnIncidentTakesTheTrailOfItsActorAlong,
+		testRoutineIsForgottenAfterAnHourAndDedupedForTwoDays,
+		testOnlySpareRowsMakeRoom,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {
 			t.Parallel()

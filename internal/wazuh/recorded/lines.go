@@ -8,12 +8,8 @@ import (
 	"container/heap"
 	"context"
 	"slices"
-	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
-
-	"github.com/tidwall/gjson"
 )
 
 // maxHeld is how many bytes of lines wait for earlier ones that may come late. Where there are more, the earliest go
@@ -158,9 +154,8 @@ func (l *Lines) take(f *file) error {
 // placeOf is the second half of an alert's id, "<epoch>.<offset>": alerts of the same millisecond follow one another by
 // it.
 func placeOf(line []byte) int64 {
-	_, offset, _ := strings.Cut(gjson.GetBytes(line, "id").String(), ".")
-	place, _ := strconv.ParseInt(offset, 10, 64) // 0 for an id of another form
-	return place
+	id, _ := parseID(idOf(line))
+	return id.offset
 }
 
 // Progress is how many bytes were read, and how many there are. It may be asked at any time.
