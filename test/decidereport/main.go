@@ -4,10 +4,12 @@
 // nothing more. Only the comparer reads what is expected.
 //
 //	decidereport -cases DIR -alerts PROGRAM [-hashed] [-rules NAME,…] [-case NAME*] [-v] [-keep DIR] [-duel SEED] [-noise REQUESTS]
+//	decidereport -parity DIR -alerts PROGRAM
 //
 // With -keep each story leaves a store of its own, in a folder of its name, which enrich incident --store reads. With
 // -duel each story is changed in many ways that leave true what happened, and played again. With -noise the innocent
-// ones are, until there are so many requests, and alerts are counted by their level.
+// ones are, until there are so many requests, and alerts are counted by their level. With -parity the audit log
+// of one story or company goes through enrich scan and through a whole daemon, and their decisions are compared.
 package main
 
 import (
@@ -62,9 +64,13 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.IntVar(&opts.noise, "noise", 0, "count the alerts of so many `requests` of innocent people and machines")
 	flags.StringVar(&opts.article, "article", "lab/snippets/testdata/article", "with -noise: the published article's decoders and rules")
 	flags.StringVar(&opts.keep, "keep", "", "`folder` in which each story leaves a store")
+	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
 	names := flags.String("rules", rules.Default, "sets and files of rules, with commas between them")
 	if flags.Parse(args) != nil {
 		return 2
+	}
+	if *compared != "" {
+		return reportParity(ctx, opts, *compared, stdout, stderr)
 	}
 	var stories []string
 	var err error

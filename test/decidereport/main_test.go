@@ -62,3 +62,19 @@ func TestDuel(t *testing.T) {
 		t.Errorf("exit code %d, %v: %s%s", code, err, stdout.String(), stderr.String())
 	}
 }
+
+// make parity does the same with weeks of a company.
+func TestTheDaemonDecidesAsAScan(t *testing.T) {
+	t.Parallel()
+	program := alertsProgram(t)
+	for story, want := range map[string]int{
+		"insider-list-then-read": 0, "batch-token-exfiltration": 0, "break-glass-root-child": 0,
+		"hidden-behind-headers": 1, // Wazuh sees a part of these records, and a scan all
+	} {
+		var out bytes.Buffer
+		args := []string{"-parity", filepath.Join(stories, story), "-alerts", program, "-pack", "../../ossec-snippets"}
+		if code := run(t.Context(), args, &out, &out); code != want {
+			t.Errorf("%s: exit code %d: %s", story, code, out.String())
+		}
+	}
+}

@@ -28,9 +28,30 @@ type vault struct {
 	nodes *vaultcluster.Cluster
 }
 
+// startFake starts a Vault that knows a story's tokens and entities.
+func startFake(known truth) (*vaultfake.Server, error) {
+	fake, err := vaultfake.Start(vaultfake.Good, ownToken, ownAccessor)
+	if err != nil {
+		return nil, err
+	}
+	for accessor, token := range known.Identities {
+		fake.Token(accessor, token.lookup())
+		if slices.Contains(token.Policies, "root") {
+			for _, place := range places {
+				fake.Reach(accessor, place.Path, "root")
+			}
+		}
+	}
+	setEntities(fake, known.Entities)
+	setEntities(fake, known.EntitiesStart)
+	return fake, nil
+}
+
+var places = vaultlookup.DefaultPlaces("secret/")
+
 func newVault(known truth, hashed bool) (v *vault, err error) {
 	v = new(vault)
-	if v.fake, err = vaultfake.Start(vaultfake.Good, ownToken, ownAccessor); err != nil {
+	if v.fake, err = startFake(known); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -38,17 +59,6 @@ func newVault(known truth, hashed bool) (v *vault, err error) {
 			v.fake.Close()
 		}
 	}()
-	places := vaultlookup.DefaultPlaces("secret/")
-	for accessor, token := range known.Identities {
-		v.fake.Token(accessor, token.lookup())
-		if slices.Contains(token.Policies, "root") {
-			for _, place := range places {
-				v.fake.Reach(accessor, place.Path, "root")
-			}
-		}
-	}
-	v.setEntities(known.Entities)
-	v.setEntities(known.EntitiesStart)
 	client, err := vaultclient.New(vaultclient.Config{Address: v.fake.URL, CAPEM: v.fake.CAPEM, Token: secret.New([]byte(ownToken))})
 	if err != nil {
 		return nil, err
@@ -71,15 +81,15 @@ func (v *vault) close() {
 	v.fake.Close()
 }
 
-func (v *vault) setEntities(entities map[string]entity) {
+func setEntities(fake *vaultfake.Server, entities map[string]entity) {
 	for id, entity := range entities {
-		v.fake.Entity(id, entity.lookup(v.fake))
+		fake.Entity(id, entity.lookup(fake))
 	}
 }
 
 // settle gives the entities the state that they have at the end of a story.
 func (v *vault) settle(known truth) {
-	v.setEntities(known.Entities)
+	setEntities(v.fake, known.Entities)
 	for _, id := range slices.Concat(known.Deleted, known.Merged) {
 		v.fake.Entity(string(id), nil)
 	}

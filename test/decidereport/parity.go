@@ -1,0 +1,99 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/pipeline/scan"
+)
+
+// reportParity returns 0 if the daemon and a scan decide the same about the log in a folder, 1 if not, and 2 on an error.
+func reportParity(ctx context.Context, opts options, folder string, stdout, stderr io.Writer) int {
+	scanned, served, err := decideTwice(ctx, opts, folder)
+	if err == nil && len(scanned)+len(served) == 0 {
+		err = errors.New("the log leads to no decision of notify or higher, so there is nothing to compare")
+	}
+	if err != nil {
+		fmt.Fprintln(stderr, "decidereport:", err)
+		return 2
+	}
+	found := differences(scanned, served)
+	for _, line := range found {
+		fmt.Fprintln(stdout, line)
+	}
+	fmt.Fprintf(stdout, "decisions of notify or higher: scan %d, daemon %d; differences: %d\n", len(scanned), len(served), len(found))
+	return min(len(found), 1)
+}
+
+// decideTwice gives the decisions of notify or higher about an audit log, with the default rules and nothing declared.
+func decideTwice(ctx context.Context, opts options, folder string) (scanned, served []scan.Decision, err error) {
+	known, err := readTruth(filepath.Join(folder, "truth.json"))
+	if err != nil {
+		return nil, nil, err
+	}
+	log, err := filepath.Abs(filepath.Join(folder, "audit.raw.log"))
+	if _, missing := os.Stat(log); missing != nil {
+		log += ".gz"
+	}
+	set, unloaded := rules.Load(os.ReadFile, rules.Default)
+	if err := errors.Join(err, unloaded); err != nil {
+		return nil, nil, err
+	}
+	result, err := scan.Run(ctx, []string{log}, scan.Options{
+		Config: config.Default(), Rules: set.RuleSet, OnDecision: func(d scan.Decision) error { scanned = append(scanned, d); return nil },
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	if result.Report.To.After(time.Now()) {
+		return nil, nil, errors.New("the log ends in the future, and the daemon believes no such record")
+	}
+	served, err = serve(ctx, opts, log, known, result.Report.From)
+	return scanned, served, err
+}
+
+// compared is what has to be the same of a decision. Names differ, since only the daemon asks Vault, and so do the ids of incidents.
+type compared struct {
+	time    int64
+	request string
+	action  escalation.Action
+	rule    string
+	opener  string // the request of its incident's first decision
+}
+
+// differences lists each decision that one side has made more often than the other.
+func differences(scanned, served []scan.Decision) (lines []string) {
+	surplus, examples := make(map[compared]int), make(map[compared]scan.Decision)
+	for side, decisions := range map[int][]scan.Decision{1: scanned, -1: served} {
+		openers := make(map[string]string)
+		for _, d := range decisions {
+			if d.Incident != "" {
+				openers[d.Incident] = cmp.Or(openers[d.Incident], d.RequestID)
+			}
+			key := compared{d.Time.UnixNano(), d.RequestID, d.Action, d.Rule, openers[d.Incident]}
+			surplus[key], examples[key] = surplus[key]+side, d
+		}
+	}
+	for key := range surplus {
+		d, who := examples[key], "scan"
+		if surplus[key] < 0 {
+			who = "the daemon"
+		}
+		if surplus[key] != 0 {
+			lines = append(lines, fmt.Sprintf("%s request %s: only %s decides %s by rule %s, in the incident of request %s: %q",
+				d.Time.Format(time.RFC3339), d.RequestID, who, d.Action, d.Rule, key.opener, d.Reasons))
+		}
+	}
+	slices.Sort(lines)
+	return lines
+}

@@ -1,0 +1,224 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/pipeline/scan"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/store"
+	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/wazuh/source"
+	"custom-vault/test/vaultfake"
+)
+
+// serveTime bounds the daemon's work on one log.
+const serveTime = 30 * time.Minute
+
+// serve takes an audit log through the lab's analysisd into alerts.json, lets the daemon of enrich serve read that, and gives the
+// decisions of notify or higher that its store then has.
+//
+// The daemon acts on nothing that is older than a day, or than its first start. So it is told two things: that it first started before
+// the log began, and that each alert came on time and has waited since. Everything is armed, but it has neither a responder's token nor
+// an API: the log goes on as it was recorded.
+func serve(ctx context.Context, opts options, log string, known truth, begins time.Time) (_ []scan.Decision, err error) {
+	home, err := os.MkdirTemp("", "parity")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(home)) }()
+	fake, err := startFake(known)
+	if err != nil {
+		return nil, err
+	}
+	defer fake.Close()
+	cfg, err := install(home, fake)
+	if err != nil {
+		return nil, err
+	}
+	alerts, err := writeAlerts(ctx, opts, log, cfg)
+	if err != nil {
+		return nil, err
+	}
+	before := begins.Add(-time.Hour)
+	o := daemon.Options{Load: func() (config.Config, error) { return cfg, nil }, Version: "parity", Stderr: io.Discard}
+	if err := backdate(ctx, o, cfg.Store.Dir, before); err != nil {
+		return nil, err
+	}
+	o.Since, o.Seams.Sources = time.Since(before), func(sources []source.Source) []source.Source {
+		return []source.Source{backlog{sources[0], before}}
+	}
+	d, err := daemon.New(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	ctx, stop := context.WithTimeout(ctx, serveTime)
+	ended := make(chan error, 1)
+	go func() { ended <- d.Run(ctx); stop() }()
+	decisions, err := awaitDecisions(ctx, cfg.Store.Dir, alerts)
+	stop()
+	return decisions, errors.Join(err, <-ended, d.Close())
+}
+
+// backlog is a source whose alerts have waited since they were written.
+type backlog struct {
+	source.Source
+	since time.Time
+}
+
+func (b backlog) Next(ctx context.Context) (source.Batch, error) {
+	batch, err := b.Source.Next(ctx)
+	batch.Since = b.since
+	return batch, err
+}
+
+// install makes the folders and files of a manager below home, and a configuration that names nothing outside of it.
+func install(home string, fake *vaultfake.Server) (config.Config, error) {
+	cfg, err := configOf(truth{}, false)
+	in := func(name string) string { return filepath.Join(home, name) }
+	cfg.Wazuh.Home, cfg.Store.Dir, cfg.Control.Socket, cfg.Decide.HaltFile = home, in("state"), in("control.sock"), in("halt")
+	cfg.Wazuh.API.OrderKeyFile, cfg.Log.File = in("no-key"), ""
+	cfg.Lookup.CanaryEvery, cfg.Lookup.PerSecond = 0, 10_000 // weeks of logins come within a minute
+	c := &cfg.Clusters[0]
+	c.CAFile, c.TokenFile, c.Responder, c.SecretMounts = in("ca.pem"), in("token"), in("no-token"), []string{"secret/"}
+	c.Nodes = []config.Node{{Name: "vault-1", Address: fake.URL, Agent: "001"}}
+	return cfg, errors.Join(err,
+		os.MkdirAll(cfg.Store.Dir, 0o700), os.MkdirAll(cfg.Wazuh.JournalDir(), 0o700), os.MkdirAll(filepath.Dir(cfg.Wazuh.AlertsFile()), 0o700),
+		os.WriteFile(c.CAFile, fake.CAPEM, 0o600), os.WriteFile(c.TokenFile, []byte(ownToken), 0o600))
+}
+
+// backdate starts the daemon for the first time, and dates that start back.
+func backdate(ctx context.Context, o daemon.Options, dir string, to time.Time) (err error) {
+	first, err := daemon.New(ctx, o)
+	if err != nil {
+		return err
+	}
+	if err := first.Close(); err != nil {
+		return err
+	}
+	state, err := sqlite.Open(ctx, dir)
+	if err != nil {
+		return err
+	}
+	history, err := state.History(ctx)
+	if err == nil {
+		history.Began = to
+		err = state.Begin(ctx, store.Beginning{At: time.Now(), History: history})
+	}
+	return errors.Join(err, state.Close())
+}
+
+// alertLine is a line of alerts.json.
+type alertLine struct {
+	key     alert.Key
+	at      time.Time
+	request string
+}
+
+// writeAlerts fills alerts.json. Of a story analysisd gets only what a scan gets: the audit log, each line at its own time.
+func writeAlerts(ctx context.Context, opts options, log string, cfg config.Config) (alerts []alertLine, err error) {
+	story := filepath.Join(cfg.Wazuh.Home, "story")
+	file, err := os.Create(cfg.Wazuh.AlertsFile())
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	if err := errors.Join(os.Mkdir(story, 0o700), os.Symlink(log, filepath.Join(story, filepath.Base(log))),
+		os.WriteFile(filepath.Join(story, "truth.json"), []byte("{}"), 0o600)); err != nil {
+		return nil, err
+	}
+	analysisd := exec.CommandContext(ctx, opts.alerts, opts.pack, story)
+	analysisd.Stdout, analysisd.Stderr = file, os.Stderr
+	if err := analysisd.Run(); err != nil {
+		return nil, fmt.Errorf("%s: %w", opts.alerts, err)
+	}
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
+		return nil, err
+	}
+	lines := bufio.NewScanner(file)
+	for lines.Buffer(nil, 4<<20); lines.Scan(); {
+		a, err := alert.Parse(lines.Bytes())
+		if err != nil {
+			return nil, fmt.Errorf("line %d of alerts.json: %w", len(alerts)+1, err)
+		}
+		next := alertLine{key: a.Key, at: escalation.EvidenceTime(a).UTC()}
+		if a.Record != nil {
+			next.request = strings.Clone(a.Record.RequestID) // or it would keep its line
+		}
+		alerts = append(alerts, next)
+	}
+	return alerts, lines.Err()
+}
+
+// awaitDecisions reads the row of each alert, once the daemon has written it and waits for no better identity.
+func awaitDecisions(ctx context.Context, dir string, alerts []alertLine) (decisions []scan.Decision, err error) {
+	reader, err := sqlite.OpenReader(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, reader.Close()) }()
+	for some := range slices.Chunk(alerts, 500) {
+		for {
+			found, final, err := decisionsAbout(ctx, reader, some)
+			if err != nil {
+				return nil, err
+			}
+			if final {
+				decisions = append(decisions, found...)
+				break
+			}
+			if !wait.For(ctx, 100*time.Millisecond) {
+				return nil, fmt.Errorf("wait for the daemon's decisions from %s on: %w", some[0].at, ctx.Err())
+			}
+		}
+	}
+	return decisions, nil
+}
+
+func decisionsAbout(ctx context.Context, reader *store.Reader, alerts []alertLine) (found []scan.Decision, final bool, err error) {
+	keys := make([]alert.Key, len(alerts))
+	for i, a := range alerts {
+		keys[i] = a.key
+	}
+	rows, err := reader.Kept(ctx, keys)
+	if err != nil {
+		return nil, false, err
+	}
+	for _, a := range alerts {
+		row, stored := rows[a.key]
+		if !stored {
+			return nil, false, nil
+		}
+		var d escalation.Decision
+		var who identity.Identity
+		if err := errors.Join(json.Unmarshal([]byte(row.Decision), &d), json.Unmarshal([]byte(row.Identity), &who)); err != nil {
+			return nil, false, fmt.Errorf("alert %s, with the outcome %s: %w", row.AlertID, row.Outcome, err)
+		}
+		if who.MayImprove() {
+			return nil, false, nil
+		}
+		if d.Action >= escalation.Notify {
+			found = append(found, scan.Decision{
+				Time: a.at, RequestID: a.request, Action: d.Action, Rule: cmp.Or(d.By, d.Rule), Incident: row.Incident,
+				Reasons: append(d.Reasons, fmt.Sprint("held: ", d.Held)),
+			})
+		}
+	}
+	return found, true, nil
+}
