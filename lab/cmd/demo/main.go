@@ -1,4 +1,4 @@
-// Command demo plays bob's story on a real Vault with the lab's Wazuh and the real product, and proves how it ends.
+// Command demo plays a theft and bob's story on a real Vault with the lab's Wazuh and the real product, and proves how it ends.
 package main
 
 import (
@@ -40,6 +40,14 @@ func run(ctx context.Context, args []string) int {
 		return 2
 	}
 	options := demo.Options{Mode: demo.Mode(*mode), Repository: *repository, Out: os.Stdout, Nodes: *nodes, Restarts: *restart && *nodes > 1, Freeze: *freeze, Kill: *kill}
+	if options.Mode == demo.Seal && *nodes == 1 {
+		fmt.Print("\nStory 1 of 2: a stolen token, under the default rules\n\n")
+		if err := demo.Theft(ctx, options); err != nil {
+			fmt.Fprintln(os.Stderr, "demo: FAILED:", err)
+			return 1
+		}
+		fmt.Print("\nStory 2 of 2: bob, under the rules of Wazuh's article, which seal Vault\n\n")
+	}
 	code := 0
 	for n := 1; n <= *runs && code == 0; n++ {
 		options.Keep = *keep && n == *runs

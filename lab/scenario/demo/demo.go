@@ -1,4 +1,4 @@
-// Package demo plays bob's story with everything real but Wazuh itself: a real Vault, the product's three binaries as
+// Package demo plays a theft and bob's story with everything real but Wazuh itself: a real Vault, the product's three binaries as
 // processes, and the lab's stand-in for manager and agent. It proves the end by asking Vault. It must never make
 // anything up: what did not happen is an error that names the step.
 package demo
@@ -23,7 +23,7 @@ import (
 	"custom-vault/lab/vault"
 )
 
-// Mode says whether the seal is armed.
+// Mode says what is armed.
 type Mode string
 
 // The modes.
@@ -31,6 +31,7 @@ const (
 	Seal    Mode = "seal"
 	Observe Mode = "observe"
 	Approve Mode = "approve"
+	Revoke  Mode = "revoke" // that of Theft
 )
 
 // Options of a run.

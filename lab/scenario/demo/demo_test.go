@@ -112,6 +112,24 @@ func TestBobsStoryEndsWithASealedVault(t *testing.T) {
 	}
 }
 
+// Theft itself fails unless Vault refuses the stolen token, and accepts the owner's next one.
+func TestTheDefaultRulesRevokeAStolenTokenWithNothingDeclared(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(testbed.Home(t), "run")
+	var out bytes.Buffer
+	if err := Theft(t.Context(), Options{Repository: filepath.Join("..", "..", ".."), Dir: dir, Out: &out}); err != nil {
+		t.Fatalf("%v\n%s", err, out.String())
+	}
+	var timeline Timeline
+	text, err := os.ReadFile(filepath.Join(dir, "timeline.json"))
+	if err != nil || json.Unmarshal(text, &timeline) != nil {
+		t.Fatalf("%v\n%s", err, text)
+	}
+	if d := timeline.Decision; d.Action != "revoke" || d.Rule != "theft" || timeline.Identity.Confidence != "confirmed" {
+		t.Errorf("decision %+v about %+v", d, timeline.Identity)
+	}
+}
+
 // KEEP=1 is for people who look for themselves: what they are told of is there, and the end of ctx, which is Ctrl-C,
 // ends everything.
 func TestWhatIsKeptCanBeLookedAtUntilItIsEnded(t *testing.T) {

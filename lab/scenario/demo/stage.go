@@ -57,7 +57,7 @@ func (s *stage) startEnrich(ctx context.Context, mode Mode) error {
 			return err
 		}
 		settings.Seal, settings.Socket, settings.Access = "approve", s.hall.socket(), access()
-	case Seal:
+	case Seal, Revoke:
 	}
 	config, err := s.Configure(settings)
 	if err != nil {

@@ -142,7 +142,15 @@ func (t *teller) print(until time.Time) {
 	}
 }
 
-// summarise ends the story with what came of it.
+// end ends a story with a summary.
+func (t *teller) end(summary string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.print(time.Now())
+	fmt.Fprint(t.out, "\nIn short:\n", summary)
+}
+
+// summarise ends bob's story with what came of it.
 func (t *teller) summarise(timeline string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

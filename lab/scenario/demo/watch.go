@@ -114,17 +114,20 @@ func (w *watcher) seeEnriched(event gjson.Result, alsoVault bool) {
 	w.tell.tell(KindIdentity, "it was %s: entity %s, policies %s, accessor %s (%s)", event.Get("actor.name"),
 		event.Get("actor.entity.id"), event.Get("actor.policies.all"), event.Get("actor.accessor"), event.Get("actor.confidence"))
 	w.tell.tell(KindDecision, "%s", event.Get("sentence"))
-	w.tell.change(func(t *Timeline) {
-		t.Decision = Decision{
-			Action: event.Get("decision.action").String(), Wanted: event.Get("decision.wanted").String(),
-			Rule: event.Get("decision.rule").String(), Reasons: texts(event.Get("decision.reasons")), Held: texts(event.Get("decision.held")),
-		}
-		t.Identity = Identity{
-			Name: event.Get("actor.name").String(), Entity: event.Get("actor.entity.id").String(),
-			Policies: texts(event.Get("actor.policies.all")), Accessor: event.Get("actor.accessor").String(),
-			Confidence: event.Get("actor.confidence").String(),
-		}
-	})
+	w.tell.change(func(t *Timeline) { t.note(event) })
+}
+
+// note takes the decision and the actor from an event.
+func (t *Timeline) note(event gjson.Result) {
+	t.Decision = Decision{
+		Action: event.Get("decision.action").String(), Wanted: event.Get("decision.wanted").String(),
+		Rule: event.Get("decision.rule").String(), Reasons: texts(event.Get("decision.reasons")), Held: texts(event.Get("decision.held")),
+	}
+	t.Identity = Identity{
+		Name: event.Get("actor.name").String(), Entity: event.Get("actor.entity.id").String(),
+		Policies: texts(event.Get("actor.policies.all")), Accessor: event.Get("actor.accessor").String(),
+		Confidence: event.Get("actor.confidence").String(),
+	}
 }
 
 // trippedAt is Vault's time of the request that has tripped the rule.

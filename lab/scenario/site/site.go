@@ -58,6 +58,8 @@ type Config struct {
 	Agents []agent.Config
 	// TrustForwardedFrom are networks whose X-Forwarded-For Vault believes.
 	TrustForwardedFrom []string
+	// Prepare is story.Setup's More, for a single node.
+	Prepare func(context.Context, *story.Stage) error
 	// Before, if set, is called before anything is installed: it puts there what the machines have already.
 	Before func(*Site) error
 	// Installed, if set, is called once everything is installed and before anything of Wazuh runs.
@@ -155,6 +157,7 @@ func (s *Site) startVault(ctx context.Context) (err error) {
 	}
 	s.Story, err = story.Prepare(ctx, s.Vault, story.Setup{
 		PolicyDir: filepath.Join(s.cfg.Repository, "ossec-snippets", "vault-policies"), AuditFile: s.Path("vault", "vault_audit.log"),
+		More: s.cfg.Prepare,
 	})
 	if err == nil {
 		s.hosts = []*host{{agent: Agent, name: Node, root: s.Path("agent"), vault: s.Vault, audit: s.Story.AuditFile}}

@@ -56,6 +56,8 @@ type Setup struct {
 	// ClientAddress is where bob seems to come from, if not from loopback; the server has to trust loopback's
 	// X-Forwarded-For (vault.Config.TrustForwardedFrom).
 	ClientAddress string
+	// More, if set, prepares what another story needs, before there is an audit device.
+	More func(context.Context, *Stage) error
 }
 
 // Stage is a Vault on which bob can act.
@@ -90,6 +92,7 @@ func Prepare(ctx context.Context, s *vault.Server, o Setup) (*Stage, error) {
 		{"put the secrets in place", stage.prepareSecrets},
 		{"make bob", stage.prepareUser},
 		{"make the product's tokens", stage.prepareTokens},
+		{"prepare more", stage.prepareMore},
 		{"enable the audit device", stage.enableAudit},
 	} {
 		if err := step.do(ctx, o); err != nil {
@@ -127,15 +130,22 @@ func (st *Stage) prepareUser(ctx context.Context, _ Setup) error {
 }
 
 func (st *Stage) prepareTokens(ctx context.Context, o Setup) (err error) {
-	if st.Lookup, err = st.machineToken(ctx, o.PolicyDir, LookupPolicy, lookupPeriod); err != nil {
+	if st.Lookup, err = st.MachineToken(ctx, o.PolicyDir, LookupPolicy, lookupPeriod); err != nil {
 		return err
 	}
-	st.Seal, err = st.machineToken(ctx, o.PolicyDir, SealPolicy, sealPeriod)
+	st.Seal, err = st.MachineToken(ctx, o.PolicyDir, SealPolicy, sealPeriod)
 	return err
 }
 
-// machineToken writes the policy from its file and makes a token that has this policy only.
-func (st *Stage) machineToken(ctx context.Context, dir, policy string, period time.Duration) (vault.Auth, error) {
+func (st *Stage) prepareMore(ctx context.Context, o Setup) error {
+	if o.More == nil {
+		return nil
+	}
+	return o.More(ctx, st)
+}
+
+// MachineToken writes the policy from its file and makes a token that has this policy only.
+func (st *Stage) MachineToken(ctx context.Context, dir, policy string, period time.Duration) (vault.Auth, error) {
 	root := st.Server.Root()
 	file := filepath.Join(dir, policy+".hcl")
 	hcl, err := os.ReadFile(file)
