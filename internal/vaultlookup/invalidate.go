@@ -1,13 +1,13 @@
 package vaultlookup
 
 import (
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 )
 
 // ForgetAccessor makes the next Resolve ask anew about an accessor, raw or hashed. Answers about others that are on
@@ -94,8 +94,12 @@ func changes(record *alert.Record) bool {
 	return false
 }
 
-// naming are the paths that change entities, auth methods, roles and users, or the right to read them.
-var naming = regexp.MustCompile(`^(identity/(entity|alias)|sys/(auth/|polic.*/wazuh-lookup)|auth/.+/(role|certs|users)/[^/]+$)`)
+// changesNames reports whether a change there is one of entities, auth methods, roles and users, or of the right to read them.
+func changesNames(route endpoint.Route) bool {
+	return route.Is(endpoint.EntityByID, endpoint.Entity, endpoint.Alias, endpoint.AuthMount) ||
+		route.Name == endpoint.Policy && strings.HasPrefix(route.Rest, "wazuh-lookup") ||
+		route.Is(endpoint.Role, endpoint.User) && !strings.Contains(route.Rest, "/")
+}
 
 // InvalidateBy forgets what an audit record makes untrue: revoked tokens, changed policies, entities and groups. It
 // tells of audit devices that changed.
@@ -106,25 +110,23 @@ func (r *Resolver) InvalidateBy(record *alert.Record) {
 	if !changes(record) {
 		return
 	}
-	path := strings.Trim(record.Path, "/")
-	if naming.MatchString(path) {
+	route := endpoint.RouteOf(record)
+	if changesNames(route) {
 		r.opts.NamesChanged()
 	}
-	switch {
-	case path == "auth/token/revoke-self":
+	switch route.Name {
+	case endpoint.RevokeOwnToken:
 		r.ForgetAccessor(record.Actor().Accessor)
-	case strings.HasPrefix(path, "auth/token/revoke"), strings.HasPrefix(path, "sys/leases/revoke"), strings.HasPrefix(path, "sys/revoke"):
-		// Whose token it was is hashed even on devices that do not hash accessors.
+	case endpoint.RevokeToken, endpoint.RevokeLease: // whose token it was is hashed even on devices that do not hash accessors
 		r.flushSoon()
-	case strings.HasPrefix(path, "sys/namespaces/"): // one was deleted, sealed or locked, with all of its tokens
+	case endpoint.Namespace: // one was deleted, sealed or locked, with all of its tokens
 		r.flushSoon()
-	case strings.HasPrefix(path, "sys/policies/acl/"), strings.HasPrefix(path, "sys/policy/"), strings.HasPrefix(path, "sys/auth/"):
+	case endpoint.Policy, endpoint.AuthMount, endpoint.Entity, endpoint.Alias, endpoint.Group:
 		r.flushSoon()
-	case strings.HasPrefix(path, "identity/entity/id/"):
-		r.ForgetEntity(strings.TrimPrefix(path, "identity/entity/id/"))
-	case strings.HasPrefix(path, "identity/entity"), strings.HasPrefix(path, "identity/group"), strings.HasPrefix(path, "identity/alias"):
-		r.flushSoon()
-	case strings.HasPrefix(path, "sys/audit/"):
+	case endpoint.EntityByID:
+		r.ForgetEntity(route.Rest)
+	case endpoint.AuditDevice:
 		r.opts.DevicesChanged()
+	default:
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
@@ -101,6 +102,6 @@ func (m *material) told() []ledger.Entry {
 func (m *material) ofActor() []seen {
 	return slices.DeleteFunc(slices.Clone(m.alerts), func(s seen) bool {
 		record := s.in.Alert.Record
-		return record != nil && record.Path == "sys/seal" && s.Subject != m.row.Subject && lastGoal(m.goals, escalation.Seal) != nil
+		return record != nil && endpoint.RouteOf(record).Name == endpoint.Seal && s.Subject != m.row.Subject && lastGoal(m.goals, escalation.Seal) != nil
 	})
 }

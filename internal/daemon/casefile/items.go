@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 )
@@ -108,23 +109,26 @@ func (l *items) addAccess(r *request, tokens *family) {
 	}
 }
 
-// leaveNothing are paths at which a write leaves nothing behind but tokens.
-var leaveNothing = []string{"auth/token/create", "auth/token/lookup", "auth/token/renew", "sys/capabilities", "sys/wrapping/", "sys/leases/renew", "sys/seal", "cubbyhole/"}
+// leaveNothing are endpoints at which a write leaves nothing behind but tokens.
+var leaveNothing = []endpoint.Name{
+	endpoint.CreateToken, endpoint.CreateOrphan, endpoint.LookupToken, endpoint.RenewToken, endpoint.Capabilities,
+	endpoint.CapabilitiesOfOthers, endpoint.Wrap, endpoint.LookupWrap, endpoint.Unwrap, endpoint.RenewLease, endpoint.Seal,
+}
 
 // addTaken adds what a request has given to the attacker, or has changed.
 func (l *items) addTaken(r *request) {
 	record := r.in.Alert.Record
 	path := record.Namespace + r.Path
 	switch {
-	case record.Login(), r.Below(leaveNothing...):
-	case r.Writes() && r.Below("sys/generate-root/update"), !r.Writes() && r.Below("sys/storage/raft/snapshot"):
+	case record.Login(), r.Route.Is(leaveNothing...), r.Route.Engine == endpoint.Cubbyhole:
+	case r.Writes() && r.Route.Name == endpoint.SendRootKey, !r.Writes() && r.Route.Name == endpoint.Snapshot:
 		l.add(r, ItemKeys, "unseal keys", "replace Vault's keys: vault operator rekey, and vault operator rotate")
 		if !r.Writes() {
 			l.add(r, ItemOther, path, "replace every secret, unless the attacker surely has no unseal keys for his snapshot")
 		}
 	case record.Serial != "" && r.Writes() && !record.Replaces():
 		l.named(r, ItemCertificate, "revoke the certificate issued at "+r.at().Format(time.RFC3339)+":", record.Asset())
-	case record.MountType == "kv" && (r.ReadsSecret() || r.Writes() && r.Below(record.MountPoint+"data/")):
+	case record.MountType == "kv" && (r.ReadsSecret() || r.Writes() && r.Route.Name == endpoint.Data):
 		l.named(r, ItemSecret, "replace the secret", record.Asset())
 	case record.Response.LeaseID != "":
 		l.named(r, ItemLease, "revoke the lease", record.Response.LeaseID)

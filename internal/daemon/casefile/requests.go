@@ -3,7 +3,6 @@ package casefile
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
@@ -79,7 +78,7 @@ func pathsOf(requests []request) (paths []Path, count Requests) {
 		if secret && r.Ended == event.CallAllowed {
 			secrets[r.Secret()] = true
 		}
-		if r.Ended == event.CallAllowed && r.in.Alert.Record.MountType == "kv" && (strings.Contains(r.Did, "deleted") || strings.Contains(r.Did, "destroyed")) {
+		if r.Ended == event.CallAllowed && r.DeletesSecret() {
 			deleted[r.Secret()] = true
 		}
 		key := [2]string{r.Did, r.Path}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 )
@@ -76,7 +77,7 @@ func (f *family) add(r *request) {
 		if t := f.at(made); t != nil && t.Parent == "" {
 			t.Parent, t.Path, t.Created = user, r.Path, r.at()
 			t.Name, t.Policies = cmp.Or(t.Name, record.Response.AuthDisplayName), record.Response.AuthPolicies
-			t.Orphan = t.Orphan || strings.HasPrefix(r.Path, "auth/token/create-orphan")
+			t.Orphan = t.Orphan || r.Route.Name == endpoint.CreateOrphan
 		}
 	}
 }

@@ -3,8 +3,6 @@
 package endpoint
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 
 	"custom-vault/internal/domain/alert"
@@ -29,6 +27,14 @@ const (
 	Hide                  // changes what is logged
 )
 
+var verbNames = [...]string{
+	Other: "other", Login: "login", Take: "take", Mint: "mint", Use: "use", List: "list", Survey: "survey", Write: "write",
+	Destroy: "destroy", Grant: "grant", Configure: "configure", Hide: "hide",
+}
+
+// String is the verb as rules name it.
+func (v Verb) String() string { return verbNames[v] }
+
 // Request is what a record is about.
 type Request struct {
 	Verb Verb
@@ -47,20 +53,13 @@ func Of(record *alert.Record) Request {
 	if record.Login() {
 		return Request{Verb: Login, Kind: "logins"}
 	}
-	used, _ := record.UsedPath()
-	path := strings.TrimSuffix(alert.CleanPath(used), "/")
-	engine, mount := engineOf(record, path)
-	rest, op := strings.TrimPrefix(path, mount), operationOf(record.Operation)
-	if path+"/" == mount {
-		rest = ""
-	}
-	for i := range table {
-		row := &table[i]
-		if row.ops&op == 0 || !slices.Contains(row.engines, engine) {
-			continue
-		}
-		if name, ok := row.match(rest); ok {
-			return row.request(record, record.Namespace+mount, name, rest)
+	route, op := unnamed(record), operationOf(record.Operation)
+	rows := table[route.Engine]
+	for i := range rows {
+		if row := &rows[i]; row.ops&op != 0 {
+			if name, ok := row.match(route.below); ok {
+				return row.request(record, record.Namespace+route.Mount, name, route.below)
+			}
 		}
 	}
 	return Request{}
@@ -79,25 +78,6 @@ func (r *row) request(record *alert.Record, mount, name, rest string) Request {
 		request.Verb, request.Kind = Grant, orphans
 	}
 	return request
-}
-
-// engineOf names the rows that apply, and the mount. Records of old have no mount_point, and some no mount_type.
-func engineOf(record *alert.Record, path string) (engine, mount string) {
-	first, rest, _ := strings.Cut(path, "/")
-	switch mount = cmp.Or(record.MountPoint, first+"/"); {
-	case first == "sys", first == "identity", first == "cubbyhole":
-		return first, first + "/"
-	case strings.HasPrefix(path, "auth/token/"):
-		return "token", "auth/token/"
-	case first == "auth":
-		method, _, _ := strings.Cut(rest, "/")
-		return "auth", cmp.Or(record.MountPoint, "auth/"+method+"/")
-	case slices.Contains([]string{"kv", "generic", ""}, record.MountType):
-		return "kv", mount
-	case slices.Contains([]string{"pki", "ssh", "transit", "transform", "gcpkms"}, record.MountType):
-		return record.MountType, mount
-	}
-	return "dynamic", mount
 }
 
 type operations uint8
@@ -133,15 +113,4 @@ func (r *row) match(path string) (name string, ok bool) {
 		}
 	}
 	return path, len(r.prefixes) == 0
-}
-
-// cutPrefix compares whole segments. A * stands for any one.
-func cutPrefix(path, prefix string) (rest string, ok bool) {
-	for want := range strings.SplitSeq(prefix, "/") {
-		var segment string
-		if segment, path, _ = strings.Cut(path, "/"); segment == "" || want != "*" && want != segment {
-			return "", false
-		}
-	}
-	return path, true
 }

@@ -47,9 +47,37 @@ func TestWhatARequestIs(t *testing.T) {
 	}
 }
 
+func TestWhereARequestGoes(t *testing.T) {
+	for request, want := range map[string]struct { // type of the mount, mount, path
+		name Name
+		rest string
+	}{
+		"kv team/kv/ team/kv/data/x/../app/db":            {Data, "app/db"},
+		"kv ns/secret/ secret/destroy/app":                {DestroyVersions, "app"},
+		"kv kv/ kv/database":                              {Unnamed, "database"},
+		"kv kv/ kv/sys/audit/file":                        {Unnamed, "sys/audit/file"},
+		"system sys/ sys/policy/admin":                    {Policy, "admin"},
+		"system sys/ sys/seal-status":                     {Unnamed, "seal-status"},
+		"system sys/ sys/storage/raft/snapshot-force":     {Snapshot, ""},
+		"system sys/ sys/generate-root/update":            {SendRootKey, ""},
+		"token auth/token/ auth/token/revoke-self":        {RevokeOwnToken, ""},
+		"approle auth/a/b/ auth/a/b/role/r/secret-id":     {SecretID, ""},
+		"identity identity/ identity/entity/id/e-1":       {EntityByID, "e-1"},
+		"identity identity/ identity/entity-alias/id/a-1": {Alias, "id/a-1"},
+	} {
+		words := strings.Fields(request)
+		if got := RouteOf(&alert.Record{MountType: words[0], MountPoint: words[1], Path: words[2]}); got.Name != want.name || got.Rest != want.rest {
+			t.Errorf("%s goes to %+v, want %+v", request, got, want)
+		}
+	}
+}
+
 func FuzzOf(f *testing.F) {
 	f.Add("list", "kv", "secret/", "secret/metadata/a//")
 	f.Fuzz(func(t *testing.T, operation, mountType, mount, path string) {
+		if r := RouteOf(&alert.Record{MountType: mountType, MountPoint: mount, Path: path}); r.Name != Unnamed && r.Prefix == "" {
+			t.Errorf("%+v", r)
+		}
 		if r := Of(&alert.Record{Operation: operation, MountType: mountType, MountPoint: mount, Path: path}); !strings.HasPrefix(r.Asset, r.Folder) {
 			t.Errorf("%q is not in %q", r.Asset, r.Folder)
 		}

@@ -4,7 +4,7 @@ import "strings"
 
 // row says what some requests are. The first row that fits counts, and without one a request is Other.
 type row struct {
-	engines  []string
+	engines  string
 	ops      operations
 	prefixes []string // of the path below the mount; none: any path
 	verb     Verb
@@ -13,7 +13,7 @@ type row struct {
 }
 
 func is(engines string, ops operations, prefixes string, verb Verb, kind string) row {
-	return row{engines: strings.Fields(engines), ops: ops, prefixes: strings.Fields(prefixes), verb: verb, kind: kind}
+	return row{engines: engines, ops: ops, prefixes: strings.Fields(prefixes), verb: verb, kind: kind}
 }
 
 func grave(r row) row {
@@ -33,7 +33,7 @@ const anyEngine = "pki ssh transit transform gcpkms dynamic"
 
 // Source: Vault's API documentation for 1.19 to 2.0. "dynamic" is every other secrets engine, plugins included. Version 1 of the
 // key-value engine has no endpoints, so a secret there whose name begins like one of version 2 is taken for that.
-var table = []row{
+var table = byEngine(func(r row) string { return r.engines }, []row{
 	is("kv", list, "metadata detailed-metadata", List, secrets),
 	is("kv", list, "", List, secrets),
 	is("kv", read, "data", Take, secrets),
@@ -97,4 +97,4 @@ var table = []row{
 	is("sys", change, "auth", Grant, "auth methods"),
 	is("sys", change, "mounts remount", Configure, "mounts"),
 	is("sys", change, "", Configure, settings),
-}
+})

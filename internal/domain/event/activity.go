@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/platform/display"
 )
 
@@ -36,33 +37,33 @@ const maxPath = 160
 var activityKinds = []activityKind{
 	{
 		did: "replaced all data in Vault by that of", do: "replace all data in Vault by that of", one: "a snapshot",
-		fits: writes("sys/storage/raft/snapshot"), stays: remedy("Find out which data Vault has lost, and restore it from a backup"),
+		fits: writes(endpoint.Snapshot), stays: remedy("Find out which data Vault has lost, and restore it from a backup"),
 	},
-	{did: "downloaded", do: "download", one: "a copy of all of Vault", fits: does("read", "sys/storage/raft/snapshot"), stays: copied},
+	{did: "downloaded", do: "download", one: "a copy of all of Vault", fits: does("read", endpoint.Snapshot), stays: copied},
 	{
-		did: "switched off", do: "switch off", one: "an audit log", thing: "audit log", fits: does("delete", "sys/audit/"),
+		did: "switched off", do: "switch off", one: "an audit log", thing: "audit log", fits: does("delete", endpoint.AuditDevice),
 		stays: remedy("Switch the audit log on again", "vault audit enable -help"),
 	},
 	{did: "made", do: "make", one: "a root token", thing: "root token", each: true, fits: makesRoot},
 	{
 		did: "sent unseal keys for", do: "make", one: "a new root token", refused: "no root token was made",
-		fits: func(r *Call) bool { return r.Below("sys/generate-root/") },
+		fits: func(r *Call) bool { return r.Route.Is(endpoint.GenerateRoot, endpoint.SendRootKey) },
 		stays: remedy("Find out whether there is a new root token now: look for requests by root tokens that nobody knows",
 			"enrich incident search root"),
 	},
 	{
 		did: "registered", do: "register", one: "a plugin", thing: "plugin", tail: " (a program that runs on the Vault server)",
-		fits: writes("sys/plugins/catalog/"),
+		fits: writes(endpoint.Plugin),
 		stays: removed("Remove the plugin, which stays when the token is revoked",
 			"Vault starts a plugin to register it, so the program has run. Look for what it did on the Vault servers"),
 	},
 	{
-		did: "destroyed", do: "destroy", thing: "secret", tail: " for good", fits: onSecrets("destroyed"),
+		did: "destroyed", do: "destroy", thing: "secret", tail: " for good", fits: destroysSecret,
 		stays: counted("Restore %s from a backup of Vault, or make them anew: they are destroyed for good"),
 	},
 	{
 		did: "removed", do: "remove", one: "a secrets engine with all its secrets", thing: "secrets engine",
-		fits: does("delete", "sys/mounts/"), stays: remedy("Restore the secrets engine from a backup of Vault"),
+		fits: does("delete", endpoint.EngineMount), stays: remedy("Restore the secrets engine from a backup of Vault"),
 	},
 	{
 		did: "set all secrets in", do: "set all secrets in", thing: "secrets engine", tail: " to be deleted after a time",
@@ -78,21 +79,21 @@ var activityKinds = []activityKind{
 		stays: takenBack("Switch off the deletion of these secrets"),
 	},
 	{
-		did: "deleted", do: "delete", thing: "secret", fits: onSecrets("deleted"),
+		did: "deleted", do: "delete", thing: "secret", fits: (*Call).DeletesSecret,
 		stays: counted("Restore %s that were deleted. This shows how", "vault kv undelete -help"),
 	},
 	{
-		did: "added", do: "add", one: "an audit device", thing: "audit device", fits: writes("sys/audit/"),
+		did: "added", do: "add", one: "an audit device", thing: "audit device", fits: writes(endpoint.AuditDevice),
 		stays: removed("Remove the audit device if it is not yours, as it stays when the token is revoked", ""),
 	},
-	{did: "enabled", do: "enable", one: "a secrets engine", thing: "secrets engine", fits: writes("sys/mounts/")},
+	{did: "enabled", do: "enable", one: "a secrets engine", thing: "secrets engine", fits: writes(endpoint.EngineMount)},
 	{did: "read", do: "read", thing: "secret", fits: (*Call).ReadsSecret},
 	{
-		did: "changed", do: "change", one: "a policy", thing: "policy", fits: writes("sys/policies/acl/", "sys/policy/"),
+		did: "changed", do: "change", one: "a policy", thing: "policy", fits: writes(endpoint.Policy),
 		stays: remedy("Check the policies that were changed", "vault policy list"),
 	},
 	{
-		did: "changed", do: "change", one: "a way to log in", thing: "login method", fits: writes("sys/auth/"),
+		did: "changed", do: "change", one: "a way to log in", thing: "login method", fits: writes(endpoint.AuthMount),
 		stays: remedy("Check the ways to log in", "vault auth list -detailed"),
 	},
 	{
@@ -102,12 +103,12 @@ var activityKinds = []activityKind{
 	},
 }
 
-func does(operation string, paths ...string) func(*Call) bool {
-	return func(r *Call) bool { return r.record.Operation == operation && r.Below(paths...) }
+func does(operation string, at endpoint.Name) func(*Call) bool {
+	return func(r *Call) bool { return r.record.Operation == operation && r.Route.Name == at }
 }
 
-func writes(paths ...string) func(*Call) bool {
-	return func(r *Call) bool { return r.Writes() && r.Below(paths...) }
+func writes(at endpoint.Name) func(*Call) bool {
+	return func(r *Call) bool { return r.Writes() && r.Route.Name == at }
 }
 
 // byRule goes by Wazuh's rule, which has seen what was written.
@@ -115,17 +116,17 @@ func byRule(id string) func(*Call) bool {
 	return func(r *Call) bool { return r.rule == id }
 }
 
-func onSecrets(word string) func(*Call) bool {
-	return func(r *Call) bool { return r.record.MountType == "kv" && strings.Contains(r.Did, word) }
+func destroysSecret(r *Call) bool {
+	return r.DeletesSecret() && r.Route.Is(endpoint.DestroyVersions, endpoint.Metadata)
 }
 
 func writesSecret(r *Call) bool {
-	return r.record.MountType == "kv" && r.Writes() && !strings.Contains(r.Did, "restored")
+	return r.record.MountType == "kv" && r.Writes() && r.Route.Name != endpoint.RestoreVersions
 }
 
 func makesRoot(r *Call) bool {
 	record := r.record
-	return !record.Login() && slices.Contains(record.Response.AuthPolicies, "root") && !strings.Contains(r.Path, "/renew")
+	return !record.Login() && slices.Contains(record.Response.AuthPolicies, "root") && r.Route.Name != endpoint.RenewToken
 }
 
 // kindOf is the place of a request's kind among them; ok is false where it is none of them.
@@ -154,7 +155,7 @@ func Activities(requests []Call) (all []Activity, others int) {
 			continue
 		}
 		// the others only begin it, or end it
-		happened := r.Ended == CallAllowed && (!r.Below("sys/generate-root/") || r.Writes() && r.Below("sys/generate-root/update"))
+		happened := r.Ended == CallAllowed && r.Route.Name != endpoint.GenerateRoot && (r.Writes() || r.Route.Name != endpoint.SendRootKey)
 		at := slices.IndexFunc(all, func(g Activity) bool { return g.kind == kind && g.happened == happened })
 		if at < 0 {
 			at = len(all)

@@ -1,10 +1,8 @@
 package event
 
 import (
-	"slices"
-	"strings"
-
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 )
 
 // How a request ended.
@@ -19,6 +17,7 @@ const (
 type Call struct {
 	Did, Do, Path string
 	Ended         string
+	Route         endpoint.Route
 
 	record *alert.Record
 	rule   string // id of Wazuh's rule
@@ -33,15 +32,18 @@ func CallOf(about *alert.Alert) Call {
 	case a.done == "":
 		a.done, a.do = "sent a request to", "send a request to"
 	}
-	return Call{Did: a.done, Do: a.do, Path: a.on, Ended: outcomeOf(about.Record), record: about.Record, rule: about.Rule.ID}
+	return Call{
+		Did: a.done, Do: a.do, Path: a.on, Ended: outcomeOf(about.Record), Route: endpoint.RouteOf(about.Record),
+		record: about.Record, rule: about.Rule.ID,
+	}
 }
 
 // ReadsSecret says whether a request is for a secret, or for one that is made for it.
-func (r *Call) ReadsSecret() bool { return asksForSecret(r.record, r.Path) }
+func (r *Call) ReadsSecret() bool { return asksForSecret(r.record, r.Route) }
 
 // GivesSecret says whether a record shows that Vault has allowed somebody to read a secret.
 func GivesSecret(record *alert.Record) bool {
-	return asksForSecret(record, record.Path) && outcomeOf(record) == CallAllowed
+	return asksForSecret(record, endpoint.RouteOf(record)) && outcomeOf(record) == CallAllowed
 }
 
 func outcomeOf(r *alert.Record) string {
@@ -60,21 +62,15 @@ func outcomeOf(r *alert.Record) string {
 	return CallUnknown
 }
 
-// noSecrets are mounts that have none.
-var noSecrets = []string{"sys/", "auth/", "identity/", "cubbyhole/"}
-
-func asksForSecret(record *alert.Record, path string) bool {
-	if record.Operation != "read" || slices.ContainsFunc(noSecrets, func(mount string) bool { return strings.HasPrefix(path, mount) }) {
-		return false
-	}
-	inMount := strings.TrimPrefix(path, record.MountPoint)
-	return !strings.HasPrefix(inMount, "metadata/") && inMount != "config"
+// asksForSecret errs towards yes, unlike endpoint.Take: people replace what it names, and a plugin may hand out a secret anywhere.
+func asksForSecret(record *alert.Record, route endpoint.Route) bool {
+	settings := route.Name == endpoint.Metadata || route.Name == endpoint.EngineConfig && route.Rest == ""
+	return record.Operation == "read" && route.Engine.HasSecrets() && !settings
 }
 
-// Below says whether the path begins with one of these.
-func (r *Call) Below(paths ...string) bool {
-	path := alert.CleanPath(r.Path)
-	return slices.ContainsFunc(paths, func(begin string) bool { return strings.HasPrefix(path, begin) })
+// DeletesSecret says whether the request deletes or destroys a secret of a key-value engine, or versions of it.
+func (r *Call) DeletesSecret() bool {
+	return r.record.MountType == "kv" && endpoint.Of(r.record).Verb == endpoint.Destroy
 }
 
 // Writes says whether the request changes something.
@@ -82,18 +78,11 @@ func (r *Call) Writes() bool { return r.record.Writes() }
 
 // Secret names a secret in one way, whether its data or its metadata was asked for (KV version 2).
 func (r *Call) Secret() string {
-	record := r.record
-	rest, below := strings.CutPrefix(r.Path, record.MountPoint)
-	if record.MountType != "kv" || !below {
-		return r.Path
-	}
-	if rest == "config" {
-		return record.MountPoint
-	}
-	for _, folder := range []string{"data/", "metadata/", "subkeys/"} {
-		if name, ok := strings.CutPrefix(rest, folder); ok {
-			return record.MountPoint + name
-		}
+	switch route := r.Route; {
+	case route.Engine == endpoint.KV && route.Name == endpoint.EngineConfig && route.Rest == "":
+		return route.Mount
+	case route.Is(endpoint.Data, endpoint.Metadata, endpoint.Subkeys):
+		return route.Mount + route.Rest
 	}
 	return r.Path
 }

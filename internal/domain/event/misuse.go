@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 )
@@ -102,6 +103,6 @@ func policiesOf(record *alert.Record) []string {
 // (ossec-snippets/vault-policies).
 func beyond(record *alert.Record) bool {
 	allowed := record.Outcome() == alert.Done || record.Outcome() == alert.Asked && record.Auth.Judged
-	path, _ := record.UsedPath()
-	return allowed && !record.Cut && path != "" && !slices.ContainsFunc([]string{"auth/token/", "identity/", "sys/"}, func(ours string) bool { return strings.HasPrefix(path, ours) })
+	ours := []endpoint.Engine{endpoint.TokenStore, endpoint.Identity, endpoint.System}
+	return allowed && !record.Cut && record.Path != "" && !slices.Contains(ours, endpoint.RouteOf(record).Engine)
 }
