@@ -33,6 +33,11 @@ func TestWhatAScanHasLearnedOutlivesARestartUntilItIsReset(t *testing.T) {
 	must(t, os.WriteFile(m.path("config.yml"), []byte(strings.Replace(string(config), "[revoke]", "[silence]", 1)), 0o600))
 	must(t, os.WriteFile(m.path("audit.log"), []byte(nightlyLog()), 0o600))
 	m.start()
+	must(t, os.WriteFile(m.path("audit.log.1.gz"), []byte("\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\x03"), 0o600)) // it breaks off
+	code, said := m.tries("scan", "--learn", m.path("audit.log"), m.path("audit.log.1.gz"))
+	if after, _ := m.tries("baseline", "show", "backup"); code != exit.Failed || after != exit.Unknown {
+		t.Errorf("a scan with a damaged archive ends with %d, and baseline show with %d: %s", code, after, said)
+	}
 	m.prints("scan", "--learn", m.path("audit.log"))
 	must(t, m.end())
 	m.start()

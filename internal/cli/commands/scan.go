@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
+	"regexp"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,6 +17,7 @@ import (
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/process"
 )
@@ -27,6 +30,8 @@ type scanOptions struct {
 	propose, learn bool
 	cluster        string
 }
+
+var pageHead = regexp.MustCompile(`^<!DOCTYPE html>`)
 
 func newScan(opts *cli.Options) *cobra.Command {
 	var flags scanOptions
@@ -65,7 +70,9 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	if flags.decisions == "-" && (flags.asJSON || flags.propose) {
 		return cli.Usage(errors.New("--decisions - and the report both write to stdout: name a file for the decisions"))
 	}
-	if err := errors.Join(scan.MayReplace(flags.decisions, `{"v":`), scan.MayReplace(flags.html, "<!DOCTYPE html>")); err != nil {
+	if err := errors.Join(
+		replay.MayReplace("--decisions", flags.decisions, replay.JSONHead), replay.MayReplace("--html", flags.html, pageHead),
+	); err != nil {
 		return cli.Usage(err)
 	}
 	if flags.html == "-" {
@@ -94,14 +101,17 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	if err != nil {
 		return cli.Failed(cmp.Or(cli.Interrupted(cmd.Context()), err))
 	}
-	if flags.learn {
-		said, err := teach(ctx, api.Find(opts.Config, ""), flags.cluster, result.Memory)
-		if err != nil {
-			return cli.Coded(err)
-		}
+	if err := showScan(cmd, flags, result); err != nil || !flags.learn {
+		return err
+	}
+	if result.Unread != nil { // the daemon would keep a baseline with a hole
+		return cli.Failed(fmt.Errorf("nothing is handed over, because a file was not read to its end: %w", result.Unread))
+	}
+	said, err := teach(ctx, api.Find(opts.Config, ""), flags.cluster, result.Memory)
+	if err == nil {
 		cmd.PrintErrln(said)
 	}
-	return showScan(cmd, flags, result)
+	return cli.Coded(err)
 }
 
 func showScan(cmd *cobra.Command, flags scanOptions, result scan.Result) error {

@@ -34,7 +34,9 @@ func (r Replay) WriteText(w io.Writer) error {
 			display.Count(r.Known, "alert"), r.Alerts-r.Known)
 	}
 	p.foreign(r)
-	p.faults(r)
+	for _, line := range faultLines(r.Faults, r.Unreadable) {
+		p.line("%s", line)
+	}
 	if r.Disordered > 0 {
 		p.line("%s could not be put in order, so the counts may depend on the order of the lines", display.Count(r.Disordered, "line"))
 	}
@@ -114,17 +116,14 @@ func (p *page) foreign(r Replay) {
 // maxFaultsShown is how many faults are shown; JSON has more.
 const maxFaultsShown = 10
 
-func (p *page) faults(r Replay) {
-	for _, fault := range r.Faults[:min(len(r.Faults), maxFaultsShown)] {
-		place := fault.File
-		if fault.Line > 0 {
-			place += fmt.Sprintf(":%d", fault.Line)
-		}
-		p.line("not read: %s: %s", place, fault.Text)
+func faultLines(faults []replay.Fault, all int) (lines []string) {
+	for _, fault := range faults[:min(len(faults), maxFaultsShown)] {
+		lines = append(lines, "not read: "+fault.String())
 	}
-	if more := r.Unreadable - maxFaultsShown; more > 0 {
-		p.line("not read: %d more", more)
+	if more := all - maxFaultsShown; more > 0 {
+		lines = append(lines, fmt.Sprintf("not read: %d more", more))
 	}
+	return lines
 }
 
 // actions lists outcomes, of which the gravest come first.

@@ -3,7 +3,6 @@ package view
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/scan"
@@ -25,12 +24,18 @@ func (s Scan) WriteText(w io.Writer) error {
 	p := &page{colours: terminal.ColoursOf(w)}
 	fmt.Fprintln(p, p.colours.Paint(terminal.Bold, s.Headline()))
 	p.list(0, "", s.Span())
-	for _, n := range s.Incidents[:min(len(s.Incidents), maxIncidentsShown)] {
+	for _, n := range s.incidents(maxIncidentsShown) {
 		p.line("")
-		p.say(n.Action.String(), strings.TrimSpace(fmt.Sprintf("%s  %s  %s", n.From.Format(dayAndMinute), display.Word(n.Actor, maxText), n.ID)))
-		for _, f := range n.Findings {
-			p.list(indent, "- ", display.Visible(findingText(f)))
-			p.list(indent+2, "", display.Visible(findingSource(f)))
+		p.say(n.Action.String(), display.Word(n.Actor, maxText))
+		p.list(indent, "", display.Visible(n.When))
+		for _, step := range n.Steps {
+			p.list(indent, step.At+" ", display.Visible(step.Text))
+			if step.Source != "" {
+				p.list(indent+len(step.At)+1, "", display.Visible("("+step.Source+")"))
+			}
+		}
+		for _, aside := range n.Asides {
+			p.list(indent, "", display.Visible(aside))
 		}
 	}
 	if more := len(s.Incidents) - maxIncidentsShown; more > 0 {
@@ -62,37 +67,22 @@ func (s Scan) Headline() string {
 			acts++
 		}
 	}
-	if len(s.Incidents) == 0 {
-		return "No rule found an incident"
+	text := fmt.Sprintf("%s; in %d an armed daemon would have acted", display.Count(len(s.Incidents), "incident"), acts)
+	switch {
+	case len(s.Incidents) == 0:
+		text = "No rule found an incident"
+	case acts == 0:
+		text = display.Count(len(s.Incidents), "incident") + "; an armed daemon would only have told people"
 	}
-	return fmt.Sprintf("%s; in %d an armed daemon would have acted", display.Count(len(s.Incidents), "incident"), acts)
+	if s.Unreadable > 0 {
+		text += ". Not everything could be read"
+	}
+	return text
 }
 
 // Span says what was scanned.
 func (s Scan) Span() string {
 	return fmt.Sprintf("%s from %s to %s UTC", display.Count(s.Records, "record"), s.From.Format(dayAndMinute), s.To.Format(dayAndMinute))
-}
-
-func findingText(f scan.Finding) string {
-	if len(f.Reasons) == 0 {
-		return f.Rule
-	}
-	return strings.Join(f.Reasons, "; ")
-}
-
-// findingSource says where to look.
-func findingSource(f scan.Finding) string {
-	text := fmt.Sprintf("%s by rule %s", f.Action, f.Rule)
-	if f.Times > 1 {
-		text += fmt.Sprintf(", %d times, first", f.Times)
-	}
-	if text += " at " + f.Time.Format(clock); f.Path != "" {
-		text += fmt.Sprintf(": %s %s", display.Word(f.Operation, maxText), display.Word(f.Path, maxText))
-	}
-	if f.Address != "" {
-		text += " from " + display.Word(f.Address, maxText)
-	}
-	return text
 }
 
 // overview has at most so many entries in each list of actors.
@@ -150,18 +140,11 @@ func rightText(r scan.Right) string {
 
 // Notes say what the result leaves out.
 func (s Scan) Notes() (notes []string) {
-	for _, fault := range s.Faults[:min(len(s.Faults), maxFaultsShown)] {
-		place := fault.File
-		if fault.Line > 0 {
-			place += fmt.Sprintf(":%d", fault.Line)
-		}
-		notes = append(notes, fmt.Sprintf("not read: %s: %s", place, fault.Text))
-	}
+	notes = faultLines(s.Faults, s.Unreadable)
 	for _, left := range []struct {
 		n    int
 		text string
 	}{
-		{s.Unreadable - maxFaultsShown, "not read: %d more"},
 		{s.Omitted, "decisions that are not listed, because there are too many incidents: %d"},
 		{s.Disordered, "lines that could not be put in order: %d"},
 		{s.TimedOut, "patterns that took too long for a record, and counted as no match: %d"},

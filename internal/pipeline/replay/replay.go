@@ -83,9 +83,6 @@ func New(opts Options) *Replay {
 // Memory is what the pipeline remembers of the alerts so far.
 func (r *Replay) Memory() *pipeline.Memory { return r.deps.Memory }
 
-// Cluster is the name of the first cluster.
-func (r *Replay) Cluster() string { return r.cfg.Clusters[0].Name }
-
 // Next decides about an alert at the time that it has, and after all before it.
 func (r *Replay) Next(ctx context.Context, a *alert.Alert) ([]pipeline.Decided, error) {
 	return r.NextInto(ctx, a, nil)

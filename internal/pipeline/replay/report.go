@@ -52,13 +52,6 @@ type Origin struct {
 	Alerts   int    `json:"alerts" doc:"Number of alerts."`
 }
 
-// Fault is something that could not be read.
-type Fault struct {
-	File string `json:"file" doc:"The file."`
-	Line int    `json:"line,omitempty" doc:"Number of the line, from 1 on. If it is missing, the whole file is meant."`
-	Text string `json:"text" doc:"What is wrong."`
-}
-
 // Outcome is what a rule would have led to because of one subject.
 type Outcome struct {
 	Action  escalation.Action `json:"action" doc:"notify, revoke, disable or seal."`
@@ -102,14 +95,8 @@ type counts struct {
 	since time.Time
 }
 
-// maxFaults is how many faults are told one by one.
-const maxFaults = 100
-
 func (c *counts) note(faults ...recorded.Fault) {
-	c.Unreadable += len(faults)
-	for _, f := range faults[:min(len(faults), maxFaults-len(c.Faults))] {
-		c.Faults = append(c.Faults, Fault{File: f.File, Line: f.Line, Text: f.Err.Error()})
-	}
+	c.Unreadable, c.Faults = c.Unreadable+len(faults), AddFaults(c.Faults, faults)
 }
 
 func newCounts(since time.Time) *counts { return &counts{since: since} }
@@ -155,7 +142,6 @@ func (c *counts) report(results []*result, lines *recorded.Lines) Report {
 	c.note(lines.Faults...)
 	r := c.Report
 	r.V, r.Disordered = 1, lines.Early
-	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Or(strings.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) })
 	slices.SortStableFunc(r.Places, func(a, b Origin) int { return cmp.Compare(b.Alerts, a.Alerts) })
 	for _, each := range results {
 		r.Results = append(r.Results, each.result())
@@ -240,7 +226,7 @@ func (r *result) add(d pipeline.Decided) {
 }
 
 func (r *result) note(d pipeline.Decided, o Outcome) {
-	o.Cluster, o.Subject, o.Name = d.Cluster, d.Seen.Subject, nameOf(d)
+	o.Cluster, o.Subject, o.Name = d.Cluster, d.Seen.Subject, ActorOf(&d)
 	sight := Sight{At: d.Alert.Timestamp.UTC(), AlertID: d.Alert.ID, RuleID: d.Alert.Rule.Shown()}
 	if d.Alert.Record != nil {
 		sight.Request = d.Alert.Record.RequestID
@@ -258,7 +244,8 @@ func (r *result) note(d pipeline.Decided, o Outcome) {
 	known.Times, known.Last = known.Times+1, sight
 }
 
-func nameOf(d pipeline.Decided) string {
+// ActorOf names who a decision is about.
+func ActorOf(d *pipeline.Decided) string {
 	if d.Alert.Record == nil {
 		return "a log of agent " + string(d.Alert.Agent.ID)
 	}

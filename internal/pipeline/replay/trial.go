@@ -6,12 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store/grounds"
 	"custom-vault/internal/wazuh/recorded"
 )
@@ -41,53 +40,37 @@ func (t Trial) Run(ctx context.Context, lines *recorded.Lines) (Report, error) {
 		replays = append(replays, New(Options{Config: t.timeless(), Rules: set, Who: who, Meaning: t.Meaning, Recall: recall, Armed: !t.AsSet, Compared: len(t.Rules) > 1}))
 		results = append(results, newResult(set))
 	}
-	batches := make(chan batch, 1)
-	work, ctx := errgroup.WithContext(ctx)
-	work.Go(func() error {
-		defer close(batches)
-		for {
-			next, ok, err := t.next(ctx, lines)
-			if err != nil || !ok {
-				return err
+	next := func(ctx context.Context) (batch, bool, error) { return t.next(ctx, lines) }
+	err := wait.Ahead(ctx, next, func(ctx context.Context, b batch) error {
+		present = b
+		counts.note(present.faults...)
+		for _, a := range present.alerts {
+			if replays[0].past.known[a.Key] { // it stands in two files
+				continue
 			}
-			select {
-			case batches <- next:
-			case <-ctx.Done():
-				return ctx.Err()
-			}
-		}
-	})
-	work.Go(func() error {
-		for present = range batches {
-			counts.note(present.faults...)
-			for _, a := range present.alerts {
-				if replays[0].past.known[a.Key] { // it stands in two files
+			counts.add(a, &present)
+			for i, r := range replays {
+				decided, err := r.Next(ctx, a)
+				if err != nil {
+					return err
+				}
+				if a.Timestamp.Before(t.Since) {
 					continue
 				}
-				counts.add(a, &present)
-				for i, r := range replays {
-					decided, err := r.Next(ctx, a)
-					if err != nil {
-						return err
-					}
-					if a.Timestamp.Before(t.Since) {
-						continue
-					}
-					if i == 0 {
-						counts.addFate(a, decided, r.foreign)
-					}
-					for _, d := range decided {
-						results[i].add(d)
-					}
-					if t.AsSet {
-						results[i].compare(decided, present.known[a.Key])
-					}
+				if i == 0 {
+					counts.addFate(a, decided, r.foreign)
+				}
+				for _, d := range decided {
+					results[i].add(d)
+				}
+				if t.AsSet {
+					results[i].compare(decided, present.known[a.Key])
 				}
 			}
 		}
 		return nil
 	})
-	if err := work.Wait(); err != nil {
+	if err != nil {
 		return Report{}, err
 	}
 	report := counts.report(results, lines)

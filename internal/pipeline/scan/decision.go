@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/platform/display"
 )
 
@@ -35,7 +36,7 @@ func (d Decision) WriteLine(w io.Writer) error {
 func decisionOf(d *pipeline.Decided) Decision {
 	out := Decision{
 		V: 1, Time: escalation.EvidenceTime(d.Alert).UTC(), Action: d.Decision.Action, Rule: cmp.Or(d.Decision.By, d.Decision.Rule),
-		Actor: actorOf(d), Reasons: append([]string{}, d.Decision.Reasons...),
+		Actor: replay.ActorOf(d), Reasons: append([]string{}, d.Decision.Reasons...),
 	}
 	if d.Decision.ByLevel { // its own reason only points to Wazuh's rule
 		out.Reasons = append([]string{d.Alert.Rule.Description}, d.Decision.Besides...)
@@ -47,11 +48,4 @@ func decisionOf(d *pipeline.Decided) Decision {
 		out.Incident = d.Incident.ID
 	}
 	return out
-}
-
-func actorOf(d *pipeline.Decided) string {
-	if d.Alert.Record == nil {
-		return "a log of agent " + string(d.Alert.Agent.ID)
-	}
-	return d.Identity.Name()
 }

@@ -16,7 +16,7 @@ const lowestLevel = 3
 
 var (
 	errNoRecord = errors.New("the line is damaged: it ends like an audit record, and does not begin like one")
-	errNoTime   = errors.New("neither the record nor a line before it has a time")
+	errNoTime   = errors.New("neither the record nor a line before it has a time as Vault writes it (RFC 3339)")
 )
 
 // batch is alerts in their order.

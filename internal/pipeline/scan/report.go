@@ -39,6 +39,10 @@ type Incident struct {
 	From     time.Time         `json:"from" doc:"When it began."`
 	To       time.Time         `json:"to" doc:"Time of its last decision of notify or higher."`
 	Findings []Finding         `json:"findings" doc:"What each rule has found, the gravest first."`
+	Signals  []string          `json:"signals,omitempty" doc:"Rules that had found something about the actor by the last new finding: names of the daemon's, and ids of Wazuh's."`
+	Extent   string            `json:"extent,omitempty" doc:"How far the actor was out of its baseline at its last strong deed, in counts."`
+	ExtentAt time.Time         `json:"extent_at,omitzero" doc:"Time of that deed."`
+	Early    bool              `json:"early,omitempty" doc:"true: it began in the log's first two days, when nothing is learned yet."`
 }
 
 // Finding is what one rule has led to in an incident.
@@ -54,10 +58,13 @@ type Finding struct {
 	Reasons   []string          `json:"reasons" doc:"Why the rule asked for it."`
 }
 
-// Bounds on a report.
+// maxIncidents bounds those that only notify. As many again may be kept that would have acted.
+const maxIncidents = 10_000
+
 const (
-	maxIncidents = 10_000 // that only notify; as many again that would have acted
-	maxFaults    = 100
+	strongDeed = 2 // as in baseline.Facts
+	countsFrom = 8 // the severity from which a signal counts for a family
+	earlyFor   = 48 * time.Hour
 )
 
 // tally gathers a report.
@@ -65,6 +72,7 @@ type tally struct {
 	Report
 	incidents map[string]*Incident
 	census    *census
+	unread    error
 }
 
 func newTally() *tally {
@@ -72,11 +80,9 @@ func newTally() *tally {
 }
 
 func (t *tally) note(faults []recorded.Fault) {
-	t.Unreadable += len(faults)
-	for _, f := range faults {
-		if len(t.Faults) < maxFaults || f.Line == 0 {
-			t.Faults = append(t.Faults, replay.Fault{File: f.File, Line: f.Line, Text: f.Err.Error()})
-		}
+	t.Unreadable, t.Faults = t.Unreadable+len(faults), replay.AddFaults(t.Faults, faults)
+	if i := slices.IndexFunc(faults, func(f recorded.Fault) bool { return f.Rest }); i >= 0 && t.unread == nil {
+		t.unread = errors.New(faults[i].String())
 	}
 }
 
@@ -97,6 +103,11 @@ func (t *tally) add(d *pipeline.Decided, first bool) {
 	if d.Decision.Action >= escalation.Notify {
 		t.addFinding(d)
 	}
+	if learned := d.Seen.Baseline; learned.Deed >= strongDeed && d.Incident != nil {
+		if n := t.incidents[d.Incident.ID]; n != nil && n.Extent != string(learned.Why) {
+			n.Extent, n.ExtentAt = string(learned.Why), escalation.EvidenceTime(d.Alert).UTC()
+		}
+	}
 }
 
 func (t *tally) addFinding(d *pipeline.Decided) {
@@ -112,7 +123,7 @@ func (t *tally) addFinding(d *pipeline.Decided) {
 		if d.Incident != nil && d.Incident.Opened.Before(n.From) {
 			n.From = d.Incident.Opened.UTC()
 		}
-		t.incidents[key] = n
+		t.incidents[key], n.Early = n, n.From.Sub(t.From) < earlyFor
 	}
 	n.Action, n.Severity = max(n.Action, decision.Action), max(n.Severity, d.Decision.Severity)
 	if decision.Time.After(n.To) {
@@ -127,16 +138,20 @@ func (t *tally) addFinding(d *pipeline.Decided) {
 		f.Operation, f.Path, f.Address = r.Operation, r.Namespace+r.Path, r.From()
 	}
 	n.Findings = append(n.Findings, f)
+	for _, signal := range slices.Concat(d.Input.Past.Of(d.Cluster, d.Seen.Subject, decision.Time).Signals, d.Decision.Found) {
+		if signal.Severity >= countsFrom && !slices.Contains(n.Signals, signal.Rule) {
+			n.Signals = append(n.Signals, signal.Rule)
+		}
+	}
 }
 
 // report fails where there was nothing to decide about: that must not look like a quiet Vault.
 func (t *tally) report() (Report, error) {
 	r := t.Report
-	slices.SortStableFunc(r.Faults, func(a, b replay.Fault) int { return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line) })
 	if r.Records == 0 {
 		text := "there is no audit record and no alert about Vault to scan"
 		for _, f := range r.Faults {
-			text += "\n" + recorded.Fault{File: f.File, Line: f.Line, Err: errors.New(f.Text)}.String()
+			text += "\n" + f.String()
 		}
 		return r, errors.New(text)
 	}

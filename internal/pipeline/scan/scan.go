@@ -6,8 +6,6 @@ import (
 	"context"
 	"io"
 
-	"golang.org/x/sync/errgroup"
-
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/detection"
@@ -17,6 +15,7 @@ import (
 	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/terminal"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/wazuh/recorded"
 )
 
@@ -31,9 +30,9 @@ type Options struct {
 
 // Result is what a scan has found, and what the pipeline has learnt.
 type Result struct {
-	Report  Report
-	Memory  *pipeline.Memory
-	Cluster string // under which Memory knows everybody
+	Report Report
+	Memory *pipeline.Memory
+	Unread error // why a file was not read to its end; nil: all were
 }
 
 // Run scans files; - is stdin. Where one cannot be opened, or none has anything about Vault, the error has the code
@@ -49,41 +48,18 @@ func Run(ctx context.Context, files []string, opts Options) (Result, error) {
 	}
 	s := newScanner(opts)
 	p := &parser{matcher: detection.NewMatcher()}
-	batches := make(chan batch, 1)
-	work, ctx := errgroup.WithContext(ctx)
-	work.Go(func() error {
-		defer close(batches)
-		for {
-			some, err := lines.Next(atOnce)
-			if err != nil {
-				return err
-			}
-			next := p.parse(some)
-			next.faults, lines.Faults = append(next.faults, lines.Faults...), nil
-			select {
-			case batches <- next:
-			case <-ctx.Done():
-				return ctx.Err()
-			}
-			if len(some) == 0 {
-				return nil
-			}
-		}
-	})
-	work.Go(func() error {
-		for next := range batches {
-			if err := s.decide(ctx, next); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err := work.Wait(); err != nil {
+	next := func(context.Context) (batch, bool, error) {
+		some, err := lines.Next(atOnce)
+		b := p.parse(some)
+		b.faults, lines.Faults = append(b.faults, lines.Faults...), nil
+		return b, len(some)+len(b.faults) > 0, err
+	}
+	if err := wait.Ahead(ctx, next, s.decide); err != nil {
 		return Result{}, err
 	}
 	report, err := s.tally.report()
 	report.Rules, report.Disordered, report.TimedOut = opts.Rules.Name(), lines.Early, p.matcher.TimedOut
-	return Result{Report: report, Memory: s.replay.Memory(), Cluster: s.replay.Cluster()}, exit.With(exit.Usage, err)
+	return Result{Report: report, Memory: s.replay.Memory(), Unread: s.tally.unread}, exit.With(exit.Usage, err)
 }
 
 // scanner decides, and counts what it sees.

@@ -177,10 +177,11 @@ func TestAFileOfTheWrongKindIsNamed(t *testing.T) {
 		"** Alert 1.2: - vault,\n2026 Nov 02 12:00:00 x\n":                    "alerts.log",
 		`{"timestamp":"2026-11-02T12:00:00.000+0000","rule":{"id":"5715"}}`:   "none of them is about Vault",
 		`{"type":"request","request":{"method":"GET"},"name":"vault-client"}`: "JSON of another kind",
-		"PK\x03\x04\x00":   "archive",
-		"\xfd7zXZ\x00\x00": "archive",
-		"\x7fELF\x00":      "binary",
-		"a,b\n1,2\n":       "text of another kind",
+		"PK\x03\x04\x00":                "with zip",
+		"\xfd7zXZ\x00\x00":              "with xz",
+		"\x04\x22\x4d\x18" + story()[0]: "with lz4",
+		"\x7fELF\x00":                   "binary",
+		"a,b\n1,2\n":                    "text of another kind",
 	} {
 		_, _, err := run(t, []byte(content))
 		if end, ok := errors.AsType[*exit.Error](err); !ok || end.Code != exit.Usage || !strings.Contains(err.Error(), want) {
@@ -231,18 +232,6 @@ func TestActivityHasFewPeriodsAndEveryRequest(t *testing.T) {
 		if seconds != step*hour || len(periods) > maxPeriods || periods[0].Requests == 0 || periods[len(periods)-1].Requests == 0 {
 			t.Errorf("%d hours: %d periods of %d hours", span, len(periods), seconds/hour)
 		}
-	}
-}
-
-func TestAnOutputNeverReplacesALog(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "file")
-	must(t, MayReplace(path, `{"v":`))
-	must(t, os.WriteFile(path, []byte(`{"v":1}`), 0o600))
-	must(t, MayReplace(path, `{"v":`))
-	must(t, os.WriteFile(path, text(story()), 0o600))
-	if MayReplace(path, `{"v":`) == nil {
-		t.Error("it would")
 	}
 }
 

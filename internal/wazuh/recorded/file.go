@@ -50,6 +50,7 @@ type Fault struct {
 	File string
 	Line int // counted from 1, in an archive as it is unpacked; 0: the whole file
 	Err  error
+	Rest bool // what the file has from here on is not read
 }
 
 func (f Fault) String() string {
@@ -118,7 +119,7 @@ func (f *file) next() (faults []Fault, err error) {
 		}
 		f.sample = append(f.sample, line[:min(len(line), maxSample-len(f.sample))]...)
 		if fault := f.take(line, long); fault != nil {
-			faults = append(faults, Fault{f.path, f.number, fault})
+			faults = append(faults, Fault{File: f.path, Line: f.number, Err: fault})
 		}
 		if err != nil && f.line == nil {
 			f.end(nil)
@@ -181,9 +182,9 @@ func (f *file) verdict() []Fault {
 	case f.audit:
 		fault.Err = errAuditLog
 	case f.records:
-		fault.Err = wrongKind(errNoRecords, f.sample)
+		fault.Err, fault.Rest = wrongKind(errNoRecords, f.sample), true
 	default:
-		fault.Err = wrongKind(errNoAlerts, f.sample)
+		fault.Err, fault.Rest = wrongKind(errNoAlerts, f.sample), true
 	}
 	return []Fault{fault}
 }
@@ -198,7 +199,7 @@ func broken(line []byte) bool {
 func (f *file) end(why error) []Fault {
 	f.close()
 	f.ended = true
-	return []Fault{{f.path, f.number, why}}
+	return []Fault{{File: f.path, Line: f.number, Err: why, Rest: true}}
 }
 
 func (f *file) close() {
@@ -245,6 +246,9 @@ func (f *file) unpack(opened *os.File) (*source, error) {
 	}
 	if s.unpack != nil {
 		s.readFrom(s.unpack)
+	}
+	if head, _ := s.lines.Peek(6); stillPacked(head) != nil {
+		return nil, errors.Join(stillPacked(head), s.Close())
 	}
 	if head, _ := s.lines.Peek(4); len(smallfile.ToUTF8(head)) < len(head) { // it has a byte order mark
 		s.readFrom(transform.NewReader(s.lines, unicode.BOMOverride(transform.Nop)))

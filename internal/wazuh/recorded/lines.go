@@ -30,7 +30,7 @@ type Line struct {
 }
 
 // Fault tells that something is wrong with the line.
-func (l *Line) Fault(err error) Fault { return Fault{l.file, l.number, err} }
+func (l *Line) Fault(err error) Fault { return Fault{File: l.file, Line: l.number, Err: err} }
 
 // compare gives lines an order that does not depend on where they stand.
 func (l *Line) compare(other *Line) int {
