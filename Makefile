@@ -1,4 +1,4 @@
-# make demo   bob's story on a real Vault, from beginning to end
+# make demo   a stolen token and bob's story on a real Vault, from beginning to end
 # make test   the tests, in a few minutes; make test-all adds the slow ones
 # The other targets are listed by `make help`.
 
@@ -61,7 +61,7 @@ lab-vault: $(if $(VAULT_BIN),,vaultserver)
 	@:
 
 .PHONY: demo
-demo: ## play the main story on a real Vault. VAULT_BIN=PATH takes your vault and its CLI, MODE=observe seals nothing, MODE=approve asks a person first (as root), KEEP=1 leaves everything running
+demo: ## play two stories on a real Vault: a stolen token is revoked, and bob causes a seal. VAULT_BIN=PATH takes your vault and its CLI, MODE=observe plays only bob and seals nothing, MODE=approve asks a person first (as root), KEEP=1 leaves his Vault running
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
 	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
 	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demo ./cmd/demo
@@ -74,7 +74,7 @@ FREEZE ?= 0
 KILL ?= 0
 
 .PHONY: demo-ha
-demo-ha: ## the same on a raft cluster: [NODES=3] [RUNS=10] [KEEP=1]. RESTART=0: agents may not restart Vault, and one node is left (exit code 8). FREEZE=1: one hangs. KILL=1: the daemon is killed meanwhile
+demo-ha: ## bob's story on a raft cluster: [NODES=3] [RUNS=10] [KEEP=1]. RESTART=0: agents may not restart Vault, and one node is left (exit code 8). FREEZE=1: one hangs. KILL=1: the daemon is killed meanwhile
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
 	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
 	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demo ./cmd/demo
@@ -226,14 +226,19 @@ ifndef FAULT
 	else echo 'To plant faults on the packages in fresh Debian systems too, run as root: apt-get install debootstrap systemd && make planted-faults'; fi
 endif
 
+# Chromium does not start as root with its sandbox.
+SCREENSHOT = chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) --disable-gpu --disable-quic --no-first-run --disable-sync \
+	--disable-background-networking --disable-component-update --hide-scrollbars --user-data-dir=$(BIN)/pages/browser
+
 .PHONY: screenshots
-screenshots: build ## the pages of three incidents in a real browser, for docs/incidents.md; needs chromium
+screenshots: demo ## the pages of incidents in a real browser, for README.md and docs/incidents.md; needs chromium
 	@command -v chromium >/dev/null || { echo 'this needs a browser: apt-get install chromium' >&2; exit 1; }
 	@rm -rf $(BIN)/pages && mkdir -p $(BIN)/pages
+	@$(SCREENSHOT) --window-size=1000,560 --screenshot=docs/incident-demo.png file://$(CURDIR)/build/demo-theft/incident.html 2>/dev/null
 	@$(MAKE) --no-print-directory decide-report ARGS='-keep $(BIN)/pages -case stolen*,root*,insider*' >/dev/null
 	@for story in stolen-approle-two-networks root-reminted-after-revoke insider-list-then-read; do \
 		$(BIN)/enrich incident show last --store $(BIN)/pages/$$story --html $(BIN)/pages/$$story.html && \
-		chromium --headless --no-sandbox --disable-gpu --hide-scrollbars --window-size=860,1650 --screenshot=docs/incident-$$story.png file://$(CURDIR)/$(BIN)/pages/$$story.html 2>/dev/null || exit 1; done
+		$(SCREENSHOT) --window-size=860,1650 --screenshot=docs/incident-$$story.png file://$(CURDIR)/$(BIN)/pages/$$story.html 2>/dev/null || exit 1; done
 
 .PHONY: oracle
 oracle: ## compare the simulated Wazuh with recordings of the real one: CASES=DIR [MUTATE=SEED]
@@ -284,6 +289,11 @@ company-score: ## compare decisions with what happened in such a company: COMPAN
 	@test -n "$(COMPANY)" -a -n "$(DECISIONS)" || { echo 'usage: make company-score COMPANY=DIR DECISIONS=FILE' >&2; exit 2; }
 	@cd lab && go build -o ../$(BIN)/company ./cmd/company
 	@$(BIN)/company -dir "$(COMPANY)" -score "$(DECISIONS)"
+
+.PHONY: parity
+parity: ## take a company's log through enrich scan, and through the lab's analysisd and the daemon, and compare the decisions: COMPANY=DIR
+	@test -n "$(COMPANY)" || { echo 'usage: make parity COMPANY=DIR' >&2; exit 2; }
+	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)"'
 
 .PHONY: soak
 soak: build lab-vault ## run an idle daemon for ten minutes; then somebody else uses its token, and there must be an alert
