@@ -369,12 +369,12 @@ func TestAProxyIsUsedWhereOneIsNamed(t *testing.T) {
 			w.WriteHeader(http.StatusBadGateway)
 			return
 		}
-		w.WriteHeader(http.StatusOK)
-		here, _, err := http.NewResponseController(w).Hijack()
+		here, _, err := http.NewResponseController(w).Hijack() // before the answer, or the server may read the client's first byte
 		if err != nil {
 			there.Close()
 			return
 		}
+		_, _ = io.WriteString(here, "HTTP/1.1 200 OK\r\n\r\n")
 		go func() { _, _ = io.Copy(there, here); there.Close() }()
 		_, _ = io.Copy(here, there)
 		here.Close()
