@@ -116,6 +116,7 @@ func (cfg *Config) problemsBeside(unread func(path string) bool) []Problem {
 	c.oneOf("$.publish.what", cfg.Publish.What, "notable", "all")
 	c.count("$.publish.pace", cfg.Publish.Pace, 1, 5000)
 	c.within("$.publish.seen_within", cfg.Publish.SeenWithin, time.Second, time.Hour)
+	c.count("$.publish.notifications_per_day", cfg.Publish.NotificationsPerDay, 0, 1000)
 	cfg.checkNotify(c)
 	c.absolute("$.store.dir", cfg.Store.Dir)
 	cfg.Access.check(c)

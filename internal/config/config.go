@@ -152,10 +152,23 @@ type Decide struct {
 
 // Publish chooses what is worth an event.
 type Publish struct {
-	What string `yaml:"what" doc:"notable: alerts of level 7 and above, alerts that a rule wants to be watched or more, and the first request of each actor on a day; all: every alert, for tests and demonstrations."`
+	What string `yaml:"what" doc:"notable: alerts of level 7 and above, alerts that a rule wants to be watched or more, and the first request of each actor on a day; repeats are folded into a count. all: every alert, with no folding and no budget, for tests and demonstrations."`
 	Pace int    `yaml:"pace" doc:"Most events per second that are sent to wazuh-analysisd, which drops events that come faster."`
 	// SeenWithin is a matter of the manager's load, not of this daemon's.
 	SeenWithin time.Duration `yaml:"seen_within" doc:"How long the daemon waits for an event to appear in alerts.json. Then it sends the event again, with the same id, five times in all."`
+
+	NotificationsPerDay int `yaml:"notifications_per_day" doc:"How many events of level 12 and 13 about alerts may call people on one day (UTC); 0: any number. One actor may take a quarter. Further ones get level 11, and a digest names their incidents. Responses, questions and the first call of each rule always go out (docs/notify.md)."`
+}
+
+// All reports whether each alert gets an event of its own.
+func (p Publish) All() bool { return p.What == "all" }
+
+// Budget is how many calls a day may have; 0: any number.
+func (p Publish) Budget() int {
+	if p.All() {
+		return 0
+	}
+	return p.NotificationsPerDay
 }
 
 // Store says where the state is, and how much of it there may be.
@@ -186,7 +199,7 @@ func Default() Config {
 			Seal:  ModeObserve, Revoke: ModeObserve, Disable: ModeObserve, SealsPerDay: 1, RevokesPerDay: 50, RevokesPerHour: 10, DisablesPerDay: 10, DisablesPerHour: 5,
 			DrillEvery: time.Hour, StaleAfter: 15 * time.Minute, HaltFile: "/etc/custom-vault/halt",
 		},
-		Publish: Publish{What: "notable", Pace: 1500, SeenWithin: time.Minute},
+		Publish: Publish{What: "notable", Pace: 1500, SeenWithin: time.Minute, NotificationsPerDay: 20},
 		Store:   Store{Dir: "/var/lib/custom-vault", Keep: 30 * 24 * time.Hour, MaxSize: 4096},
 		Control: Control{Socket: "/run/custom-vault/control.sock"},
 		Access:  Access{ApproveWithin: 15 * time.Minute, Approvers: Approvers{Seal: 1, Revoke: 1, Disable: 1}},

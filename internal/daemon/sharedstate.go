@@ -139,6 +139,13 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	if err := s.memory.RestoreBaselines(baselines); err != nil {
 		log.WithError(err).Error("rules: some baselines cannot be read; the daemon learns them anew")
 	}
+	unread, err := s.memory.RestoreCounts(func(kind string, since time.Time) ([]store.Memory, error) { return s.store.Memories(ctx, kind, since) })
+	if err != nil {
+		return err
+	}
+	if unread != nil {
+		log.WithError(unread).Error("keep: some counts of repeats or of notifications cannot be read; they begin again")
+	}
 	findings, err := s.store.Memories(ctx, pipeline.MemoryOfFindings, now.Add(-observe.Memory))
 	if unread := s.memory.RestoreFindings(findings); unread > 0 {
 		log.WithField("subjects", unread).Error("rules: earlier signals about some actors cannot be read; the rules decide without them")

@@ -21,6 +21,7 @@ func (inst *instance) snapshot(ctx context.Context) metrics.Snapshot {
 	s := metrics.Snapshot{
 		At: time.Now(), Suspects: inst.screen.Waiting(), Receivers: make(map[string]notify.State), Clocks: make(map[string]time.Duration),
 	}
+	s.Budget = inst.memory.Budget(inst.cfg.Publish, s.At)
 	s.Store, _ = inst.store.Backlog(ctx) // a store that fails is a fault
 	for _, source := range inst.sources {
 		s.Sources = append(s.Sources, metrics.Source{Name: source.Name(), Unread: inst.lag(ctx, source)})
@@ -79,7 +80,7 @@ func (inst *instance) status(ctx context.Context) service.Status {
 	s := service.Status{
 		Healthy: health.Healthy(faults), Faults: faults, Version: inst.version, PID: os.Getpid(), Started: inst.monitor.faults.Started,
 		Config: inst.monitor.configFile,
-		Seal:   inst.cfg.Decide.SealState(), Halted: now.halted, Publish: inst.cfg.Publish.What, Suspects: f.Suspects,
+		Seal:   inst.cfg.Decide.SealState(), Halted: now.halted, Publish: inst.cfg.Publish.What, Budget: f.Budget, Suspects: f.Suspects,
 		Outbox:    outboxStatus(f.Store),
 		Responses: service.Responses{Waiting: f.Store.Waiting, Running: f.Store.Running},
 		Sources:   []service.Source{}, Clusters: now.clusters, StoreBytes: f.Store.Bytes,

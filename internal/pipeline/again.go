@@ -79,6 +79,7 @@ func (d *Decided) again(reason pending.Reason) Identified {
 func (p *Pipeline) addLate(j *job, in Identified, snap *snapshot) {
 	p.pending.Remove(in.awaited, in.Alert.Key)
 	in.Identity.Login = cmp.Or(p.windows.LoginOf(in.Cluster, in.Alert.Record, in.Identity), in.before.Identity.Login)
+	in.Identity.Owner = p.windows.OwnerOf(in.Cluster, in.Alert.Record, in.Identity)
 	seen := in.before.Seen
 	seen.Subject = in.subject()
 	seen.Maker = cmp.Or(seen.Maker, p.windows.MakerOf(in.Cluster, seen.Subject, in.Alert.Record))

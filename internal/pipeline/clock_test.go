@@ -49,7 +49,8 @@ func TestABurstIsJudgedByTheClockThatDatedIt(t *testing.T) {
 			w.deps.OnDated = func(d Dated) { ahead = append(ahead, d.Ahead.Round(time.Second).String()) }
 			decided := w.handle(t, c.records.arrive(10)...).Decided
 			last := decided[len(decided)-1]
-			if held := slices.ContainsFunc(last.Decision.Held, func(h escalation.Held) bool { return h.Guard == c.held }); held != (c.held != "") || held != (last.Decision.Action == escalation.Notify) {
+			if held := slices.ContainsFunc(last.Decision.Held, func(h escalation.Held) bool { return h.Guard == c.held }); held != (c.held != "") || held == last.Decision.Carried() ||
+				(c.held == "refuted") != (last.Decision.Action < escalation.Notify) {
 				t.Errorf("%+v", last.Decision)
 			}
 			if last := append([]string{""}, ahead...)[len(ahead)]; last != c.tells {

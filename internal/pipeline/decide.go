@@ -43,16 +43,17 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 	out.Incident = snap.joinIncident(&out)
 	out.addGoals()
 	_, out.unordered = snap.unordered[in.Alert.Key]
-	out.Event = p.eventOf(out, snap)
+	// What a response of ours has caused is told by the events about the response.
+	if snap.triggers[in.Alert.Key].Plan == "" && (out.published() || p.worthPublishing(&out)) {
+		if out.Folded = p.fold(&out); !out.Folded {
+			out.Event = p.eventOf(out)
+		}
+	}
 	return out
 }
 
-// eventOf makes the event about a decided alert; nil: it is worth none. What a response of ours has caused is told by
-// the events about the response.
-func (p *Pipeline) eventOf(d Decided, snap *snapshot) *event.Event {
-	if snap.triggers[d.Alert.Key].Plan != "" || (d.before == nil || d.before.Event == nil) && !p.worthPublishing(&d) {
-		return nil
-	}
+// eventOf makes the event about a decided alert.
+func (p *Pipeline) eventOf(d Decided) *event.Event {
 	if d.Alert.Record != nil {
 		d.Input.Seen.Lately = p.windows.Lately(d.Cluster, d.Seen.Subject, d.Alert.Record.Time)
 	}
@@ -66,7 +67,7 @@ func (p *Pipeline) eventOf(d Decided, snap *snapshot) *event.Event {
 			e = e.Planned(g.plan, g.Action)
 		}
 	}
-	return &e
+	return new(p.spend(&d, e))
 }
 
 // goal is an act that a decision adds to what its alert has led to.
@@ -102,8 +103,11 @@ var eventAgain = map[pending.Reason]func(escalation.Input, escalation.Decision, 
 const publishLevel = 7
 
 func (p *Pipeline) worthPublishing(d *Decided) bool {
-	return p.cfg.Publish.What == "all" || d.Alert.Rule.Level >= publishLevel || d.Decision.Wanted >= escalation.Watch ||
-		isNewcomer(d) && p.worthOwnEvent(d, d.Input.Now)
+	return p.cfg.Publish.All() || d.notable() || isNewcomer(d) && p.worthOwnEvent(d, d.Input.Now)
+}
+
+func (d *Decided) notable() bool {
+	return d.Alert.Rule.Level >= publishLevel || d.Decision.Wanted >= escalation.Watch
 }
 
 // intent is what the responder gets of a goal. Its id follows from the alert and the action.

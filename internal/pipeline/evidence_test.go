@@ -139,7 +139,10 @@ func TestAClaimIsCountedAgain(t *testing.T) {
 				t.Errorf("%s, want %s and %d", evidence, c.verdict, c.counted)
 			}
 			held := slices.ContainsFunc(first.Decision.Held, func(h escalation.Held) bool { return h.Guard == string(c.verdict) })
-			if held != (c.verdict != escalation.Proved) || held != (first.Decision.Action == escalation.Notify) {
+			want := map[escalation.Verdict]escalation.Action{
+				escalation.Proved: escalation.Seal, escalation.Incomplete: escalation.Notify, escalation.Refuted: escalation.Watch,
+			}[c.verdict]
+			if held != (c.verdict != escalation.Proved) || first.Decision.Action != want {
 				t.Errorf("%+v", first.Decision)
 			}
 			if intents := w.intents(t); len(intents) != c.seals {

@@ -124,6 +124,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		j.commit.Incidents = append(j.commit.Incidents, *n)
 	}
 	p.reportEvicted(j, snap.now)
+	p.addSummaries(j)
 	p.addWaits(j)
 	p.addFindings(j)
 	p.addBaselines(&j.commit, baselinesAtOnce)

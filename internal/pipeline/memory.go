@@ -8,8 +8,10 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/budget"
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/domain/repeat"
 	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
@@ -30,6 +32,11 @@ type Memory struct {
 	learning      sync.Mutex
 	baselines     *baseline.Baselines
 	baselinesKept time.Time
+
+	telling      sync.Mutex
+	repeats      *repeat.Folder
+	spent        budget.Day
+	spentChanged bool // since the last commit
 
 	intruders *screen.Intruders
 	foreign   *screen.ForeignLines
@@ -67,7 +74,7 @@ func NewMemory() *Memory {
 	return &Memory{
 		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
 		intruders: screen.NewIntruders(), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
-		pending: pending.New[*Decided](), baselines: baseline.New(),
+		pending: pending.New[*Decided](), baselines: baseline.New(), repeats: repeat.NewFolder(),
 	}
 }
 

@@ -31,8 +31,10 @@ type newcomers struct {
 func newcomersOf(cluster string) subjectKey { return subjectKey{cluster, "newcomers"} }
 
 // isNewcomer says whether the alert is the first of its actor that day. Our own token does not count: it is mostly us,
-// a moment too early.
-func isNewcomer(d *Decided) bool { return d.Seen.FirstToday && d.Verdict != screen.Suspect }
+// a moment too early. Nor does a dead token whose owner is known: its refusal has an event.
+func isNewcomer(d *Decided) bool {
+	return d.Seen.FirstToday && d.Verdict != screen.Suspect && d.Identity.Owner == nil
+}
 
 // worthOwnEvent says whether a newcomer is worth an event of its own: everybody with an entity, and few of the others.
 func (p *Pipeline) worthOwnEvent(d *Decided, now time.Time) bool {
@@ -59,7 +61,7 @@ func (p *Pipeline) newcomersAt(cluster string) *newcomers {
 
 // addNewcomer counts a newcomer that has no event of its own.
 func (p *Pipeline) addNewcomer(d *Decided, snap *snapshot) {
-	if d.Event != nil || !isNewcomer(d) || snap.triggers[d.Alert.Key].Plan != "" {
+	if d.Event != nil || d.Folded || !isNewcomer(d) || snap.triggers[d.Alert.Key].Plan != "" {
 		return
 	}
 	key := newcomersOf(d.Cluster)

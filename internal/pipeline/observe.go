@@ -22,6 +22,7 @@ func (p *Pipeline) observe(in Identified) Observed {
 	p.checkClock(in)
 	p.windows.NoteLogin(in.Cluster, record, in.Identity)
 	in.Identity.Login = p.windows.LoginOf(in.Cluster, in.Alert.Record, in.Identity)
+	in.Identity.Owner = p.windows.OwnerOf(in.Cluster, record, in.Identity)
 	accepted := p.accepted(in.Arrived)
 	out := Observed{Identified: in, common: escalation.Note(p.windows, in.Cluster, in.Alert, accepted)}
 	if subject := in.subject(); subject != "" {

@@ -96,7 +96,7 @@ func TestALineFromElsewhereRaisesNoIntruder(t *testing.T) {
 // After an upgrade there are no sources: who acted is told as before, nothing acts, and that is told once a day.
 func TestWithoutSourcesEverythingButActsGoesOn(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(cfg *config.Config) { cfg.Clusters[0].Sources = nil })
+	w := newWorld(t, func(cfg *config.Config) { cfg.Clusters[0].Sources, cfg.Publish.What = nil, "all" })
 	for i := range 3 {
 		d := w.handle(t, from(lineOf(fmt.Sprint(i), "100617", 14, "bob"), "001", "/anywhere")).Decided[0]
 		if d.Identity.Name() != "userpass-bob" || d.Seen.Requests != i+1 || d.Incident == nil || d.Decision.Action != escalation.Notify ||

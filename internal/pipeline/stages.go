@@ -46,6 +46,7 @@ type (
 		Decision escalation.Decision
 		Incident *incident.Incident // nil: nothing worth one
 		Event    *event.Event       // nil: nothing to publish
+		Folded   bool               // it repeats an earlier event, and a summary counts it
 
 		goals     []goal           // that this decision adds
 		ledTo     []escalation.Act // the goals of all decisions about the alert

@@ -124,6 +124,7 @@ var unrecorded = map[int]string{
 	100835: "the recordings have the time hashed",
 	100854: "the lab's Vault has no load balancer before it",
 	100855: "the same",
+	100877: "no recording removes a role of a secrets engine",
 	100900: "Enterprise",
 	100901: "Enterprise",
 	100902: "Enterprise",

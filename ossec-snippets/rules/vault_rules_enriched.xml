@@ -250,6 +250,14 @@
     <options>no_full_log</options>
   </rule>
 
+  <!-- A count of alerts that said no more than an earlier event. That event has called people, if anything had to. -->
+  <rule id="100988" level="5">
+    <if_sid>100630</if_sid>
+    <field name="custom_vault.event">^repeats$</field>
+    <description>$(custom_vault.sentence)</description>
+    <options>no_full_log</options>
+  </rule>
+
   <!-- The head of the ledger. Whoever keeps this alert can check later whether somebody has changed the ledger. -->
   <rule id="100657" level="3">
     <if_sid>100630</if_sid>

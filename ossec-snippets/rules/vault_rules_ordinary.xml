@@ -23,6 +23,15 @@
     <group>vault_ordinary,</group>
   </rule>
 
+  <!-- A role of a secrets engine says who gets which credentials. To remove one is as grave as to remove the role of an auth method (100766). -->
+  <rule id="100877" level="7">
+    <if_sid>100615</if_sid>
+    <field name="request.mount_type" type="pcre2">^(?!(?:ns_)?(?:kv|generic|cubbyhole|system|identity|token)$).+$</field>
+    <field name="request.path" type="pcre2">^(?!auth/).+/(?:(?:static-)?roles?|rolesets?|(?:static|impersonated)-accounts?|library)/[^/]+$</field>
+    <description>[Vault audit] Role of a secrets engine removed: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <group>vault_ordinary,</group>
+  </rule>
+
   <rule id="100871" level="3">
     <if_sid>100615</if_sid>
     <field name="request.mount_type" type="pcre2">^(?:ns_)?cubbyhole$</field>

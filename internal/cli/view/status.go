@@ -55,6 +55,9 @@ func (s Status) Write(w io.Writer, now time.Time) error {
 		say(source.Name, "%s to read", display.Count(source.Unread, "byte"))
 	}
 	say("events", "publishing %s; %d to send, %d sent and not yet in alerts.json", s.Publish, s.Outbox.Pending, s.Outbox.Sent)
+	if b := s.Budget; b.PerDay > 0 {
+		say("budget", "%d of %d notifications used today (UTC); %d held back", b.Used, b.PerDay, b.Held)
+	}
 	for _, c := range s.Clusters {
 		if c.Sealed {
 			say("vault", "cluster %s: it is sealed", c.Name)

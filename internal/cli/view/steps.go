@@ -36,9 +36,12 @@ func heldText(held []escalation.Held) string {
 // WriteSteps tells a person what the pipeline has found out and decided, stage by stage.
 func WriteSteps(w io.Writer, d pipeline.Decided) error {
 	out := steps(d)
-	if d.Event != nil {
+	switch {
+	case d.Event != nil:
 		out.Say("event", d.Event.Sentence)
-	} else {
+	case d.Folded:
+		out.Say("event", "none: it repeats an earlier one, and a summary counts it")
+	default:
 		out.Say("event", "none: with publish.what: notable such an alert has no event")
 	}
 	return out.Write(w)

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/domain/budget"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
@@ -23,6 +24,7 @@ type Snapshot struct {
 	At        time.Time
 	Sources   []Source
 	Suspects  int
+	Budget    budget.Status
 	Store     store.Backlog
 	Receivers map[string]notify.State  // by name
 	Clusters  []Cluster                // that we have a token for
@@ -86,6 +88,10 @@ func notifyFailing() gauge {
 	return gauge{"notify_failing", "1 while a destination in notify does not take messages, else 0.", []string{"destination"}, prometheus.GaugeValue}
 }
 
+func notificationBudget() gauge {
+	return gauge{"notification_budget", "Notifications of this day (UTC): how many publish.notifications_per_day allows (0: any number), how many of them are used, and how many events it has held back.", []string{"state"}, prometheus.GaugeValue}
+}
+
 func responses() gauge {
 	return gauge{"responses_open", "Responses that wait to begin, and responses that are running.", []string{"state"}, prometheus.GaugeValue}
 }
@@ -140,7 +146,7 @@ func auditTrip() gauge {
 
 func gauges() []gauge {
 	return []gauge{
-		auditTrip(),
+		auditTrip(), notificationBudget(),
 		unread(), suspects(), outboxEvents(), outboxAge(), responses(), responsesAge(), storeBytes(), fault(),
 		tokenValid(), tokenExpires(), calls(), failures(), nodesAway(), cached(), indexed(), clockAhead(), notified(), notifyFailing(),
 	}
@@ -171,6 +177,9 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 		show(unread(), float64(source.Unread), source.Name)
 	}
 	show(suspects(), float64(f.Suspects))
+	show(notificationBudget(), float64(f.Budget.PerDay), "allowed")
+	show(notificationBudget(), float64(f.Budget.Used), "used")
+	show(notificationBudget(), float64(f.Budget.Held), "held")
 	for _, to := range event.Destinations() {
 		collectEvents(to, f.Store.Events[to], age, show)
 	}

@@ -38,6 +38,7 @@ func (m *Metrics) declare() {
 	m.held = m.counter("held_total", "Actions that a guard held back. If several guards hold one action, each of them counts it.", label{"guard", guards()})
 	m.events = m.counter("events_total", "Events that the daemon has made. Events about responses are not among them: see custom_vault_responses_total.",
 		label{"kind", labelValues(slices.DeleteFunc(event.Kinds(), func(k event.Kind) bool { return k == event.KindResponse }))})
+	m.folded = m.plain("events_folded_total", "Alerts that got no event of their own, because they repeat an earlier one.")
 	m.batches = m.counter("batches_total", "Attempts to write a batch of alerts to the store. The daemon repeats a failed attempt.", label{"outcome", []string{"kept", "failed"}})
 	m.commit = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Namespace: namespace, Name: "commit_seconds", Help: "Time that it took to write a batch of alerts to the store.",

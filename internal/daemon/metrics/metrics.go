@@ -26,7 +26,7 @@ type Metrics struct {
 	batches, faults, refusals, plans, lockouts, deliveries, pruned, reloads, sent, resent, outboxFailed, notifications *prometheus.CounterVec
 	commit                                                                                                             prometheus.Histogram
 	latency                                                                                                            *prometheus.HistogramVec
-	seen, dropped, ahead                                                                                               prometheus.Counter
+	seen, dropped, ahead, folded                                                                                       prometheus.Counter
 }
 
 // New makes metrics. now may be nil.

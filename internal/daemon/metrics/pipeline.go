@@ -35,6 +35,9 @@ func (m *Metrics) decided(d *pipeline.Decided) {
 	for _, held := range d.Decision.Held {
 		m.held.WithLabelValues(held.Guard).Inc()
 	}
+	if d.Folded {
+		m.folded.Inc()
+	}
 	if d.Decision.Undone != "" {
 		m.held.WithLabelValues(escalation.NoResponder).Inc()
 	}

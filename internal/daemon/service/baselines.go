@@ -18,6 +18,8 @@ type Learner interface {
 	Baselines(use func(*baseline.Baselines))
 	// ChangeBaselines returns the rows that change gives, as the store takes them.
 	ChangeBaselines(now time.Time, change func(*baseline.Baselines) []baseline.Row) []store.Memory
+	// Renew has the alerts of an incident told again that so far were repeats.
+	Renew(incident string)
 }
 
 // Resetting is whose baseline is to be forgotten.

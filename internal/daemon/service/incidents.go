@@ -55,6 +55,9 @@ func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Clo
 		return Said{}, err
 	}
 	said := Said{fmt.Sprintf("incident %s is closed as %s", n.ID, c.Verdict.Means())}
+	if c.Verdict == incident.Attack { // people think that it is over
+		s.deps.Learner.Renew(n.ID)
+	}
 	if c.Verdict != incident.Benign || n.Alerts == 0 {
 		return said, nil
 	}

@@ -7,6 +7,7 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/budget"
 )
 
 // Status looks at the daemon now.
@@ -29,6 +30,7 @@ type Status struct {
 	Seal       string              `json:"seal"`          // armed, observe, off
 	Halted     bool                `json:"halted"`
 	Publish    string              `json:"publish"`
+	Budget     budget.Status       `json:"notifications"`
 	Sources    []Source            `json:"sources"`
 	Suspects   int                 `json:"suspects_waiting"`
 	Outbox     Outbox              `json:"outbox"`

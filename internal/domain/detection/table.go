@@ -1492,6 +1492,15 @@ var table = []row{
 		},
 	},
 	{
+		id: 100877, level: 7, parents: []int{100615},
+		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
+		description: "[Vault audit] Role of a secrets engine removed: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		when: []condition{
+			{"request.mount_type", `^(?!(?:ns_)?(?:kv|generic|cubbyhole|system|identity|token)\n?$).+\n?$`},
+			{"request.path", `^(?!auth/).+/(?:(?:static-)?roles?|rolesets?|(?:static|impersonated)-accounts?|library)/[^/]+\n?$`},
+		},
+	},
+	{
 		id: 100871, level: 3, parents: []int{100615},
 		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
 		description: "[Vault audit] $(request.path) deleted by its owner $(auth.display_name).",

@@ -56,6 +56,7 @@ type asking struct {
 	instead  string        // why it is another one than the rule's
 	severity int
 	rests    bool // it has asked because of the same subject a short while ago
+	misled   bool // it matches only because of a claim that is refuted
 }
 
 // review is how all rules see an alert.
@@ -81,6 +82,9 @@ func (s *RuleSet) review(in Input) *review {
 			l.ask(rule, &in)
 		}
 	}
+	if in.refuted() {
+		l.markMisled(in.Evidence.Claim)
+	}
 	l.found = signalsOf(in, l.matched)
 	rest := func(a asking) bool { return a.Cooldown > 0 || a.Action > Notify }
 	if in.Past != nil && (len(l.found) > 0 || slices.ContainsFunc(l.matched, rest)) {
@@ -102,6 +106,17 @@ func (s *RuleSet) review(in Input) *review {
 		l.matched[i].rests = l.rests(l.matched[i], in)
 	}
 	return l
+}
+
+// markMisled asks the rules that have matched again, about the record as an ordinary one of those that the claim counts.
+func (l *review) markMisled(claim Claim) {
+	claimed := l.facts.Rule
+	l.facts.Rule = RuleFacts{ID: claim.Counts}
+	for i := range l.matched {
+		still, err := l.matches(l.matched[i].when)
+		l.matched[i].misled = !still && err == nil
+	}
+	l.facts.Rule = claimed
 }
 
 // sum fills in what follows from the signals.
@@ -190,13 +205,13 @@ func signalsOf(in Input, matched []asking) []observe.Signal {
 		signal.Rule, signal.Row, signal.Family, signal.Severity = rule, row, family, severity
 		signals = append(signals, signal)
 	}
-	if in.Alert.Rule.Level >= signalLevel {
+	if in.Alert.Rule.Level >= signalLevel && !in.refuted() && !in.Hollow() {
 		for _, row := range RowsOf(in.Alert) {
 			add(in.Alert.Rule.ID, row, FamilyOf(row), in.Alert.Rule.Level)
 		}
 	}
 	for _, m := range matched {
-		if m.Family != "" {
+		if m.Family != "" && !m.misled {
 			add(m.Name, m.Row, m.Family, m.severity)
 		}
 	}

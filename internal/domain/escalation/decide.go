@@ -7,7 +7,7 @@ import (
 )
 
 // Decide lets every rule look, and takes each act that one asks for and all guards allow. If all acts are held back, they
-// become a notification that says so.
+// become a notification that says so, unless nothing but a refuted claim is behind them.
 func Decide(rules *RuleSet, in Input) Decision {
 	l := rules.review(in)
 	defer evaluators.Put(l.evaluator)
@@ -17,7 +17,7 @@ func Decide(rules *RuleSet, in Input) Decision {
 		switch {
 		case m.rests:
 			d.Rested = append(d.Rested, m.Name)
-		case m.Cooldown > 0:
+		case m.Cooldown > 0 && !m.misled:
 			d.Cooling = append(d.Cooling, m.Name)
 		}
 	}
@@ -33,6 +33,9 @@ func Decide(rules *RuleSet, in Input) Decision {
 	d.ByLevel = wanted.Severity == 0
 	d.addText(l, wanted)
 	d.Action = min(d.Wanted, Notify)
+	if wanted.misled && l.gravest(func(a asking) bool { return a.Action >= Notify && !a.rests && !a.misled }) == nil {
+		d.Action = min(d.Action, Watch)
+	}
 	for _, act := range slices.Backward(acts) {
 		if act.Action < d.Wanted {
 			d.addText(l, l.gravest(func(a asking) bool { return a.Name == act.Rule }))
@@ -70,7 +73,7 @@ func (d *Decision) add(act Act) {
 
 // besides are the reasons of the gravest rule that has found something itself. They stand where Wazuh's rule is wrong.
 func (l *review) besides() []string {
-	found := l.gravest(func(a asking) bool { return a.Severity != 0 && a.Action >= Notify && !a.rests })
+	found := l.gravest(func(a asking) bool { return a.Severity != 0 && a.Action >= Notify && !a.rests && !a.misled })
 	if found == nil {
 		return nil
 	}

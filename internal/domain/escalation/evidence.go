@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/observe"
 )
 
@@ -36,6 +37,20 @@ func (e Evidence) Verdict() Verdict {
 		return Refuted
 	}
 	return Incomplete
+}
+
+// refuted reports whether the daemon's count disproves what the alert's rule claims.
+func (in *Input) refuted() bool { return in.Evidence != nil && in.Evidence.Verdict() == Refuted }
+
+// Hollow reports whether a claim about a token's requests is true by the letter only: the daemon has seen as many, but
+// they were housekeeping or about configuration, and too few were for secrets.
+func (in *Input) Hollow() bool {
+	e, seen := in.Evidence, &in.Seen.Last1m
+	if e == nil || e.Claim.Alike != sameToken || e.Verdict() != Proved || seen.AtLeast || seen.Requests < e.Claim.Times {
+		return false
+	}
+	return seen.Reads+seen.Lists+seen.Deletes+seen.Denied < e.Claim.Times ||
+		e.Claim.Operation == "delete" && endpoint.Of(in.Alert.Record).Verb != endpoint.Destroy
 }
 
 // String says what was claimed and what was counted.

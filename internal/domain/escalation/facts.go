@@ -101,7 +101,7 @@ func factsOf(in Input) Facts {
 		Last1m: in.Seen.Last1m, Last5m: in.Seen.Last5m, Last10m: in.Seen.Last10m, Last1h: in.Seen.Last1h,
 		Usual: in.Seen.Usual, New: in.Seen.New, Pattern: in.Seen.Pattern, Baseline: in.Seen.Baseline,
 		Network: in.Place.Network, Outside: in.Place.Outside, Honey: in.Place.Honey, Declared: in.Declared,
-		Refuted: in.Evidence != nil && in.Evidence.Verdict() == Refuted,
+		Refuted: in.refuted(),
 	}
 	facts.Time.Hour, facts.Time.Day = in.Place.Zone.Clock(EvidenceTime(a))
 	if a.Operational != nil {

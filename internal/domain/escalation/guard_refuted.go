@@ -10,7 +10,7 @@ func refutedGuard() Guard {
 
 // holdRefuted: what a frequency rule claims did not happen. Its records came late, twice or once more.
 func holdRefuted(in Input, _ Action) (string, bool) {
-	if in.Evidence == nil || in.Evidence.Verdict() != Refuted {
+	if !in.refuted() {
 		return "", false
 	}
 	return in.Evidence.String(), true

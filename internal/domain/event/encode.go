@@ -119,6 +119,10 @@ func (e Event) bounded() Event {
 	})
 	e.Ledger = changed(e.Ledger, func(l *Ledger) { l.Name, l.Root, l.Signature = item(l.Name), item(l.Root), item(l.Signature) })
 	e.Source = changed(e.Source, func(s *Source) { s.Location = text(s.Location) })
+	e.Repeats = changed(e.Repeats, func(r *Repeats) {
+		r.Actor, r.Rule, r.Targets, r.Addresses = item(r.Actor), item(r.Rule), items(r.Targets), items(r.Addresses)
+	})
+	e.OverBudget = changed(e.OverBudget, func(b *OverBudget) { b.Incidents = items(b.Incidents) })
 	e.Undelivered = changed(e.Undelivered, func(u *Undelivered) { u.To = item(u.To) })
 	e.Fault = changed(e.Fault, func(f *Fault) { f.Code, f.Of, f.Run = item(f.Code), item(f.Of), text(f.Run) })
 	e.Gap = changed(e.Gap, func(g *Gap) { g.Source, g.File, g.Reason = item(g.Source), text(g.File), text(g.Reason) })
@@ -127,6 +131,7 @@ func (e Event) bounded() Event {
 
 func boundActor(a *Actor) {
 	a.Name, a.Why, a.Accessor, a.AccessorHash = item(a.Name), item(a.Why), item(a.Accessor), item(a.AccessorHash)
+	a.Owner = item(a.Owner)
 	t := &a.Token
 	t.Type, t.DisplayName, t.Path, t.Metadata = item(t.Type), item(t.DisplayName), text(t.Path), items(t.Metadata)
 	t.Namespace = text(t.Namespace)

@@ -39,7 +39,7 @@ func Enriched(in escalation.Input, decision escalation.Decision, incident string
 	if s := decision.Silence; s != nil {
 		e.Silence = &Silence{ID: s.ID, By: s.By, Until: stamp(s.Until), Why: s.Why}
 	}
-	e.Level, e.MITRE = levelOf(in, decision), techniquesOf(a.Rule.Techniques, decision.References)
+	e.Level, e.MITRE = LevelOf(in, decision), techniquesOf(a.Rule.Techniques, decision.References)
 	e.describe(accountOf(in, decision, e.Level, incident))
 	return e
 }
@@ -120,6 +120,9 @@ func actorOf(id identity.Identity) *Actor {
 	}
 	if jwt := id.JWT; jwt != nil {
 		actor.JWT = &JWT{Issuer: jwt.Issuer, ID: jwt.ID, Agent: jwt.Agent, AgentEntity: jwt.AgentEntity}
+	}
+	if id.Owner != nil {
+		actor.Owner = id.Owner.Name
 	}
 	if id.Reach != nil {
 		actor.Powers = id.Reach.Powers

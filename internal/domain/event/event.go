@@ -33,6 +33,7 @@ const (
 	KindResumed  Kind = "resumed"  // and lets them go out again
 
 	KindNewcomers Kind = "newcomers" // many actors were not seen before that day, and nobody knows who they are
+	KindRepeats   Kind = "repeats"   // how many alerts said no more than an earlier event
 
 	KindForeignSource Kind = "foreign-source" // lines that look like Vault's come from no source of a cluster
 	KindNoSources     Kind = "no-sources"     // a cluster has no sources, so nothing acts for it
@@ -51,7 +52,7 @@ const (
 // Kinds are all kinds of events that Wazuh gets.
 func Kinds() []Kind {
 	return []Kind{
-		KindEnriched, KindResponse, KindIntruder, KindGap, KindFault, KindStore, KindLedger, KindNewcomers,
+		KindEnriched, KindResponse, KindIntruder, KindGap, KindFault, KindStore, KindLedger, KindNewcomers, KindRepeats,
 		KindForeignSource, KindNoSources, KindOtherManager, KindClosed, KindApproval, KindHalted, KindResumed, KindUndelivered, KindSilentLog, KindCanary,
 	}
 }
@@ -87,6 +88,8 @@ type Event struct {
 	Newcomers *NewcomerCount `json:"newcomers,omitempty"`
 	Ledger    *Ledger        `json:"ledger,omitempty"`
 
+	Repeats     *Repeats     `json:"repeats,omitempty"`
+	OverBudget  *OverBudget  `json:"over_budget,omitempty"`
 	Undelivered *Undelivered `json:"undelivered,omitempty"`
 	Fault       *Fault       `json:"fault,omitempty"`
 
@@ -125,6 +128,7 @@ type Actor struct {
 	Rung         string   `json:"rung"`
 	Confidence   string   `json:"confidence"`
 	Why          string   `json:"why,omitempty"`
+	Owner        string   `json:"owner,omitempty" doc:"who used the token while Vault took it"`
 	Accessor     string   `json:"accessor,omitempty"`
 	AccessorHash string   `json:"accessor_hash,omitempty"`
 	JWT          *JWT     `json:"jwt,omitempty"`

@@ -1,7 +1,6 @@
 package event
 
 import (
-	"slices"
 	"strings"
 
 	"custom-vault/internal/domain/escalation"
@@ -20,12 +19,12 @@ const mailLevel = 12
 // actLevel is that of events after which something happens, or has to be done by a person at once.
 const actLevel = 15
 
-// levelOf is the level that Wazuh is to give the event; the rules 100675 to 100685 go by it. It is at least that of the
+// LevelOf is the level that Wazuh is to give the event; the rules 100675 to 100685 go by it. It is at least that of the
 // alert, and as high as the rule says that asks to tell somebody: records that are harmless one by one can be an attack
 // together. It is lower only if nothing is behind the alert: a claim that is refuted, or something that was declared.
-func levelOf(in escalation.Input, d escalation.Decision) int {
+func LevelOf(in escalation.Input, d escalation.Decision) int {
 	level := map[escalation.Action]int{escalation.Record: 3, escalation.Watch: 5, escalation.Notify: reviewLevel}[d.Action]
-	if d.Action > escalation.Notify || slices.ContainsFunc(d.Held, func(h escalation.Held) bool { return h.Guard == escalation.MovedOn }) {
+	if d.Action > escalation.Notify || movedOn(d) && (!refuted(in) || len(d.Besides) > 0) {
 		return actLevel
 	}
 	if d.Silence != nil {
@@ -52,6 +51,8 @@ func loweredBy(in escalation.Input, d escalation.Decision) string {
 		return ""
 	case refuted(in):
 		return "Wazuh's count is wrong"
+	case d.Wanted < escalation.Notify && in.Hollow():
+		return "few of these requests were for secrets"
 	case known.Job != "":
 		return "it fits the declared job " + display.Word(known.Job, maxShown)
 	case known.Ceremony:
@@ -83,7 +84,7 @@ func (e Event) WazuhLevel() int {
 		return max(e.Level, 12)
 	case KindGap, KindFault, KindOtherManager, KindStore:
 		return 10
-	case KindNewcomers:
+	case KindNewcomers, KindRepeats:
 		return 5
 	case KindLedger, KindClosed, KindCanary:
 	}

@@ -38,7 +38,7 @@ func MessageFor(to Destination, e Event) (Message, error) {
 	}
 	m := Message{EventID: e.ID, Destination: to, Cluster: e.Cluster, Body: body, About: aboutOf(e)}
 	// The journal holds second copies. What is missing only there is no lost alert, and so no fault for a day.
-	if ofJournal := e.Gap != nil && e.Gap.Source == "journal"; e.Kind != KindEnriched && !ofJournal {
+	if ofJournal := e.Gap != nil && e.Gap.Source == "journal"; e.Kind != KindEnriched && e.Kind != KindRepeats && !ofJournal {
 		m.Kind = e.Kind
 	}
 	return m, nil

@@ -17,6 +17,8 @@ func whoText(id identity.Identity) string {
 	name := id.Name()
 	var notes []string
 	switch {
+	case id.Owner != nil:
+		return "Somebody with a dead token of " + display.Word(id.Owner.Name, maxShown)
 	case id.Rung == identity.RungNobody:
 		return nobodyText(id.Why)
 	case name == "unknown":

@@ -29,6 +29,9 @@ func whyText(in escalation.Input, d escalation.Decision) string {
 		if e.Verdict() != escalation.Proved {
 			return strings.Join(append(slices.Clone(d.Besides), e.String()), "; ")
 		}
+		if in.Hollow() && d.Wanted <= escalation.Notify {
+			return strings.Join(append(slices.Clone(d.Besides), fmt.Sprintf("%d %s within %s", e.Claim.Times, e.Claim.What, spanText(e.Claim.Within))), "; ")
+		}
 		return fmt.Sprintf("%d %s within %s; %s", e.Claim.Times, e.Claim.What, spanText(e.Claim.Within),
 			cmp.Or(suspicions[e.Claim.Operation], refusedLoginMeaning(in.Alert.Record)))
 	}

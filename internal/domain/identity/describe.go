@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,6 +17,7 @@ func (id Identity) Describe() display.Sheet {
 	lines := display.Sheet{
 		{"powers", powersText(id)},
 		{"who", id.Name()},
+		{"owner", cmp.Or(id.Owner, new(Owner)).Name},
 		{"login", loginText(id.Login)},
 		{"policies", strings.Join(id.Policies.All, ", ")},
 		{"  token's", strings.Join(id.Policies.Token, ", ")},

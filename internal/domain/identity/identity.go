@@ -119,6 +119,14 @@ type Identity struct {
 	Entity   *Entity  `json:"entity,omitempty"` // nil: the token has none (root and its kin), or it is not known
 	Policies Policies `json:"policies"`
 	Reach    *Reach   `json:"reach,omitempty"` // nil: not asked
+	Owner    *Owner   `json:"owner,omitempty"` // of a token that Vault no longer takes; nil: it is not known, or the token is good
+}
+
+// Owner is who used a token while it was good. Whoever sends it now may be somebody else, so nothing is counted against
+// the owner, and nothing is done to them.
+type Owner struct {
+	Name    string `json:"name"`
+	Subject string `json:"subject"`
 }
 
 // JWT is a credential that a client sends with each request in place of a token (Vault Enterprise). Nothing is stored

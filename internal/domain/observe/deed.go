@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 )
 
 // act is one request. What it was about and where it came from stand in tables of its subject. Texts are kept as sums:
@@ -53,6 +54,8 @@ type deed struct {
 	origin   origin
 	policies []string // of the entity
 	secret   bool     // it reads from a key-value engine, and is not refused
+	leased   bool     // Vault has answered with a lease
+	unleases bool     // it revokes one lease
 }
 
 type kind uint8
@@ -91,6 +94,8 @@ func deedOf(d Doing) deed {
 	next := deed{place: placeOf(record, path, k), origin: originOf(d), policies: record.Auth.IdentityPolicies}
 	next.act = act{At: record.Time.UnixMicro(), Kind: k, Outcome: outcomes[record.Outcome()], Keys: packed(max(record.Response.Keys, record.Items))}
 	next.secret = k == reading && record.MountType == "kv" && next.Outcome != denied
+	next.leased = record.Response.LeaseID != "" && !strings.HasPrefix(path, "sys/") // the answer to a renewal has it, too
+	next.unleases = k == revoking && strings.HasPrefix(path+"/", "sys/leases/revoke/")
 	if record.RequestID != "" {
 		next.ID = sumOf(record.RequestID)
 	}
@@ -118,7 +123,7 @@ func kindOf(record *alert.Record, path string) kind {
 	}
 	switch record.Operation {
 	case "read":
-		if strings.HasPrefix(path, "sys/internal/ui/") { // `vault kv get` asks there before each secret, with its path
+		if verb := endpoint.Of(record).Verb; verb == endpoint.Survey || verb == endpoint.Other && record.MountType != "kv" {
 			return other
 		}
 		return reading
@@ -127,14 +132,14 @@ func kindOf(record *alert.Record, path string) kind {
 	case "delete":
 		return deleting
 	case "create", "update", "patch":
-		switch endpoint, _, _ := strings.Cut(strings.TrimPrefix(path, record.MountPoint), "/"); {
+		switch first, _, _ := strings.Cut(strings.TrimPrefix(path, record.MountPoint), "/"); {
 		case record.Login():
 			return loggingIn
-		case record.MountType == "kv" && (endpoint == "delete" || endpoint == "destroy"):
+		case record.MountType == "kv" && (first == "delete" || first == "destroy"):
 			return deleting
-		case (record.MountType == "pki" || record.MountType == "ssh") && (endpoint == "issue" || endpoint == "sign" || endpoint == "creds"):
+		case (record.MountType == "pki" || record.MountType == "ssh") && (first == "issue" || first == "sign" || first == "creds"):
 			return issuing
-		case record.MountType == "transit" && endpoint == "decrypt":
+		case record.MountType == "transit" && first == "decrypt":
 			return decrypting
 		}
 		return writing

@@ -56,6 +56,7 @@ func (w *Windows) Copy() *Copying {
 		copyShelf(&c.shared.Accounts, &w.shared.Accounts), copyShelf(&c.shared.Makers, &w.shared.Makers), copyShelf(&c.shared.Carriers, &w.shared.Carriers),
 		copyShelf(&c.shared.Wraps, &w.shared.Wraps), copyShelf(&c.shared.Denials, &w.shared.Denials), copyShelf(&c.shared.JWTs, &w.shared.JWTs),
 		copyShelf(&c.shared.Agents, &w.shared.Agents), copyShelf(&c.shared.Series, &w.shared.Series), copyShelf(&c.shared.Logins, &w.shared.Logins),
+		copyShelf(&c.shared.Owners, &w.shared.Owners),
 	}
 	for _, p := range []*pool{&w.known, &w.nobody} {
 		for e := p.idle.Back(); e != nil; e = e.Prev() {

@@ -9,7 +9,7 @@ import "time"
 // once, and by cleaned paths.
 type Span struct {
 	Requests     int  `json:",omitempty" expr:"requests" doc:"Requests."`
-	Reads        int  `json:",omitempty" expr:"reads" doc:"Reads that were not refused. Those below sys/internal/ui/, which clients send by themselves, do not count."`
+	Reads        int  `json:",omitempty" expr:"reads" doc:"Reads of secrets and credentials that were not refused. Reads of configuration, and a client's questions for the mount, do not count."`
 	Lists        int  `json:",omitempty" expr:"lists" doc:"Lists that were not refused."`
 	Writes       int  `json:",omitempty" expr:"writes" doc:"Creations, updates and patches that were not refused."`
 	Deletes      int  `json:",omitempty" expr:"deletes" doc:"Deletions that were not refused."`
@@ -23,7 +23,7 @@ type Span struct {
 	Mounts       int  `json:",omitempty" expr:"mounts" doc:"Different mounts."`
 	Addresses    int  `json:",omitempty" expr:"addresses" doc:"Different addresses that the requests came from."`
 	Roles        int  `json:",omitempty" expr:"roles" doc:"Different roles for which Vault made credentials."`
-	Revocations  int  `json:",omitempty" expr:"revocations" doc:"Tokens, leases and entities that the actor revoked, disabled or deleted. The actor's own token does not count."`
+	Revocations  int  `json:",omitempty" expr:"revocations" doc:"Tokens, leases and entities that the actor revoked, disabled or deleted. The actor's own token does not count, nor do as many single leases as it has taken itself (up to 1,000)."`
 	Tokens       int  `json:",omitempty" expr:"tokens" doc:"Different tokens in the requests, valid or not."`
 	Names        int  `json:",omitempty" expr:"names" doc:"Different names in failed logins. Upper case and spaces make no difference."`
 	Issued       int  `json:",omitempty" expr:"issued" doc:"Certificates and SSH signatures that Vault made."`

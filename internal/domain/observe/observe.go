@@ -217,8 +217,12 @@ func (w *Windows) note(s *subject, next deed, today uint16) act {
 		s.acting = p.acting.PushFront(s)
 	}
 	p.acting.MoveToFront(s.acting)
+	s.countLease(next)
 	if same, found := s.merge(next.act); found {
 		return same
+	}
+	if next.unleases && s.Leases > 0 { // the request hashes the lease's id, so only the number can be compared
+		s.Leases, next.Kind = s.Leases-1, other
 	}
 	if len(s.Acts) >= MaxActs {
 		p.acts -= s.shrink()

@@ -40,6 +40,43 @@ func TestADeniedRequestIsNotARead(t *testing.T) {
 	}
 }
 
+func TestOnlySecretsAndCredentialsAreRead(t *testing.T) {
+	for _, c := range []struct {
+		engine, path string
+		reads        int
+	}{
+		{"kv", "secret/data/app", 1}, {"database", "database/creds/app", 1}, {"transit", "transit/export/encryption-key/app", 1},
+		{"system", "sys/policies/acl/team", 0}, {"system", "sys/internal/ui/mounts/secret/data/app", 0}, {"pki", "pki/roles/web", 0},
+		{"approle", "auth/approle/role/app", 0}, {"identity", "identity/group/name/ops", 0}, {"token", "auth/token/lookup-self", 0},
+	} {
+		record := read("r1", c.path, start)
+		record.MountType = c.engine
+		if seen := add(New(10), "bob", record, always); seen.Reads != c.reads || seen.Last5m.ReadPaths != c.reads || seen.Requests != 1 {
+			t.Errorf("%s: %+v", c.path, seen.Last5m)
+		}
+	}
+}
+
+func TestAsManyLeasesAsItHasTakenAreNoRevocations(t *testing.T) {
+	w := New(10)
+	for i := range 6 { // three, each logged by two devices
+		record := read(fmt.Sprint("take", i/2), "database/creds/app", start)
+		record.Type, record.MountType, record.Response.LeaseID = "response", "database", "database/creds/app/x"
+		add(w, "operator", record, always)
+	}
+	var got []int
+	for i, path := range []string{"sys/leases/revoke", "auth/token/revoke-accessor", "sys/leases/revoke", "sys/revoke/x", "sys/leases/revoke"} {
+		record := read(fmt.Sprint("give", i), path, start.Add(24*time.Hour))
+		record.Operation = "update"
+		add(w, "operator", record, always)
+		record.Type = "response"
+		got = append(got, add(w, "operator", record, always).Last5m.Revocations)
+	}
+	if fmt.Sprint(got) != "[0 1 1 1 2]" {
+		t.Errorf("revocations: %v", got)
+	}
+}
+
 func TestFirstTodayOncePerDayAndSubject(t *testing.T) {
 	w := New(10)
 	var got []bool

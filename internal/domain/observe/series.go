@@ -47,7 +47,7 @@ func (s *shared) countSeries(d Doing, a act, found *Pattern) {
 	count := func(kind string, thing uint64) int { return s.extend(sumOf(d.Cluster, d.Subject, kind), thing, a.At) }
 	survey := slices.IndexFunc(surveys, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 	switch {
-	case survey >= 0 && (surveys[survey] != "sys/audit" || a.Kind == reading):
+	case survey >= 0 && (surveys[survey] != "sys/audit" || d.Record.Operation == "read"):
 		found.Surveys = count("survey", sumOf(surveys[survey]))
 	case a.Kind != writing:
 	case path == "sys/step-down":

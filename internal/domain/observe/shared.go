@@ -20,6 +20,7 @@ type shared struct {
 	Agents   shelf[int64]    // by subject and the actor in its JWT: when they were first seen together
 	Series   shelf[series]   // by who makes them, and of what
 	Logins   shelf[lineage]  // by accessor, by the mark of a batch token, and by entity
+	Owners   shelf[owner]    // by the hash of a token
 	Since    map[string]uint16
 
 	paths shelf[string] // by their sums: how they are written; not kept over a restart
@@ -47,7 +48,7 @@ func newShared() shared {
 	return shared{
 		Failures: newShelf[attempts](), Policies: newShelf[author](), Accounts: newShelf[author](), Makers: newShelf[string](), Carriers: newShelf[uint64](),
 		Wraps: newShelf[wrap](), Denials: newShelf[denial](), JWTs: newShelf[jwtUse](), Agents: newShelf[int64](), Series: newShelf[series](),
-		Logins: newShelf[lineage](), Since: make(map[string]uint16), paths: newShelf[string](),
+		Logins: newShelf[lineage](), Owners: newShelf[owner](), Since: make(map[string]uint16), paths: newShelf[string](),
 	}
 }
 

@@ -18,11 +18,22 @@ type state struct {
 	ForgotPolicy uint16 // as Forgot, of policies
 	Stays        [4]stay
 	NewSecrets   uint16 // read on the day Day
+	Leases       uint16 // that it has taken and not given back, up to maxLeases
 }
 
 // maxNumbers bounds the tables of places and origins. There are never more than twice as many as acts, and as many as
 // have come since that was last looked at.
 const maxNumbers = 4 * MaxActs
+
+// maxLeases bounds how many revocations a subject's own leases excuse. The audit log does not show when one expires.
+const maxLeases = 1000
+
+// countLease counts a lease once, though several audit devices log the answer. It comes before merge.
+func (s *state) countLease(next deed) {
+	if next.leased && !slices.ContainsFunc(s.Acts, func(a act) bool { return a.ID == next.ID && a.ID != 0 && a.Outcome == done }) {
+		s.Leases = min(s.Leases+1, maxLeases)
+	}
+}
 
 // merge finds the act of the request that another record tells of, and adds what is new.
 func (s *state) merge(next act) (act, bool) {
