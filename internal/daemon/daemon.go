@@ -174,9 +174,12 @@ func (d *Daemon) run(ctx context.Context, inst *instance) (err error) {
 	for inst != nil && err == nil {
 		inst, err = d.runInstance(ctx, inst)
 	}
-	if err != nil {
+	switch {
+	case errors.Is(err, ErrRestoring):
+		d.log.Info("serve: the store is closed, to be replaced by a backup")
+	case err != nil:
 		d.log.WithError(err).Error("serve: the daemon ends because of an error")
-	} else {
+	default:
 		d.log.Info("serve: ended")
 	}
 	return err

@@ -98,13 +98,14 @@ func looking(m *machine) [][]string {
 		{"rules", "show"}, {"rules", "lint", "default"}, {"rules", "test", "--run", "notable"}, {"rules", "reference"},
 		{"ruleset", "list"}, {"ruleset", "write", "--home", m.path("ossec"), m.path("ruleset")}, {"texts"}, {"manual"},
 		{"ledger", "show"}, {"ledger", "show", "--json"}, {"ledger", "verify"}, {"ledger", "head"},
+		{"store", "verify"}, {"store", "backup", m.path("backup.db")},
 		{"keys", "show"}, {"status"}, {"status", "--json"}, {"check"}, {"check", "--json"}, {"support"}, {"approvals"}, {"silence", "list"}, {"notify", "list"}, {"tail", "--once", "--since", "1h"}, {"config", "check"}, {"config", "reference"}, {"version"},
 	}
 }
 
 // acting are the commands that may change what the daemon does.
 var acting = []string{
-	"enrich setup", "enrich baseline reset",
+	"enrich setup", "enrich baseline reset", "enrich store restore",
 	"enrich serve", "enrich halt", "enrich resume", "enrich approve", "enrich deny", "enrich keys init", "enrich keys rotate", "enrich incident close", "enrich incident test", "enrich silence add", "enrich silence remove", "enrich ruleset install", "enrich seal", "enrich drill", "enrich revoke", "enrich undo", "enrich release", "enrich incident rotate", "enrich notify test",
 }
 

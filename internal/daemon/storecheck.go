@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"time"
 
 	"github.com/sirupsen/logrus"
@@ -115,7 +116,10 @@ func storeEvent(text string, b store.Beginning) ([]event.Message, error) {
 // markEvery is how often the store mark is brought up to date, as long as something is written.
 const markEvery = time.Second
 
-// runStoreMark keeps the store mark up to date until ctx ends.
+// ErrRestoring ends Run when a backup waits to become the store. The next daemon that New makes has it.
+var ErrRestoring = errors.New("a backup is being restored")
+
+// runStoreMark keeps the store mark up to date until ctx ends, or a backup waits.
 func (inst *instance) runStoreMark(ctx context.Context) error {
 	ticker := time.NewTicker(markEvery)
 	defer ticker.Stop()
@@ -124,6 +128,9 @@ func (inst *instance) runStoreMark(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-ticker.C:
+		}
+		if sqlite.Staged(inst.dir) {
+			return ErrRestoring
 		}
 		if err := inst.writeStoreMark(ctx); err != nil && ctx.Err() == nil && !inst.markFailed {
 			inst.markFailed = true

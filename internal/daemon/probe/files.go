@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/notify"
@@ -146,21 +147,27 @@ func (i *Installation) unreadable(path string) []catalog.Finding {
 	return fault(catalog.FileUnreadable, at, with, "user %s, as whom the daemon runs, may not read %s", i.daemon.user, at)
 }
 
-func (i *Installation) store(context.Context) ([]catalog.Finding, error) {
+func (i *Installation) store(ctx context.Context) ([]catalog.Finding, error) {
 	if found := i.storeAccess(); len(found) > 0 {
 		return found, nil
 	}
 	if sqlite.InUse(i.Config.Store.Dir) {
-		return i.openStore(), nil
+		if found := i.openStore(); len(found) > 0 || errors.Is(i.statusErr, api.ErrStarting) { // it may be migrating
+			return found, nil
+		}
 	}
-	kept, err := sqlite.OpenReader(i.Config.Store.Dir)
-	switch {
-	case err == nil:
-		return nil, kept.Close()
+	ctx, cancel := context.WithTimeout(ctx, probeTime*2/3)
+	defer cancel()
+	switch err := sqlite.Verify(ctx, i.Config.Store.Dir); {
 	case sqlite.Damaged(err):
-		return fault(catalog.StoreDamaged, "", nil, "the database in %s is damaged: %s", i.Config.Store.Dir, firstLine(err)), nil
+		return fault(catalog.StoreDamaged, "", nil, "%s", firstLine(err)), nil
+	case errors.Is(err, context.DeadlineExceeded):
+		return nil, errors.New("it is too large to read every page now; enrich store verify does")
+	case errors.Is(err, fs.ErrNotExist): // the daemon makes it
+		return nil, nil
+	default:
+		return nil, err
 	}
-	return nil, nil // the daemon makes a missing database, and upgrades an old one
 }
 
 // storeAccess looks whether the daemon may write its folder, and its files in it.

@@ -98,10 +98,10 @@ var (
 	StoreDamaged = files.fault(Fault{
 		Code: "store-damaged", Severity: Error,
 		What: "the daemon's database is damaged",
-		Why:  "the daemon does not start",
-		Do: "put a backup back; without one, the command moves the database aside, and the daemon starts without its incidents and " +
-			"its ledger",
-		Run: "mv {store}/state.db* \"$(mktemp -d {store}/damaged.XXXXXX)\" && systemctl restart custom-vault",
+		Why:  "the daemon does not start, or stops deciding when it meets the damage",
+		Do: "put back the newest file of enrich store backup; the daemon may run. Without one, save what enrich ledger show --json still " +
+			"prints, stop the daemon and move state.db* out of store.dir: it then starts without its incidents and its ledger",
+		Run: "enrich store restore BACKUP",
 	})
 	StoreGone = files.fault(Fault{
 		Code: "store-removed", Severity: Error,

@@ -173,7 +173,8 @@ func (u *unusable) Unwrap() error { return u.err }
 // Damaged reports whether an error says that the database is damaged.
 func Damaged(err error) bool {
 	var failed *sqlite.Error
-	return errors.As(err, &failed) && (failed.Code()&0xff == sqlite3.SQLITE_CORRUPT || failed.Code()&0xff == sqlite3.SQLITE_NOTADB)
+	return errors.Is(err, ErrDamaged) ||
+		errors.As(err, &failed) && (failed.Code()&0xff == sqlite3.SQLITE_CORRUPT || failed.Code()&0xff == sqlite3.SQLITE_NOTADB)
 }
 
 // Explain makes an error of SQLite's one that helps its reader.
@@ -189,8 +190,8 @@ func (e *engine) Explain(err error) error {
 	advice := ""
 	switch failed.Code() & 0xff { // the rest says more about the same
 	case sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB:
-		advice = ": the database is damaged: stop the daemon, move the files state.db* away and start it again; alerts are then" +
-			" read on where they were left, and none of before leads to an act"
+		advice = ": the database is damaged: put back a file of enrich store backup with enrich store restore FILE; without one," +
+			" enrich check says how to go on"
 	case sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR, sqlite3.SQLITE_READONLY, sqlite3.SQLITE_CANTOPEN:
 		advice = lookAtDisk
 	}

@@ -151,7 +151,7 @@ func TestADamagedTableIsToldWithWhatToDo(t *testing.T) {
 	}
 	file.Close()
 	for use, err := range uses(t.Context(), openIn(t, dir)) {
-		if err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "move the files state.db* away") {
+		if err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "enrich store restore") {
 			t.Errorf("%s: %v", use, err)
 		}
 	}

@@ -45,7 +45,11 @@ func open(ctx context.Context, dir string) (_ *store.Store, _ *engine, err error
 	if e.locks, err = takeLocks(ctx, dir); err != nil {
 		return nil, nil, err
 	}
-	if err := e.connect(); err != nil {
+	err = swapStaged(dir)
+	if err == nil {
+		err = e.connect()
+	}
+	if err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("open the store: %w", err), e.Close())
 	}
 	s, err := store.New(ctx, e)
@@ -81,7 +85,10 @@ func (e *engine) connect() (err error) {
 func pool(path, mode string, connections, cache int) (*sql.DB, error) {
 	db, err := sql.Open("sqlite", dsn(path, url.Values{
 		"mode": {mode}, "_txlock": {"immediate"},
-		"_pragma": {"busy_timeout(5000)", "journal_mode(WAL)", "synchronous(FULL)", fmt.Sprintf("cache_size(-%d)", cache)},
+		"_pragma": {
+			"busy_timeout(5000)", "journal_mode(WAL)", "synchronous(FULL)", fmt.Sprintf("cache_size(-%d)", cache),
+			"journal_size_limit(67108864)", // the log grows while a backup reads, and shrinks to this afterwards
+		},
 	}))
 	if err != nil {
 		return nil, err
@@ -142,22 +149,23 @@ func OpenReader(dir string) (*store.Reader, error) {
 }
 
 func openReader(path string) (*store.Reader, error) {
-	file, err := os.Open(path) // for an error that names the cause, which SQLite's does not
-	if err != nil {
-		return nil, err
-	}
-	if err := file.Close(); err != nil {
+	if err := readable(path); err != nil {
 		return nil, err
 	}
 	return connectReader(path)
 }
 
-func connectReader(path string) (*store.Reader, error) {
-	options := url.Values{"mode": {"ro"}, "_pragma": {"busy_timeout(5000)", "query_only(1)"}}
-	if _, err := os.Stat(path + "-wal"); errors.Is(err, fs.ErrNotExist) {
-		options.Set("immutable", "1") // nobody has it open, and SQLite would create files beside it
+// readable gives an error that names the cause, which SQLite's does not.
+func readable(path string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
 	}
-	db, err := sql.Open("sqlite", dsn(path, options))
+	return file.Close()
+}
+
+func connectReader(path string) (*store.Reader, error) {
+	db, err := readOnly(path, "query_only(1)")
 	if err != nil {
 		return nil, err
 	}
