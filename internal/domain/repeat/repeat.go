@@ -165,7 +165,8 @@ func (f *Folder) Due(now time.Time) (summaries []Series) {
 	setBack := now.Before(f.swept)
 	if setBack || !now.Before(f.due) && now.Sub(f.swept) >= sweepEvery {
 		f.due, f.swept = time.Time{}, now
-		for e, next := f.idle.Front(), (*list.Element)(nil); e != nil; e = next {
+		var next *list.Element
+		for e := f.idle.Front(); e != nil; e = next {
 			s := e.Value.(*Series)
 			if next = e.Next(); s.over(now) {
 				f.end(e)
