@@ -2,6 +2,7 @@ package commands
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -31,21 +32,20 @@ func newBaseline(opts *cli.Options) *cobra.Command {
 	return cli.Group("baseline", "Show or reset what the daemon has learned", show, reset)
 }
 
-// teach hands what a scan has learned to the daemon, part by part, and says how many baselines it has taken.
+// teach hands what a scan has learned to the daemon, and says how many baselines it has taken. Parts count only with the last.
 func teach(ctx context.Context, daemon *api.Client, cluster string, memory *pipeline.Memory) (said string, err error) {
 	var rows []baseline.Row
 	memory.Baselines(func(b *baseline.Baselines) { rows = b.Rows() })
-	taken, all := 0, len(rows)
-	for len(rows) > 0 {
+	taken, all, lesson := 0, len(rows), service.Lesson{Cluster: cluster, Scan: rand.Text()}
+	for ; len(rows) > 0; lesson.Part++ {
 		n := 0
 		for size := 0; n < len(rows) && size < service.MaxLesson/2; n++ { // no row has a quarter of that
 			size += len(rows[n].Profile) + len(rows[n].Subject) + len(rows[n].Cluster)
 		}
-		more, err := api.Learn.Call(ctx, daemon, service.Lesson{Cluster: cluster, Rows: rows[:n]})
-		if err != nil {
+		lesson.Rows, lesson.More, rows = rows[:n], n < len(rows), rows[n:]
+		if taken, err = api.Learn.Call(ctx, daemon, lesson); err != nil {
 			return "", err
 		}
-		taken, rows = taken+more, rows[n:]
 	}
 	return fmt.Sprintf("the daemon has taken %d of %d baselines; it keeps its own where they reach as far back", taken, all), nil
 }

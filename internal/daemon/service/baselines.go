@@ -28,18 +28,6 @@ type Resetting struct {
 	Why string `json:"why"`
 }
 
-// Lesson is a part of what a scan has learned.
-type Lesson struct {
-	Cluster string         `json:"cluster,omitempty"` // needed where there are several
-	Rows    []baseline.Row `json:"rows"`
-}
-
-// MaxLesson bounds a Lesson, in bytes of JSON.
-const MaxLesson = 4 << 20
-
-// MaxBytes lets a Lesson be larger than other requests.
-func (Lesson) MaxBytes() int64 { return MaxLesson }
-
 // Baseline shows what is usual for the identities of a name.
 func (s *Service) Baseline(ctx context.Context, who access.Principal, name string) (found []baseline.View, err error) {
 	if err := who.Check(access.Look); err != nil {
@@ -95,9 +83,16 @@ func (s *Service) Learn(ctx context.Context, who access.Principal, l Lesson) (ta
 	if err != nil {
 		return 0, held(err)
 	}
+	all, err := s.lessons.add(l)
+	if err != nil {
+		return 0, held(fmt.Errorf("nothing was learned: %w", err))
+	}
+	if l.More {
+		return 0, nil
+	}
 	now := time.Now()
 	rows := s.deps.Learner.ChangeBaselines(now, func(b *baseline.Baselines) (rows []baseline.Row) {
-		rows, err = b.Adopt(cluster.Name, l.Rows, now)
+		rows, err = b.Adopt(cluster.Name, all, now)
 		return rows
 	})
 	if err != nil {

@@ -112,11 +112,12 @@ type Deps struct {
 // Service carries out operator actions under one configuration. It is safe for concurrent use.
 type Service struct {
 	History
-	deps Deps
+	deps    Deps
+	lessons lessons
 }
 
 // New returns a service.
-func New(deps Deps) *Service { return &Service{NewHistory(deps.Records), deps} }
+func New(deps Deps) *Service { return &Service{History: NewHistory(deps.Records), deps: deps} }
 
 // Said is what an action has done, in a sentence.
 type Said struct {
