@@ -45,10 +45,11 @@ func (r Route) Is(names ...Name) bool { return slices.Contains(names, r.Name) }
 // RouteOf finds the endpoint of a record, by the path that Vault has used.
 func RouteOf(record *alert.Record) Route {
 	r := unnamed(record)
-	if r.Engine == KV && record.MountType != "kv" { // there may be no such mount
-		return r
+	engine := r.Engine
+	if engine == KV && record.MountType != "kv" { // only a mount that says so can have versions of secrets
+		engine = "dynamic"
 	}
-	for _, row := range namesOf[r.Engine] {
+	for _, row := range namesOf[engine] {
 		for _, prefix := range row.prefixes {
 			if rest, ok := cutPrefix(r.below, prefix); ok {
 				r.Name, r.Prefix, r.Rest = row.name, prefix, rest

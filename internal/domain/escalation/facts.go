@@ -8,32 +8,34 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/observe"
 )
 
 // Facts is what a condition may name: the tag expr is the name, the tag doc stands in docs/rules.md. Its values are
 // texts that attackers have chosen, or counts of them: data to an expression, never part of one.
 type Facts struct {
-	Rule        RuleFacts `expr:"rule" doc:"The Wazuh rule that raised the alert."`
-	Kind        string    `expr:"kind" doc:"audit (a record of the audit log), operational (a line of the server's log), report (of vault-seal), unread (a line of Vault's logs that custom-vault does not understand) or other."`
-	Operation   string    `expr:"operation" doc:"create, read, update, patch, delete, list, scan or help."`
-	Path        string    `expr:"path" doc:"The path without dots and empty parts. Where Vault has two names for one thing, this is the newer one: sys/policies/acl/x, not sys/policy/x."`
-	Unclean     bool      `expr:"unclean" doc:"Vault checked its policies for one path and used another one, because the path had dots, empty parts or a slash at its end."`
-	Outcome     string    `expr:"outcome" doc:"done, denied, failed, or asked: the record is of the request, and another record has the answer."`
-	Cut         bool      `expr:"cut" doc:"A part of the audit record is missing. A value that is empty here may have been in that part."`
-	Login       bool      `expr:"login" doc:"The request is an attempt to log in."`
-	Administers bool      `expr:"administers" doc:"The request changes Vault's own settings, identities, or who may log in. What every user does below sys/, such as renewing a lease or asking for capabilities, does not count."`
-	Created     bool      `expr:"entity_created" doc:"Vault made a new entity for this login."`
-	LogRaw      bool      `expr:"log_raw" doc:"The request adds an audit device that writes secrets in clear."`
-	Unreviewed  bool      `expr:"unreviewed" doc:"The request writes a policy, and its text differs from the one in declared.policies."`
-	Mount       string    `expr:"mount" doc:"Path of the mount, such as secret/ or auth/userpass/."`
-	MountType   string    `expr:"mount_type" doc:"Type of the mount, such as kv, transit, userpass."`
-	Namespace   string    `expr:"namespace" doc:"Path of the namespace; empty for the root namespace."`
-	Address     string    `expr:"address" doc:"Address that the request came from. Behind a load balancer in declared.balancers it is the client's address, or empty if Vault does not log X-Forwarded-For."`
-	UserAgent   string    `expr:"user_agent" doc:"Name that the client gives itself. A client can choose any name."`
-	Message     string    `expr:"message" doc:"Message of a line of the server's log."`
-	Time        TimeFacts `expr:"time" doc:"When it happened, by Vault's clock and in the time zone declared.zone."`
-	Granting    []string  `expr:"granting" doc:"Policies that allowed the request."`
+	Rule        RuleFacts     `expr:"rule" doc:"The Wazuh rule that raised the alert."`
+	Kind        string        `expr:"kind" doc:"audit (a record of the audit log), operational (a line of the server's log), report (of vault-seal), unread (a line of Vault's logs that custom-vault does not understand) or other."`
+	Operation   string        `expr:"operation" doc:"create, read, update, patch, delete, list, scan or help."`
+	Path        string        `expr:"path" doc:"The path without dots and empty parts. Where Vault has two names for one thing, this is the newer one: sys/policies/acl/x, not sys/policy/x."`
+	Unclean     bool          `expr:"unclean" doc:"Vault checked its policies for one path and used another one, because the path had dots, empty parts or a slash at its end."`
+	Outcome     string        `expr:"outcome" doc:"done, denied, failed, or asked: the record is of the request, and another record has the answer."`
+	Cut         bool          `expr:"cut" doc:"A part of the audit record is missing. A value that is empty here may have been in that part."`
+	Login       bool          `expr:"login" doc:"The request is an attempt to log in."`
+	Administers bool          `expr:"administers" doc:"The request changes Vault's own settings, identities, or who may log in. What every user does below sys/, such as renewing a lease or asking for capabilities, does not count."`
+	Created     bool          `expr:"entity_created" doc:"Vault made a new entity for this login."`
+	LogRaw      bool          `expr:"log_raw" doc:"The request adds an audit device that writes secrets in clear."`
+	Unreviewed  bool          `expr:"unreviewed" doc:"The request writes a policy, and its text differs from the one in declared.policies."`
+	Mount       string        `expr:"mount" doc:"Path of the mount, such as secret/ or auth/userpass/."`
+	MountType   string        `expr:"mount_type" doc:"Type of the mount, such as kv, transit, userpass."`
+	Namespace   string        `expr:"namespace" doc:"Path of the namespace; empty for the root namespace."`
+	Address     string        `expr:"address" doc:"Address that the request came from. Behind a load balancer in declared.balancers it is the client's address, or empty if Vault does not log X-Forwarded-For."`
+	UserAgent   string        `expr:"user_agent" doc:"Name that the client gives itself. A client can choose any name."`
+	Message     string        `expr:"message" doc:"Message of a line of the server's log."`
+	Time        TimeFacts     `expr:"time" doc:"When it happened, by Vault's clock and in the time zone declared.zone."`
+	Endpoint    EndpointFacts `expr:"endpoint" doc:"What the request is, by one table for all built-in engines and auth methods."`
+	Granting    []string      `expr:"granting" doc:"Policies that allowed the request."`
 
 	Network string `expr:"network" doc:"Name of the declared network that the address is in; empty if it is in none."`
 	Outside bool   `expr:"outside" doc:"The configuration declares networks, and the address is in none of them."`
@@ -64,6 +66,14 @@ type RuleFacts struct {
 	Level  int      `expr:"level" doc:"Level of the rule, 0 to 15."`
 	Groups []string `expr:"groups" doc:"Groups of the rule."`
 	Rows   []string `expr:"rows" doc:"Rows of the table in docs/detections.md that the rule detects, such as A1."`
+}
+
+// EndpointFacts is what a request is.
+type EndpointFacts struct {
+	Verb  string `expr:"verb" doc:"take (a stored secret), mint (a credential), use (a key), list, survey (settings), write, destroy, grant (rights or logins), configure, hide (what is logged), login or other. Empty without an audit record."`
+	Kind  string `expr:"kind" doc:"What is handled, in the plural, such as secrets, credentials, certificates, decryptions, keys, snapshots, policies, logins, mounts or settings."`
+	Asset string `expr:"asset" doc:"The secret, role or key with its namespace and mount, the same through all its endpoints: secret/app/db for secret/data/app/db and secret/destroy/app/db."`
+	Grave bool   `expr:"grave" doc:"One such request hands out a key or all of Vault: an export, a snapshot, raw storage, a certificate without a role."`
 }
 
 // TimeFacts is what people read on a clock and in a calendar.
@@ -111,6 +121,8 @@ func factsOf(in Input) Facts {
 		path, unclean := record.UsedPath()
 		facts.Operation, facts.Path, facts.Unclean, facts.Outcome = record.Operation, alert.CleanPath(path), unclean, string(record.Outcome())
 		facts.Cut, facts.Administers = record.Cut, administers(facts.Operation, facts.Path)
+		request := endpoint.Of(record)
+		facts.Endpoint = EndpointFacts{Verb: request.Verb.String(), Kind: request.Kind, Asset: request.Asset, Grave: request.Grave}
 		settled := facts.Actor.Kind == "person" || facts.Actor.Kind == "machine" && !facts.Outside // people work at home, too
 		facts.AtHome = settled && !facts.New.Lately && !facts.Pattern.TwoNetworks && !in.Declared.Elsewhere
 		facts.Created, facts.Unreviewed = record.Auth.EntityCreated, record.Unreviewed

@@ -15,7 +15,7 @@ import (
 var brought = map[string]bool{
 	"rule": true, "kind": true, "operation": true, "path": true, "outcome": true, "login": true, "entity_created": true, "mount": true, "mount_type": true,
 	"namespace": true, "address": true, "user_agent": true, "message": true, "granting": true,
-	"network": true, "outside": true, "honey": true, "administers": true, "time": true,
+	"network": true, "outside": true, "honey": true, "administers": true, "time": true, "endpoint": true,
 }
 
 // MayAct names the rule that could ask for an act because of this alert, whoever has acted and whatever is counted; the

@@ -21,7 +21,10 @@ func exfiltration() *alert.Alert {
 func TestWhichAlertsARuleCouldActOn(t *testing.T) {
 	t.Parallel()
 	for condition, may := range map[string]bool{
-		`rule.id == "100617"`:                                                     true,
+		`rule.id == "100617"`: true,
+		`endpoint.verb == "take" and endpoint.kind == "secrets"`:                  true,
+		`endpoint.asset == "secret/x" and not endpoint.grave`:                     true,
+		`endpoint.verb == "grant" or endpoint.grave`:                              false,
 		`rule.id == "100618"`:                                                     false,
 		`rule.id == "100617" and actor.name == "bob"`:                             true,
 		`rule.id == "100618" and actor.name == "bob"`:                             false,

@@ -87,15 +87,15 @@ const (
 var outcomes = map[alert.Outcome]outcome{alert.Asked: asked, alert.Done: done, alert.Failed: failed, alert.Denied: denied}
 
 func deedOf(d Doing) deed {
-	record := d.Record
+	record, route := d.Record, d.route
 	used, _ := record.UsedPath()
 	path := alert.CleanPath(used)
-	k := kindOf(record, path)
-	next := deed{place: placeOf(record, path, k), origin: originOf(d), policies: record.Auth.IdentityPolicies}
+	k := kindOf(record, route)
+	next := deed{place: placeOf(record, route, path, k), origin: originOf(d), policies: record.Auth.IdentityPolicies}
 	next.act = act{At: record.Time.UnixMicro(), Kind: k, Outcome: outcomes[record.Outcome()], Keys: packed(max(record.Response.Keys, record.Items))}
 	next.secret = k == reading && record.MountType == "kv" && next.Outcome != denied
-	next.leased = record.Response.LeaseID != "" && !strings.HasPrefix(path, "sys/") // the answer to a renewal has it, too
-	next.unleases = k == revoking && strings.HasPrefix(path+"/", "sys/leases/revoke/")
+	next.leased = record.Response.LeaseID != "" && route.Engine != endpoint.System // the answer to a renewal has it, too
+	next.unleases = k == revoking && route.Prefix == "leases/revoke"
 	if record.RequestID != "" {
 		next.ID = sumOf(record.RequestID)
 	}
@@ -117,8 +117,8 @@ func unpacked(n uint8) int {
 	return 128 + (int(n)-128)*32
 }
 
-func kindOf(record *alert.Record, path string) kind {
-	if revokes(record, path) {
+func kindOf(record *alert.Record, route endpoint.Route) kind {
+	if revokes(record, route) {
 		return revoking
 	}
 	switch record.Operation {
@@ -132,14 +132,14 @@ func kindOf(record *alert.Record, path string) kind {
 	case "delete":
 		return deleting
 	case "create", "update", "patch":
-		switch first, _, _ := strings.Cut(strings.TrimPrefix(path, record.MountPoint), "/"); {
+		switch {
 		case record.Login():
 			return loggingIn
-		case record.MountType == "kv" && (first == "delete" || first == "destroy"):
+		case route.Is(endpoint.DeleteVersions, endpoint.DestroyVersions):
 			return deleting
-		case (record.MountType == "pki" || record.MountType == "ssh") && (first == "issue" || first == "sign" || first == "creds"):
+		case route.Name == endpoint.Issue:
 			return issuing
-		case record.MountType == "transit" && first == "decrypt":
+		case route.Name == endpoint.Decrypt:
 			return decrypting
 		}
 		return writing
@@ -148,41 +148,31 @@ func kindOf(record *alert.Record, path string) kind {
 }
 
 // revokes reports whether a request takes somebody's credentials away.
-func revokes(record *alert.Record, path string) bool {
+func revokes(record *alert.Record, route endpoint.Route) bool {
 	switch {
 	case record.Operation == "read" || record.Operation == "list" || record.Operation == "scan":
 		return false
-	case strings.HasPrefix(path, "auth/token/revoke"):
-		return path != "auth/token/revoke-self"
-	case record.Disables:
+	case route.Is(endpoint.Entity, endpoint.EntityByID) && record.Operation == "delete":
 		return true
-	case strings.HasPrefix(path, "identity/entity/"):
-		return record.Operation == "delete"
 	}
-	return strings.HasPrefix(path, "sys/leases/revoke")
+	return record.Disables || route.Is(endpoint.RevokeToken, endpoint.RevokeLease)
 }
 
 // placeOf finds out what a path is about. The endpoints of a key-value engine of version 2 are all about the same
 // secrets.
-func placeOf(record *alert.Record, path string, k kind) place {
+func placeOf(record *alert.Record, route endpoint.Route, path string, k kind) place {
 	p := place{Path: sumOf(record.Namespace, path), Mount: shortSum(record.Namespace, record.MountPoint)}
 	rest := strings.Trim(strings.TrimPrefix(path, record.MountPoint), "/")
-	first, inner, _ := strings.Cut(rest, "/")
-	if k == loggingIn {
-		if inner != "" {
-			p.What = shortSum(record.Namespace, record.MountPoint, folded(inner))
+	switch {
+	case k == loggingIn:
+		if _, name, _ := strings.Cut(rest, "/"); name != "" {
+			p.What = shortSum(record.Namespace, record.MountPoint, folded(name))
 		}
 		return p
-	}
-	switch first {
-	case "creds", "sts", "static-creds":
-		if k != listing && inner != "" {
-			p.What = shortSum(record.Namespace, record.MountPoint, inner)
-		}
-	case "data", "metadata", "subkeys":
-		if record.MountType == "kv" {
-			rest = inner
-		}
+	case route.Is(endpoint.Data, endpoint.Metadata, endpoint.Subkeys):
+		rest = route.Rest
+	case (route.Name == endpoint.Credentials || route.Name == endpoint.Issue && route.Prefix == "creds") && k != listing && route.Rest != "":
+		p.What = shortSum(record.Namespace, record.MountPoint, route.Rest)
 	}
 	above, _ := cutLast(rest)
 	if k != listing {

@@ -33,7 +33,7 @@ func (w *Windows) NoteLogin(cluster string, record *alert.Record, who identity.I
 			before, known := logins.Kept[key]
 			logins.put(key, lineage{login, before.Mixed || known && (before.Login.Mount != login.Mount || before.Login.Role != login.Role)})
 		}
-	case child.AuthAccessor != "" && strings.HasPrefix(record.Path, "auth/token/create"):
+	case child.AuthAccessor != "" && record.CreatesToken():
 		// A token role can issue a token for another entity. That token is not the actor's.
 		if login := w.LoginOf(cluster, record, who); login != nil && (child.AuthEntityID == "" || child.AuthEntityID == actor.EntityID) {
 			login.Inherited = true

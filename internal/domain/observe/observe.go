@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/endpoint"
 )
 
 // Bounds on memory. What is forgotten first is the subject that was idle longest, and of a subject what it did over and
@@ -53,6 +54,8 @@ type Doing struct {
 	Outside  bool          // networks are declared, and it came from none of them
 	Declared bool          // it fits a declared job
 	Accepted Times
+
+	route endpoint.Route // of Record; Add finds it
 }
 
 // Windows holds what all subjects did. It is not safe for concurrent use: the pipeline is its one owner.
@@ -121,6 +124,7 @@ func (w *Windows) Add(d Doing) Observations {
 		s.Day, s.NewSecrets = today, 0
 	}
 	s.prune(d.Accepted.From.Add(-longest).UnixMicro())
+	d.route = endpoint.RouteOf(d.Record)
 	next := deedOf(d)
 	w.shared.keepPath(next, d.Record)
 	a := next.act

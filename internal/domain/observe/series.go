@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"custom-vault/internal/domain/endpoint"
 )
 
 // seriesWithin is the time within which things belong to one series.
@@ -32,29 +34,28 @@ func (s *shared) extend(key, thing uint64, at int64) (count int) {
 	return count
 }
 
-// surveys are the endpoints that show how Vault is set up, and who may do what. Rule 100853 reports each by itself.
-var surveys = []string{
-	"sys/capabilities-accessor", "sys/audit-hash/", "sys/audit", "sys/internal/counters/activity/export", "sys/internal/inspect/", "sys/pprof", "sys/monitor",
-	"sys/in-flight-req", "sys/host-info", "sys/config/state/", "auth/token/accessors",
+// surveys reports whether a request shows how Vault is set up, or who may do what. Rule 100853 reports each by itself.
+func surveys(route endpoint.Route, operation string) bool {
+	return route.Is(endpoint.CapabilitiesOfOthers, endpoint.Diagnostics, endpoint.Accessors) ||
+		route.Name == endpoint.AuditDevice && operation == "read"
 }
 
 // countSeries counts requests of which one is ordinary, and several within minutes are not.
 func (s *shared) countSeries(d Doing, a act, found *Pattern) {
-	if d.Record.MountType == "kv" || a.Outcome >= failed || isNobody(d.Subject) {
+	if a.Outcome >= failed || isNobody(d.Subject) {
 		return
 	}
-	path, _ := d.Record.UsedPath()
+	route := d.route
 	count := func(kind string, thing uint64) int { return s.extend(sumOf(d.Cluster, d.Subject, kind), thing, a.At) }
-	survey := slices.IndexFunc(surveys, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 	switch {
-	case survey >= 0 && (surveys[survey] != "sys/audit" || d.Record.Operation == "read"):
-		found.Surveys = count("survey", sumOf(surveys[survey]))
+	case surveys(route, d.Record.Operation):
+		found.Surveys = count("survey", sumOf(route.Prefix))
 	case a.Kind != writing:
-	case path == "sys/step-down":
+	case route.Name == endpoint.StepDown:
 		found.StepDowns = count("step-down", a.ID)
-	case strings.HasSuffix(path, "/check-out") && strings.Contains(path, "/library/"):
+	case route.Name == endpoint.Library && strings.HasSuffix(route.Rest, "/check-out"):
 		found.CheckOuts = count("check-out", a.ID)
-	case strings.HasPrefix(path, "auth/") && strings.HasSuffix(path, "secret-id"):
+	case route.Name == endpoint.SecretID && route.Rest == "":
 		found.SecretIDs = count("secret-id", a.ID)
 	}
 }

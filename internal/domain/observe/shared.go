@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/endpoint"
 )
 
 // shared is what several subjects have to do with. Keys are sums that begin with the cluster.
@@ -92,7 +93,7 @@ func (s *shelf[V]) put(key uint64, value V) {
 
 // note remembers what others may be judged by.
 func (s *shared) note(d Doing, a act) {
-	record := d.Record
+	record, route := d.Record, d.route
 	s.keepCarrier(d)
 	if _, known := s.Since[d.Cluster]; !known {
 		s.Since[strings.Clone(d.Cluster)] = dayOf(record.Time)
@@ -103,16 +104,14 @@ func (s *shared) note(d Doing, a act) {
 	if record.Outcome() != alert.Done || a.Kind != writing {
 		return
 	}
-	used, _ := record.UsedPath()
-	path := alert.CleanPath(used)
 	by := author{At: a.At, Subject: sumOf(d.Subject), Address: addressOf(record)}
-	if policy, ok := strings.CutPrefix(path, "sys/policies/acl/"); ok && !d.Declared {
-		s.Policies.put(sumOf(d.Cluster, record.Namespace, policy), by)
+	if route.Name == endpoint.Policy && !d.Declared {
+		s.Policies.put(sumOf(d.Cluster, record.Namespace, route.Rest), by)
 	}
-	if user := userOf(record, path); user != "" && record.Operation != "create" {
+	if user, _, _ := strings.Cut(route.Rest, "/"); route.Name == endpoint.User && user != "" && record.Operation != "create" {
 		s.Accounts.put(loginKey(d, user), by)
 	}
-	if child := record.Response.AuthAccessor; child != "" && strings.HasPrefix(path, "auth/token/create") {
+	if child := record.Response.AuthAccessor; child != "" && record.CreatesToken() {
 		s.Makers.put(sumOf(d.Cluster, child), strings.Clone(d.Subject))
 	}
 }
@@ -168,14 +167,4 @@ func loginKey(d Doing, name string) uint64 {
 func nameOf(record *alert.Record) string {
 	_, name, _ := strings.Cut(strings.TrimPrefix(record.Path, record.MountPoint), "login/")
 	return name
-}
-
-// userOf is the name of the account whose password or policies are set.
-func userOf(record *alert.Record, path string) string {
-	rest, ok := strings.CutPrefix(strings.TrimPrefix(path, record.MountPoint), "users/")
-	if !ok || !strings.HasPrefix(path, "auth/") {
-		return ""
-	}
-	user, _, _ := strings.Cut(rest, "/")
-	return user
 }

@@ -27,7 +27,7 @@ type Report struct {
 	Places     []Origin    `json:"foreign_places,omitempty" doc:"The first 100 places that these lines came from. The place with the most alerts comes first."`
 	AsSet      bool        `json:"as_set,omitempty" doc:"true: an action counts as armed only if the configuration arms it now, and armed it when the daemon handled the alert."`
 	Unreadable int         `json:"unreadable,omitempty" doc:"Number of lines and files that could not be read."`
-	Faults     []Fault     `json:"faults,omitempty" doc:"The first 100 of these lines and files."`
+	Faults     []Fault     `json:"faults,omitempty" doc:"Each such file, and the first 100 such lines."`
 	Disordered int         `json:"disordered,omitempty" doc:"Number of lines that could not be put in order, because there were too many. For them the counts may depend on the order of the lines."`
 	Results    []Result    `json:"results" doc:"What would have happened, for each set of rules."`
 	Difference *Difference `json:"difference,omitempty" doc:"With two sets of rules: what only one of them would have done."`
