@@ -3,7 +3,7 @@
 // the story's tokens; everything is armed, time is the story's, and whoever is revoked, disabled or sealed out does
 // nothing more. Only the comparer reads what is expected.
 //
-//	decidereport -cases DIR -alerts PROGRAM [-hashed] [-rules NAME,…] [-case NAME*] [-v] [-keep DIR] [-duel SEED] [-noise REQUESTS]
+//	decidereport -cases DIR -alerts PROGRAM [-hashed] [-undeclared] [-rules NAME,…] [-case NAME*] [-v] [-keep DIR] [-duel SEED] [-noise N]
 //	decidereport -parity DIR -alerts PROGRAM
 //
 // With -keep each story leaves a store of its own, in a folder of its name, which enrich incident --store reads. With
@@ -35,6 +35,7 @@ func main() { os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stder
 type options struct {
 	alerts, pack    string
 	hashed, verbose bool
+	undeclared      bool
 	rules           *rules.Set
 	duel            bool
 	seed            uint64 // by which stories are changed
@@ -54,6 +55,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.StringVar(&opts.alerts, "alerts", "", "the lab's program that makes alerts of a story")
 	flags.StringVar(&opts.pack, "pack", "ossec-snippets", "folder with decoders and rules of Wazuh")
 	flags.BoolVar(&opts.hashed, "hashed", false, "take the log of the audit device that hashes accessors")
+	flags.BoolVar(&opts.undeclared, "undeclared", false, "leave out what the story declares, such as networks and jobs")
 	flags.BoolVar(&opts.verbose, "v", false, "show every decision above record")
 	flags.Func("duel", "change the stories by `seed`, a number, and play them again", func(text string) (err error) {
 		opts.seed, err = strconv.ParseUint(text, 10, 64)

@@ -31,8 +31,12 @@ func TestReport(t *testing.T) {
 		args []string
 		want string
 	}{
-		"the default rules":                              {nil, "breach: reached 17 of 17\nbreach: over 0\nbenign: over 0 of 16\nabuse: over 0 of 8\n"},
-		"the default rules, with hashed accessors":       {[]string{"-hashed", "-case", "stolen*,late*,forged-by-syslog"}, "breach: reached 1 of 1\nbreach: over 0\nbenign: over 0 of 1\nabuse: over 0 of 1\n"},
+		"the default rules":                        {nil, "breach: reached 17 of 17\nbreach: over 0\nbenign: over 0 of 16\nabuse: over 0 of 8\n"},
+		"the default rules, with hashed accessors": {[]string{"-hashed", "-case", "stolen*,late*,forged-by-syslog"}, "breach: reached 1 of 1\nbreach: over 0\nbenign: over 0 of 1\nabuse: over 0 of 1\n"},
+		"a week of history needs no declarations": {
+			[]string{"-undeclared", "-case", "audit-device-then*,four*,iac*,insider*,new-service*,snapshot*"},
+			"breach: reached 3 of 3\nbreach: over 0\nbenign: over 0 of 3\n",
+		},
 		"the article's rules seal for ten requests":      {[]string{"-rules", "article", "-case", "stolen*"}, "breach: over 1\n"},
 		"ten reads that were minutes apart are no burst": {[]string{"-rules", "article", "-case", "late*"}, "next is seal: refuted"},
 		"innocent people cause no mail": {

@@ -66,6 +66,9 @@ func play(ctx context.Context, opts options, folder string, known truth) ([]step
 	if err != nil {
 		return nil, err
 	}
+	if opts.undeclared {
+		known.Declared = told{Ours: known.Declared.Ours}
+	}
 	s := &stage{known: known, stopped: newStopped(known), keeps: opts.keep != ""}
 	var kept pipeline.Store = pipeline.Discard{}
 	if s.keeps {

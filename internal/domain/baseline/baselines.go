@@ -74,12 +74,14 @@ type sighting struct {
 	*alert.Record
 	endpoint.Request
 	origin
-	today  day
-	denied bool
+	today   day
+	denied  bool
+	outside bool // of the declared networks
 
 	who, role, method, site *entry
 	machine                 bool
 	token                   *token
+	away                    bool // the token is not at home
 	visit                   *visit
 	activity                key
 }
@@ -96,7 +98,7 @@ func (b *Baselines) Observe(in Sighting) Facts {
 		return Facts{Covers: (site != nil && site.established() || who != nil && who.routine) && !in.apart()}
 	}
 	s := sighting{Record: record, Request: endpoint.Of(record), origin: originOf(record, in.Network), today: dayOf(record.Time)}
-	s.denied, s.activity = record.Outcome() == alert.Denied, activityOf(s.Verb, s.Kind)
+	s.denied, s.outside, s.activity = record.Outcome() == alert.Denied, in.Outside, activityOf(s.Verb, s.Kind)
 	b.identify(&s, in, actor)
 	if id := sumOf(record.RequestID); id != s.who.lastRequest || record.RequestID == "" { // else a second audit device repeats it
 		s.who.lastRequest = id
@@ -132,18 +134,19 @@ func (b *Baselines) identify(s *sighting, in Sighting, actor alert.Actor) {
 		s.site.rank(s.who, strays)
 	}
 	s.who.describe(s.Record, actor)
-	s.role, s.method, s.machine = b.touch(in.Cluster, s.who.Role), b.touch(in.Cluster, s.who.Method), s.who.machine()
+	s.role, s.method = b.touch(in.Cluster, s.who.Role), b.touch(in.Cluster, s.who.Method)
+	s.machine = s.who.machine() || s.who.Kind == "" && !s.who.established() && s.role.machine()
 	s.who.Role, s.who.Method = s.role.subject, s.method.subject // one copy for all
 	s.role.wake(s.today, s.site.First)
 	s.method.wake(s.today, s.site.First)
-	s.visit = s.who.visitOf(s)
 	if s.token == nil {
-		s.token = &token{place: s.visit.place, client: s.client.key}
+		s.token = &token{place: s.place().key, public: s.public(), client: s.client.key}
 		b.tokens.put(id, s.token)
 	}
-	if s.token.place == s.visit.place {
+	if s.away = s.token.place != s.place().key && s.token.place != 0 && s.place().key != 0; !s.away {
 		s.token.atHome = s.Time
 	}
+	s.visit = s.who.visitOf(s)
 }
 
 func (b *Baselines) touch(cluster, subject string) *entry {
@@ -189,7 +192,9 @@ const (
 // passOn gives what a request makes the home and the risk of its maker.
 func (b *Baselines) passOn(s *sighting, cluster string, facts Facts) {
 	if child := s.Response.AuthAccessor; child != "" && s.CreatesToken() {
-		b.tokens.put(sumOf(cluster+child), &token{subject: s.who.subject, place: s.token.place, client: s.client.key, atHome: s.token.atHome})
+		inherited := *s.token
+		inherited.subject, inherited.client, inherited.minted = s.who.subject, s.client.key, false
+		b.tokens.put(sumOf(cluster+child), &inherited)
 	}
 	if s.Verb != endpoint.Grant || s.denied || !strings.HasPrefix(s.Path, "auth/") || facts.Hands == 0 && facts.Deed == 0 || facts.Routine {
 		return

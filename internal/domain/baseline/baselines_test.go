@@ -69,6 +69,33 @@ func TestTheTwoQuestions(t *testing.T) {
 		"a person reads what nobody uses": {"tell", func(s *site) baseline.Facts {
 			return s.as("dev1", "userpass", office, browser).read(5, "infra")
 		}},
+		"a token goes to a network of the company, and reads everything": {"revoke", func(s *site) baseline.Facts {
+			return s.as("dev1", "userpass", abroad, browser).at(office, browser).read(8, services...)
+		}},
+		"the same, where people switch networks all the time": {"tell", func(s *site) baseline.Facts {
+			for range 8 {
+				s.as("dev2", "userpass", abroad, browser).at(office, browser).read(1, "svc1")
+				s.work(1)
+			}
+			return s.as("dev1", "userpass", abroad, browser).at(office, browser).read(8, services...)
+		}},
+		"the gateway of a service changes": {"tell", func(s *site) baseline.Facts {
+			return s.as("svc1", "kubernetes", pods, agent).at("10.7.0.1", agent).read(3, "svc1")
+		}},
+		"its token turns up there, and takes what the service never took": {"revoke", func(s *site) baseline.Facts {
+			return s.as("svc1", "kubernetes", pods, agent).at("10.7.0.1", agent).read(3, "svc1", "svc2")
+		}},
+		"a developer reads by the policy of administrators": {"tell", func(s *site) baseline.Facts {
+			return s.as("dev1", "userpass", office, browser).by("ops").read(2, "infra")
+		}},
+		"an administrator reads the same": {"quiet", func(s *site) baseline.Facts {
+			return s.as("ops", "userpass", office, browser).read(2, "infra")
+		}},
+		"an administrator rewrites their own policy first": {"tell", func(s *site) baseline.Facts {
+			in := s.as("ops", "userpass", office, browser)
+			in.do("update", "system", "sys/", "policies/acl/ops", false)
+			return in.read(2, "infra")
+		}},
 		"a role that a thief has made": {"revoke", func(s *site) baseline.Facts {
 			s.as("dev1", "userpass", office, browser).at(abroad, browser).do("create", "approle", "auth/approle/", "role/door", false)
 			return s.as("door", "approle", "10.3.0.9", "python-requests/2").read(5, "infra")
@@ -76,6 +103,27 @@ func TestTheTwoQuestions(t *testing.T) {
 	} {
 		if facts := c.play(newSite(10)); verdict(facts) != c.want {
 			t.Errorf("%s: %s, want %s: %+v", name, verdict(facts), c.want, facts)
+		}
+	}
+}
+
+func TestOnTheFirstDayATokenThatLeavesTheCompanyIsASign(t *testing.T) {
+	for name, c := range map[string]struct {
+		from    string
+		outside bool
+		want    string
+	}{
+		"for the internet":                   {abroad, false, "revoke"},
+		"for a network that is not declared": {office, true, "revoke"},
+		"for another private network":        {office, false, "quiet"},
+	} {
+		owner := newSite(0).as("svc1", "kubernetes", pods, agent)
+		thief := owner.at(c.from, agent)
+		thief.outside = c.outside
+		thief.read(1, "svc1")
+		home := owner.read(3, "svc1")
+		if facts := thief.read(6, "svc2"); verdict(facts) != c.want || verdict(home) != "quiet" {
+			t.Errorf("%s: %+v, want %s; the owner: %+v", name, facts, c.want, home)
 		}
 	}
 }

@@ -19,6 +19,7 @@ const (
 	personTakes    = 30
 	scriptTakes    = 15 // by a person's script that lists folders
 	unusedTakes    = 5  // in folders that nobody uses
+	gainedTakes    = 2  // by a right that is new
 	personStrays   = 24 // within a week, outside the folders of the person and the role
 	personWrites   = 50
 	harms          = 10 // secrets destroyed, or overwritten by somebody who does not do that there
@@ -59,16 +60,20 @@ func (s *sighting) most(activity key) int {
 
 // deed answers whether the visit takes, gains or hides more than is usual. Housekeeping is no deed, whatever came before.
 func (s *sighting) deed(hands int) (a answer) {
-	if !s.judged() || !s.denied && (s.Verb == endpoint.Other || s.Verb == endpoint.Login) {
+	foreign := hands >= stranger || !s.machine && hands >= overwhelming // nothing is usual for him
+	if !s.judged() && !foreign || !s.denied && (s.Verb == endpoint.Other || s.Verb == endpoint.Login) {
 		return a
 	}
-	foreign := hands >= stranger || !s.machine && hands >= overwhelming // nothing is usual for him
 	s.weighTaken(&a, foreign, hands)
 	a.raise(min(strong, grade(s.visit.unused, unusedTakes)), "It read %d secrets in folders that nobody uses", s.visit.unused)
+	if v := s.visit; s.site.pastFirstWeek(s.today) {
+		a.raise(min(strong, grade(v.gained-v.written-v.created, gainedTakes)), "It read %s outside its folders, by a right that is new to it: %s",
+			display.Count(v.gained, "secret"), display.Word(v.gainedBy, maxName))
+	}
 	s.weighChanged(&a, foreign)
 	s.weighRequests(&a, foreign)
 	s.weighNovel(&a, hands)
-	if s.machine && hands >= strong { // it has counted there
+	if s.machine && hands >= strong && (!foreign || s.visit.refused < refusals) { // it has counted there
 		return a
 	}
 	search := s.weighSearch()
@@ -116,7 +121,8 @@ func (s *sighting) weighTaken(a *answer, foreign bool, hands int) {
 	case s.known():
 		points = s.machinesTake(most)
 	}
-	if foreign && v.taken >= strangerTakes || hands >= certain && v.taken > 0 {
+	carried := hands >= overwhelming && (v.moved || v.otherClient) && s.machine // a release logs in anew
+	if foreign && v.taken >= strangerTakes || hands >= certain && v.taken > 0 || carried && points > 0 {
 		points = max(points, strong)
 	}
 	if points == 0 {
@@ -128,8 +134,10 @@ func (s *sighting) weighTaken(a *answer, foreign bool, hands int) {
 		a.raise(points, "%s, %d of them new to it. In %d days it read at most %d at a time", read, v.fresh, s.who.Days-1, most)
 	case s.role.established():
 		a.raise(points, "%s. It is new, and others of its role read at most %d at a time", read, most)
-	default:
+	case s.judged():
 		a.raise(points, "%s. It is new, and so is its role", read)
+	default:
+		a.raise(points, "%s", read)
 	}
 }
 
@@ -205,6 +213,8 @@ func (s *sighting) weighNovel(a *answer, hands int) {
 			next = strong
 		case changes:
 			next = weak
+		case r.Verb == endpoint.Use && s.machine:
+			next, does = weak, "asked for"
 		}
 		if next > points {
 			points, verb, kind = next, does, r.Kind

@@ -63,8 +63,8 @@ func (s *sighting) hands(made risk) (a answer) {
 func (s *sighting) followToken() {
 	v, t := s.visit, s.token
 	v.otherClient = v.otherClient || t.client != v.client
-	if t.place != v.place && t.place != 0 && v.place != 0 {
-		v.moved = true
+	if s.away {
+		v.moved, v.left = true, v.left || s.outside || s.public() && !t.public
 		v.abrupt = v.abrupt || v.began.Sub(t.atHome) < abruptWithin
 		v.twoHolders = v.twoHolders || t.atHome.After(v.began) && t.client != v.client
 	}
@@ -83,16 +83,16 @@ func (s *sighting) reference() *entry {
 // machinesHands: a machine has few places and clients, and each new one is a sign.
 func (s *sighting) machinesHands() (a answer) {
 	ref, v := s.reference(), s.visit
-	if ref == nil {
-		return a
-	}
 	place, points := s.machinesPlace(ref)
 	if a.newPlace = points > 0 && !s.stays(place.key); !a.newPlace && points > 0 {
 		points--
 	}
-	if points > 0 && v.moved {
+	switch {
+	case points > 0 && v.moved:
 		a.add(points+1, "First request from %s, with a token that was issued elsewhere", place.name)
-	} else {
+	case s.away && s.hopSurprises() && !s.siteChanges(s.place().key):
+		a.add(strong, "Its token was issued elsewhere, and its tokens do not usually move")
+	default:
 		a.add(points, "First request from %s", place.name)
 	}
 	if s.surprises(ref, s.client.key) && !s.siteChanges(s.client.key) && !s.stays(s.client.key) {
@@ -132,12 +132,17 @@ func (s *sighting) homeGoesOn() bool {
 	})
 }
 
-// machinesPlace weighs a network that is new to a machine.
+// machinesPlace weighs a network that is new to a machine. Before anything is learned, the site's own networks tell.
 func (s *sighting) machinesPlace(ref *entry) (place named, points int) {
-	if s.network.key == 0 {
+	switch place = s.place(); {
+	case place.key == 0, s.siteChanges(place.key):
+		return place, 0
+	case ref == nil && (s.outside || s.visit.left) && !s.who.usual(place.key, s.today):
+		return place, strong
+	case ref == nil:
 		return place, 0
 	}
-	place, newNetwork := s.place(), s.surprises(ref, s.network.key)
+	newNetwork := s.surprises(ref, s.network.key)
 	// It has never come from a public address.
 	leaves := s.public() && !s.who.usual(s.subnet.key, s.today) && ref.usuals(ofSubnet, s.today) == 0 && ref.usuals(ofNetwork, s.today) > 0
 	peers := s.method.find(place.key)
@@ -147,7 +152,7 @@ func (s *sighting) machinesPlace(ref *entry) (place named, points int) {
 	}
 	newEgress := !roams && s.surprises(ref, s.subnet.key)
 	switch {
-	case !leaves && !newNetwork && !newEgress, s.siteChanges(place.key), ref == s.method && !s.public():
+	case !leaves && !newNetwork && !newEgress, ref == s.method && !s.public():
 		return place, 0
 	case peers != nil && (s.method.settled(peers.probation, s.today) || !s.public() && !peers.Held && s.othersAt(peers)):
 		return place, weak
@@ -171,7 +176,7 @@ func (s *sighting) personsHands() (a answer) {
 	common := shared != nil && shared.Users >= together && !shared.Held // an office, a VPN
 	newClient := s.who.established() && !s.who.usual(s.client.key, s.today) && !s.stays(s.client.key) && !s.siteChanges(s.client.key)
 	a.newPlace = place.key != 0 && !common && !s.who.usual(place.key, s.today) && !s.stays(place.key) &&
-		(s.who.established() || v.moved && s.method.established())
+		(s.who.established() || v.moved && (s.method.established() || s.outside))
 	switch {
 	case a.newPlace && v.twoHolders:
 		a.add(overwhelming, "First request from %s, while another client goes on using the same token elsewhere", place.name)
@@ -179,6 +184,8 @@ func (s *sighting) personsHands() (a answer) {
 		a.add(strong, "First request from %s, minutes after the same token was used elsewhere", place.name)
 	case a.newPlace:
 		a.add(weak, "First request from %s", place.name)
+	case v.abrupt && s.hopSurprises():
+		a.add(strong, "The same token was used in another network minutes before, which is not usual for its role")
 	case v.abrupt:
 		a.add(weak, "The same token was used in another network minutes before")
 	}
@@ -196,7 +203,12 @@ func (s *sighting) personsHands() (a answer) {
 
 // surprises reports whether something is new to a profile that rarely meets anything new of its class.
 func (s *sighting) surprises(ref *entry, k key) bool {
-	return k != 0 && !s.who.usual(k, s.today) && !ref.usual(k, s.today) && ref.closed(k.class(), s.today)
+	return k != 0 && ref != nil && !s.who.usual(k, s.today) && !ref.usual(k, s.today) && ref.closed(k.class(), s.today)
+}
+
+// hopSurprises reports whether it is new that a token of the identity, or of its role, changes its network.
+func (s *sighting) hopSurprises() bool {
+	return s.site.pastFirstWeek(s.today) && s.known() && !s.usualHere(hopping) && !s.siteChanges(hopping)
 }
 
 // stays reports whether the identity came to something new before yesterday, and has raised no alarm by its deeds there.

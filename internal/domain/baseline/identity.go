@@ -97,6 +97,7 @@ func (e *entry) machine() bool {
 type token struct {
 	subject string // of its maker, if it has no entity
 	place   key
+	public  bool
 	client  key
 	atHome  time.Time // when it was last used there
 	minted  bool

@@ -13,6 +13,9 @@ func (s *sighting) learn(facts Facts) {
 	if s.machine {
 		from = append(from, s.address)
 	}
+	if s.visit.abrupt || s.machine && s.away {
+		from = append(from, named{hopping, hoppingName})
+	}
 	for _, n := range from {
 		if n.key == 0 {
 			continue
@@ -34,6 +37,7 @@ func (s *sighting) learn(facts Facts) {
 		return
 	}
 	s.learnDeed(&s.role.profile)
+	s.learnRights()
 	// That a backup reads a folder does not make it one that is in use.
 	bulk := s.visit.listed > 0 && s.machine || s.most(taking) >= oneFolderTakes
 	if folder := keyOf(ofFolder, s.Folder); s.activity == writing || s.activity == taking && !bulk && s.visit.met[folder]&isUnused == 0 {

@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"path"
 	"slices"
 	"time"
 
@@ -17,19 +18,22 @@ type visit struct {
 
 	// What the tokens that came here have shown.
 	moved       bool // one is at home elsewhere
+	left        bool // and has left the site's own networks
 	abrupt      bool // and was there just before
 	twoHolders  bool // and still is, with another client
 	otherClient bool // one was issued to another client
 
 	met map[key]did // assets and folders
 
-	// Secrets that were taken. Each line is a part of the one before, but for quick.
+	// Secrets that were taken. Each line is a part of the one before, but for the last two.
 	taken, takenFolders     int
 	fresh                   int // not usual
 	strange, strangeFolders int // in a folder that is not usual
 	unused                  int // in a folder that only bulk readers read
+	gained                  int // by a right that is new
 	quick                   int // within quickWithin of the one before
 	lastTaken               time.Time
+	gainedBy                string // the policy of the last one that was gained
 
 	created, written int
 	destroyed        int // and not written
@@ -52,6 +56,7 @@ const (
 	wrote
 	destroyed
 	wasRefused
+	rewrote  // of a policy
 	isUnused // of a folder
 )
 
@@ -86,9 +91,15 @@ var (
 	granting   = activityOf(endpoint.Grant, "policies")
 )
 
+// hopping is a token that leaves its network: a person's within minutes, as when a VPN is switched on, and a machine's at all, as
+// behind several gateways.
+const hoppingName = "takes a token to another network"
+
+var hopping = keyOf(ofActivity, hoppingName)
+
 func (e *entry) visitOf(s *sighting) *visit {
 	place := s.place().key
-	if s.machine {
+	if s.machine && !s.away { // the runners of a CI have one visit
 		place = s.network.key
 	}
 	e.visits = slices.DeleteFunc(e.visits, func(v *visit) bool {
@@ -159,6 +170,9 @@ func (s *sighting) count() {
 	case s.Verb != endpoint.Survey:
 		s.tally()
 	}
+	if s.activity == granting {
+		v.first(policyKey(path.Base(s.Path)), rewrote)
+	}
 	isNew := !slices.ContainsFunc(v.novel, func(r endpoint.Request) bool { return r.Verb == s.Verb && r.Kind == s.Kind })
 	covered := s.usualHere(s.activity) || s.Verb == endpoint.Mint && s.role.usual(s.activity, s.today) // a release begins to use a database
 	if isNew && !covered {
@@ -190,6 +204,9 @@ func (s *sighting) countTaken(asset key) {
 		if !s.usualHere(folder) && s.site.pastFirstWeek(s.today) && s.site.find(folder) == nil && !s.site.usual(folder, s.today) {
 			v.first(folder, isUnused)
 		}
+	}
+	if policy := s.newRight(); policy != "" {
+		v.gained, v.gainedBy = v.gained+1, clip(policy)
 	}
 	if v.met[folder]&isUnused != 0 {
 		v.unused++

@@ -1,6 +1,7 @@
 package baseline_test
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -11,7 +12,7 @@ import (
 
 var monday = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 
-// site is a small company: four services, a nightly backup and three people.
+// site is a small company: four services, a nightly backup, three developers and an administrator.
 type site struct {
 	*baseline.Baselines
 	now    time.Time
@@ -22,11 +23,13 @@ type site struct {
 type session struct {
 	site                            *site
 	who, method, token, from, agent string
+	policy                          string // that allows its requests; empty: that of its role
+	outside                         bool
 }
 
 func (s *site) login(who, method, from, agent string) (session, baseline.Facts) {
 	s.tokens++
-	in := session{s, who, method, fmt.Sprint("token-", s.tokens), from, agent}
+	in := session{site: s, who: who, method: method, token: fmt.Sprint("token-", s.tokens), from: from, agent: agent}
 	return in, in.do("update", method, "auth/"+method+"/", "login", false)
 }
 
@@ -35,20 +38,27 @@ func (in session) at(from, agent string) session {
 	return in
 }
 
+func (in session) by(policy string) session {
+	in.policy = policy
+	return in
+}
+
 func (in session) do(operation, mountType, mount, path string, denied bool) baseline.Facts {
 	in.site.now = in.site.now.Add(5 * time.Second)
+	role := strings.Trim(in.who, "0123456789")
 	record := &alert.Record{
 		Type: "response", Time: in.site.now, Operation: operation, MountType: mountType, MountPoint: mount, Path: mount + path,
 		RemoteAddress: in.from, UserAgent: in.agent, HasAuth: true,
 		Auth: alert.Auth{
-			Accessor: in.token, EntityID: in.who, DisplayName: in.method + "-" + in.who, Policies: []string{strings.Trim(in.who, "0123456789")},
+			Accessor: in.token, EntityID: in.who, DisplayName: in.method + "-" + in.who, Policies: []string{role},
 			Judged: true, Allowed: !denied, Metadata: map[string]string{"role_name": in.who},
+			GrantingPolicies: []string{cmp.Or(in.policy, role)},
 		},
 	}
 	if path != "login" {
 		record.ClientToken, record.ClientTokenAccessor = "hash-"+in.token, in.token
 	}
-	return in.site.Observe(baseline.Sighting{Cluster: "prod", Subject: "entity:" + in.who, Record: record})
+	return in.site.Observe(baseline.Sighting{Cluster: "prod", Subject: "entity:" + in.who, Record: record, Outside: in.outside})
 }
 
 // read takes so many secrets in each of some folders, and returns the facts of the last request.
@@ -89,6 +99,8 @@ func (s *site) work(days int) {
 			in, _ := s.login(name, "userpass", office, browser)
 			in.read(2, services...)
 		}
+		admin, _ := s.login("ops", "userpass", office, browser)
+		admin.do("update", "system", "sys/", "policies/acl/dev", false)
 		s.now = s.now.Add(time.Hour)
 	}
 }

@@ -99,12 +99,18 @@ func Source(read Reader, name string) ([]byte, error) {
 	return read(name)
 }
 
+// retired are default rules of 0.1.0 that the baselines have replaced. Files may still switch them off.
+var retired = []string{
+	"first-plaintext-key", "machine-by-hand", "machine-by-hand-elsewhere", "machine-in-other-hands", "many-certificates",
+	"new-certificate-role", "new-secrets-from-outside", "patient-thief", "patient-thief-in-batches", "person-outside", "slow-reader", "worm",
+}
+
 // Doubts are what is odd about a rule, and yet may be meant so.
 func (s *Set) Doubts() []string {
 	var doubts []string
 	if known := names(Default, Article); known != nil {
 		for _, off := range s.offs {
-			if slices.Contains(known, off) {
+			if slices.Contains(known, off) || slices.Contains(retired, off) {
 				continue
 			}
 			doubt := fmt.Sprintf("rule %s: it is off, and neither of the sets %s and %s has a rule of this name", off, Default, Article)

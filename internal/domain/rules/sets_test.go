@@ -183,7 +183,7 @@ func TestAConditionThatCouldNeverMatchIsRefused(t *testing.T) {
 
 func TestSwitchingOffWhatNobodyHasIsDoubted(t *testing.T) {
 	t.Parallel()
-	text := "rules: [{name: sweep, off: true}, {name: many-failed-login, off: true}]"
+	text := "rules: [{name: sweep, off: true}, {name: patient-thief, off: true}, {name: many-failed-login, off: true}]"
 	set, err := Load(func(string) ([]byte, error) { return []byte(text), nil }, "./own.yml")
 	if err != nil {
 		t.Fatal(err)
