@@ -48,6 +48,7 @@ func CollectRarely(ctx context.Context) {
 	alive := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	for wait.For(ctx, time.Second/4) {
 		metrics.Read(alive)
-		debug.SetMemoryLimit(memoryLimit(int64(alive[0].Value.Uint64())) + garbageRoom)
+		live := int64(alive[0].Value.Uint64())
+		debug.SetMemoryLimit(max(memoryLimit(live), live+garbageRoom))
 	}
 }
