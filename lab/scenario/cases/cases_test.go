@@ -37,7 +37,7 @@ func TestWhatHappenedToOthersEndsAsItHasTo(t *testing.T) {
 	for _, name := range []string{
 		"burst-over-a-restart", "drill", "foreign-agent-with-our-accessor", "intruder-with-our-token", "moved-on-the-attack-goes-on",
 		"path-around-a-policy", "protected-by-login-name", "store-restored",
-		"dead-token-in-a-loop", "own-leases-given-back", "plan-reads-policies", "raft-peers-sealed", "role-removed",
+		"agent-starts", "dead-token-in-a-loop", "own-leases-given-back", "plan-reads-policies", "raft-peers-sealed", "role-removed",
 	} {
 		folders = append(folders, filepath.Join("testdata", name))
 	}

@@ -946,8 +946,8 @@ rules:
 
   # ---- The ladder: what several signals justify together ------------------------------------------------------------
   - name: two-signals
-    description: Two signals of different families about one actor.
-    when: len(families) >= 2 and not baseline.routine
+    description: Two signals of different families about one actor. A new service that fetches its credentials is not meant.
+    when: len(families) >= 2 and not baseline.routine and any(signals, .severity >= 8 and .rule not in ["new-entity", "many-roles"])
     severity: 12
     action: notify
     cooldown: 1h
@@ -956,6 +956,7 @@ rules:
     ignores:
       - {signals: [{family: A, severity: 8}, {family: A, severity: 8}]}
       - {signals: [{family: A, severity: 8}, {family: D, severity: 7}]}
+      - {signals: [{rule: new-entity, family: F, severity: 8}, {rule: many-roles, family: D, severity: 11}, {family: D, severity: 5}]}
       - {signals: [{family: A, severity: 8}, {family: D, severity: 8}], baseline: {routine: true}}
 
   - name: stolen-credential
