@@ -1,6 +1,7 @@
 package baseline_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -125,6 +126,35 @@ func TestOnTheFirstDayATokenThatLeavesTheCompanyIsASign(t *testing.T) {
 		if facts := thief.read(6, "svc2"); verdict(facts) != c.want || verdict(home) != "quiet" {
 			t.Errorf("%s: %+v, want %s; the owner: %+v", name, facts, c.want, home)
 		}
+	}
+}
+
+// A CI goes to hosted runners: place, client and hour are new at once, and each job has another subnet.
+func TestAFleetThatMovesIsToldTwiceAndNeverStopped(t *testing.T) {
+	s := newSite(0)
+	jobs := folders("job", 8)
+	play := func(from func(int) string, client string) (verdicts []string) {
+		s.work(1)
+		for i, job := range jobs {
+			verdicts = append(verdicts, verdict(s.as(job, "jwt", from(i), client).read(6, "ci")))
+		}
+		return verdicts
+	}
+	for day := range 10 {
+		play(func(i int) string { return fmt.Sprint("10.5.0.", (day+i)%3) }, "Go-http-client/2.0")
+	}
+	told := 0
+	for day := range 10 {
+		for i, v := range play(func(i int) string { return fmt.Sprintf("198.%d.%d.9", 18+i%2, day*8+i) }, "curl/8") {
+			if v == "revoke" {
+				t.Fatalf("%s is revoked on day %d", jobs[i], day)
+			} else if v == "tell" {
+				told++
+			}
+		}
+	}
+	if told != 2 {
+		t.Errorf("%d are told", told)
 	}
 }
 

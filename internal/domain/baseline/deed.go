@@ -60,7 +60,7 @@ func (s *sighting) most(activity key) int {
 
 // deed answers whether the visit takes, gains or hides more than is usual. Housekeeping is no deed, whatever came before.
 func (s *sighting) deed(hands int) (a answer) {
-	foreign := hands >= stranger || !s.machine && hands >= overwhelming // nothing is usual for him
+	foreign := hands >= stranger && s.unlikeAMove() || !s.machine && hands >= overwhelming // nothing is usual for him
 	if !s.judged() && !foreign || !s.denied && (s.Verb == endpoint.Other || s.Verb == endpoint.Login) {
 		return a
 	}
@@ -82,6 +82,12 @@ func (s *sighting) deed(hands int) (a answer) {
 	}
 	a.points = min(a.points+search.points, overwhelming)
 	return a
+}
+
+// unlikeAMove reports whether a visit has more against it than its place, client and hour, which all change when a fleet moves.
+func (s *sighting) unlikeAMove() bool {
+	v := s.visit
+	return v.moved || v.otherClient || v.risk.hands > 0 || v.taken >= machineTakes || s.pinned() || s.weighSearch().points > 0
 }
 
 // weighSearch weighs signs that somebody does not know the way. They alone add to the others: a release can do several new things
@@ -122,7 +128,7 @@ func (s *sighting) weighTaken(a *answer, foreign bool, hands int) {
 		points = s.machinesTake(most)
 	}
 	carried := hands >= overwhelming && (v.moved || v.otherClient) && s.machine // a release logs in anew
-	if foreign && v.taken >= strangerTakes || hands >= certain && v.taken > 0 || carried && points > 0 {
+	if foreign && (v.taken >= strangerTakes || hands >= certain) && v.taken > 0 || carried && points > 0 {
 		points = max(points, strong)
 	}
 	if points == 0 {

@@ -111,7 +111,7 @@ func (s *sighting) machinesHands() (a answer) {
 	if ref != s.who {
 		return a
 	}
-	if a.points > 0 && s.who.closed(ofHour, s.today) && s.oddHour() {
+	if (points > 0 || a.points >= strong) && s.who.closed(ofHour, s.today) && s.oddHour() {
 		a.add(weak, "It never works at this hour")
 	}
 	if points == 0 && !s.siteChanges(s.network.key) && s.surprises(ref, s.address.key) && !s.stays(s.address.key) {
@@ -122,6 +122,11 @@ func (s *sighting) machinesHands() (a answer) {
 		}
 	}
 	return a
+}
+
+// pinned reports whether a machine has one usual address, as one on a host of its own has.
+func (s *sighting) pinned() bool {
+	return s.who.usuals(ofAddress, s.today) == 1 && s.who.closed(ofAddress, s.today)
 }
 
 // homeGoesOn reports whether a machine has one usual address, and has used it on a later day than it came to this one.
@@ -154,7 +159,9 @@ func (s *sighting) machinesPlace(ref *entry) (place named, points int) {
 	switch {
 	case !leaves && !newNetwork && !newEgress, ref == s.method && !s.public():
 		return place, 0
-	case peers != nil && (s.method.settled(peers.probation, s.today) || !s.public() && !peers.Held && s.othersAt(peers)):
+	case s.public() && s.siteChanges(onInternet.key) && len(s.method.marksOf(ofSubnet)) > fixedEgress: // they begin to roam
+		return place, 0
+	case s.public() && s.siteChanges(onInternet.key), peers != nil && (s.method.settled(peers.probation, s.today) || !s.public() && !peers.Held && s.othersAt(peers)):
 		return place, weak
 	case leaves && ref != s.method:
 		return place, overwhelming
@@ -208,7 +215,7 @@ func (s *sighting) surprises(ref *entry, k key) bool {
 
 // hopSurprises reports whether it is new that a token of the identity, or of its role, changes its network.
 func (s *sighting) hopSurprises() bool {
-	return s.site.pastFirstWeek(s.today) && s.known() && !s.usualHere(hopping) && !s.siteChanges(hopping)
+	return s.site.pastFirstWeek(s.today) && s.known() && !s.usualHere(hopping.key) && !s.siteChanges(hopping.key)
 }
 
 // stays reports whether the identity came to something new before yesterday, and has raised no alarm by its deeds there.
@@ -217,10 +224,13 @@ func (s *sighting) stays(k key) bool {
 	return m != nil && m.First+1 < s.today && !m.Held
 }
 
-// siteChanges reports whether several identities of the auth method have lately come to something new.
+// siteChanges reports whether several identities of the auth method, this one included, have lately come to something new.
 func (s *sighting) siteChanges(k key) bool {
 	m := s.method.find(k)
-	return m != nil && m.Users >= together && !m.Held && !s.method.settled(m.probation, s.today)
+	if m == nil || m.Held || s.method.settled(m.probation, s.today) {
+		return false
+	}
+	return m.Users >= together || m.Users == together-1 && s.who.find(k) == nil
 }
 
 func (s *sighting) oddHour() bool {

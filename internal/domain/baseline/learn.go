@@ -6,15 +6,23 @@ import (
 	"custom-vault/internal/domain/endpoint"
 )
 
+// hostile reports whether a request shows more than a move would. The first services that move must not hold the move back.
+func (s *sighting) hostile(facts Facts) bool {
+	return facts.Deed >= strong || facts.Hands >= stranger && s.unlikeAMove()
+}
+
 // learn marks what the request shows. Whoever is out of the baseline teaches the role and the auth method nothing.
 func (s *sighting) learn(facts Facts) {
-	teaches := facts.Deed < strong && facts.Hands < stranger || !s.site.pastFirstWeek(s.today)
+	teaches := !s.hostile(facts) || !s.site.pastFirstWeek(s.today)
 	from := []named{s.network, s.subnet, s.client, {key: hourKeys[s.Time.UTC().Hour()]}}
 	if s.machine {
 		from = append(from, s.address)
 	}
 	if s.visit.abrupt || s.machine && s.away {
-		from = append(from, named{hopping, hoppingName})
+		from = append(from, hopping)
+	}
+	if s.public() && s.machine {
+		from = append(from, onInternet)
 	}
 	for _, n := range from {
 		if n.key == 0 {
@@ -75,7 +83,7 @@ func (s *sighting) sound(facts Facts) (repeats bool) {
 		return false
 	}
 	v, was := s.visit, &s.who.Alarm
-	if (facts.Deed >= strong || facts.Hands >= stranger) && s.site.pastFirstWeek(s.today) && v.held != len(s.who.Marks)+len(s.who.Peaks) {
+	if s.hostile(facts) && s.site.pastFirstWeek(s.today) && v.held != len(s.who.Marks)+len(s.who.Peaks) {
 		v.held = len(s.who.Marks) + len(s.who.Peaks)
 		s.who.hold(s.today)
 		for _, p := range []*profile{&s.role.profile, &s.method.profile} {

@@ -25,13 +25,14 @@ type visit struct {
 
 	met map[key]did // assets and folders
 
-	// Secrets that were taken. Each line is a part of the one before, but for the last two.
+	// Secrets that were taken. Each line is a part of the one before, down to unused.
 	taken, takenFolders     int
 	fresh                   int // not usual
 	strange, strangeFolders int // in a folder that is not usual
 	unused                  int // in a folder that only bulk readers read
 	gained                  int // by a right that is new
 	quick                   int // within quickWithin of the one before
+	strays                  int // that it has added to those of the person
 	lastTaken               time.Time
 	gainedBy                string // the policy of the last one that was gained
 
@@ -91,11 +92,13 @@ var (
 	granting   = activityOf(endpoint.Grant, "policies")
 )
 
-// hopping is a token that leaves its network: a person's within minutes, as when a VPN is switched on, and a machine's at all, as
-// behind several gateways.
-const hoppingName = "takes a token to another network"
-
-var hopping = keyOf(ofActivity, hoppingName)
+// Habits that are marked like activities.
+var (
+	// hopping is a token that leaves its network: a person's within minutes, as when a VPN is switched on, and a machine's at all, as
+	// behind several gateways.
+	hopping    = name(ofActivity, "takes a token to another network")
+	onInternet = name(ofActivity, "comes from a public address")
+)
 
 func (e *entry) visitOf(s *sighting) *visit {
 	place := s.place().key
@@ -170,6 +173,9 @@ func (s *sighting) count() {
 	case s.Verb != endpoint.Survey:
 		s.tally()
 	}
+	if n := len(s.who.Strays); s.activity == writing && v.strays > 0 && n > 0 { // a rotation or a migration writes what it reads
+		s.who.Strays, v.strays = s.who.Strays[:n-1], v.strays-1
+	}
 	if s.activity == granting {
 		v.first(policyKey(path.Base(s.Path)), rewrote)
 	}
@@ -213,7 +219,7 @@ func (s *sighting) countTaken(asset key) {
 	}
 	strays := s.who.Strays
 	if !s.machine && len(strays) < maxStrays && !slices.ContainsFunc(strays, func(o stray) bool { return o.Asset == asset }) {
-		s.who.Strays = append(strays, stray{asset, s.today})
+		s.who.Strays, v.strays = append(strays, stray{asset, s.today}), v.strays+1
 	}
 }
 
