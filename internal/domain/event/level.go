@@ -21,7 +21,7 @@ const actLevel = 15
 
 // LevelOf is the level that Wazuh is to give the event; the rules 100675 to 100685 go by it. It is at least that of the
 // alert, and as high as the rule says that asks to tell somebody: records that are harmless one by one can be an attack
-// together. It is lower only if nothing is behind the alert: a claim that is refuted, or something that was declared.
+// together. It is lower only if nothing is behind the alert: a claim that is refuted, or something declared or learned.
 func LevelOf(in escalation.Input, d escalation.Decision) int {
 	level := map[escalation.Action]int{escalation.Record: 3, escalation.Watch: 5, escalation.Notify: reviewLevel}[d.Action]
 	if d.Action > escalation.Notify || movedOn(d) && (!refuted(in) || len(d.Besides) > 0) {
@@ -59,6 +59,8 @@ func loweredBy(in escalation.Input, d escalation.Decision) string {
 		return "it is part of a declared ceremony"
 	case known.Responder:
 		return "the actor is a declared responder"
+	case in.Seen.Baseline.Routine && in.Alert.Rule.Level >= mailLevel && d.Wanted < escalation.Notify && len(d.Rested) == 0:
+		return "the actor does this as a routine"
 	}
 	return ""
 }
