@@ -47,6 +47,9 @@ func (p *Pipeline) enqueue(reason pending.Reason, d Decided, since time.Time) {
 	e := waiting{Reason: reason, Key: d.Alert.Key, Since: since, Value: &d}
 	switch reason {
 	case pending.Identity:
+		if d.Rule == "" && d.Decision.Wanted > escalation.Notify { // the alert alone did not show that a rule would act
+			d.Rule = d.Decision.Rule
+		}
 		e.Group = d.Rule
 	case pending.Proof: // the latest of each token or address: later records are nearer to it
 		e.Group, e.Slot, e.At = d.Cluster, d.common, d.Alert.Timestamp
