@@ -95,25 +95,26 @@ func newRulesTest() *cobra.Command {
 func newRuleset(opts *cli.Options) *cobra.Command {
 	return cli.Group("ruleset", "Install the decoders and rules that Wazuh loads, or write them into a folder",
 		newRulesetPlacing("install", "Install the decoders and rules on this manager, and keep files that somebody has changed", cobra.NoArgs,
-			func(home string, base int, levels string, _ []string) (manager.Placed, error) {
-				return manager.InstallRules(home, base, levels)
+			func(home string, base int, v manager.Variant, _ []string) (manager.Placed, error) {
+				return manager.InstallRules(home, base, v)
 			}),
 		newRulesetPlacing("write DIR", "Write the decoders and rules into a folder, for a manager", cobra.ExactArgs(1),
-			func(home string, base int, levels string, args []string) (manager.Placed, error) {
-				at, err := manager.WriteRules(home, args[0], base, levels)
+			func(home string, base int, v manager.Variant, args []string) (manager.Placed, error) {
+				at, err := manager.WriteRules(home, args[0], base, v)
 				return manager.Placed{Base: at}, err
 			}),
 		newRulesetList(opts))
 }
 
 // newRulesetPlacing makes a command that puts our files somewhere, with the ids and levels that they are to have.
-func newRulesetPlacing(use, short string, args cobra.PositionalArgs, place func(home string, base int, levels string, args []string) (manager.Placed, error)) *cobra.Command {
+func newRulesetPlacing(use, short string, args cobra.PositionalArgs, place func(home string, base int, v manager.Variant, args []string) (manager.Placed, error)) *cobra.Command {
 	command := &cobra.Command{Use: use, Short: short, Args: args}
 	home := command.Flags().String("home", "/var/ossec", "home of the manager that the rules are for")
 	base := command.Flags().Int("base", 0, "first `id` of the rules of custom-vault")
 	levels := command.Flags().String("levels", "", "`quiet` or article: levels of the rules that count requests")
+	profile := command.Flags().String("profile", "", "`full` or busy: how much Wazuh writes about an ordinary request")
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		placed, err := place(*home, *base, *levels, args)
+		placed, err := place(*home, *base, manager.Variant{Levels: manager.Levels(*levels), Profile: manager.Profile(*profile)}, args)
 		if err == nil {
 			_, err = fmt.Fprint(cmd.OutOrStdout(), placed)
 		}

@@ -97,6 +97,10 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 		step("A raft cluster cannot be closed unless vault-seal may restart Vault. If no earlier run has named the unit, run this before you copy the files:",
 			"enrich setup --vault-unit vault\n")
 	}
+	if m.Rules.Profile != manager.Busy && !isWorker(m) {
+		step("If Vault writes more than a million audit records a day, let Wazuh write a third as much about them (docs/sizing.md):",
+			"enrich ruleset install --profile busy\n")
+	}
 	step("The Wazuh indexer refuses many alerts about Vault without this template. Its administrator installs it once:", catalog.InstallTemplate+"\n")
 	if s.starts() == nil {
 		step("Start the daemon with your service manager, as user custom-vault, or restart it:", "enrich serve --config "+s.Config+"\n")

@@ -90,7 +90,7 @@ func testManager(t *testing.T, ossecConf []byte) string {
 	t.Helper()
 	dir := t.TempDir()
 	home := filepath.Join(dir, "ossec")
-	must(t, manager.PublishedBase.Write(filepath.Join(home, "etc"), manager.QuietLevels, false))
+	must(t, manager.PublishedBase.Write(filepath.Join(home, "etc"), manager.Variant{}, false))
 	for name, text := range map[string]string{
 		"bin/wazuh-analysisd": analysisd, "bin/wazuh-control": control, "integrations/custom-vault": "", "etc/ossec.conf": string(ossecConf),
 		"etc/rules/vault_audit.xml": "<group name=\"vault,\"/>\n", "etc/client.keys": "001 vault-1 any 01\n002 standby 127.0.0.2 01\n003 web any 01\n",

@@ -97,7 +97,7 @@ func (i *Installation) lastAlerts(context.Context) ([]catalog.Finding, error) {
 	}
 	// A busy manager writes more in a minute than a check should read, so the length of the last lines stands for all.
 	perMinute := writtenSince(file, info.Size(), time.Now().Add(-time.Minute)) * int64(bytes.Count(tail, []byte("\n"))) / int64(len(tail))
-	return append(i.judgeAlerts(tail), i.ruleMemory(int(perMinute))...), nil
+	return append(i.judgeAlerts(tail), i.rates(tail, int(perMinute))...), nil
 }
 
 var stampOf = regexp.MustCompile(`\n\{"timestamp":"([^"]+)"`)

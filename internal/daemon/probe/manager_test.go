@@ -61,7 +61,7 @@ func TestOrdinaryManagersAreHealthy(t *testing.T) {
 		put(t, i.home("etc", "ossec.conf"), strings.Replace(string(stock), c.old, strings.Replace(c.fresh, "HOME", i.home(), 1), 1))
 		put(t, i.home("etc", "rules", "zz_local_rules.xml"), c.rules)
 		put(t, i.home("etc", "decoders", "local_decoder.xml"), c.decoders)
-		if err := manager.RuleBase(cmp.Or(c.base, 100600)).Write(i.home("etc"), manager.QuietLevels, false); err != nil {
+		if err := manager.RuleBase(cmp.Or(c.base, 100600)).Write(i.home("etc"), manager.Variant{}, false); err != nil {
 			t.Fatal(err)
 		}
 		i.readManager()
@@ -144,7 +144,7 @@ func TestQuietFaultsOfAManager(t *testing.T) {
 		i := emptyManager(t)
 		put(t, i.home("etc", "ossec.conf"), strings.ReplaceAll(string(stock), c.old, c.fresh))
 		put(t, i.home("etc", "rules", "zz.xml"), `<group name="local,">`+c.rule+"</group>")
-		if err := manager.PublishedBase.Write(i.home("etc"), manager.QuietLevels, false); err != nil {
+		if err := manager.PublishedBase.Write(i.home("etc"), manager.Variant{}, false); err != nil {
 			t.Fatal(err)
 		}
 		i.readManager()

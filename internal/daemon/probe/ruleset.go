@@ -39,7 +39,7 @@ func (i *Installation) ruleset(context.Context) ([]catalog.Finding, error) {
 // ourFiles compare our files with those of this release.
 func (i *Installation) ourFiles(installed manager.InstalledRules, rules []ruleFile) (found []catalog.Finding) {
 	declared := i.ossec != nil && manager.DeclaresJobList(i.ossec.Text())
-	files, err := installed.Base.Files(installed.Levels, declared)
+	files, err := installed.Base.Files(installed.Variant, declared)
 	if err != nil {
 		return nil
 	}

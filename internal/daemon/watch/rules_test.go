@@ -18,7 +18,7 @@ func TestRulesAreLookedAtAgain(t *testing.T) {
 	rules := filepath.Join(home, "etc", "rules")
 	install := func(base manager.RuleBase) {
 		t.Helper()
-		if err := base.Write(filepath.Join(home, "etc"), manager.QuietLevels, false); err != nil {
+		if err := base.Write(filepath.Join(home, "etc"), manager.Variant{}, false); err != nil {
 			t.Fatal(err)
 		}
 	}

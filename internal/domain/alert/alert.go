@@ -26,6 +26,7 @@ const (
 	GroupShutdown = "vault_shutdown" // the server seals itself because its process ends
 	GroupOwn      = "vault_own"      // requests to Vault with a policy of ours, which these policies allow
 	GroupSealer   = "vault_own_seal" // those of them with the sealer's policy
+	GroupBusy     = "vault_busy"     // of a manager that writes no alert about the record of an ordinary request
 )
 
 // Key is the SHA-256 of an alert's line without its newline. The hook's copy and alerts.json's are the same bytes, so

@@ -151,6 +151,27 @@ var (
 		Run:  dropElement,
 		Or:   edit,
 	})
+	SiteBusy = manager.fault(Fault{
+		Code: "site-busy", Severity: Note,
+		What: "Vault causes more than a million alerts a day, and Wazuh writes two large ones for each request",
+		Why:  "alerts.json and the indexer take three times the room that they need",
+		Do:   "install the rules with the profile for busy sites; /usr/share/doc/custom-vault/sizing.md says what it leaves out",
+		Run:  busyProfile,
+	})
+	HookNearLimit = manager.fault(Fault{
+		Code: "hook-near-limit", Severity: Warning,
+		What: "there are nearly as many alerts about Vault as integratord can hand over",
+		Why:  "the second copy of alerts will lag, and so will the manager's other integrations; no decision waits for it",
+		Do:   "the profile for busy sites halves the alerts; if you have it, read /usr/share/doc/custom-vault/sizing.md",
+		Run:  busyProfile,
+	})
+	AgentNearLimit = manager.fault(Fault{
+		Code: "agent-near-limit", Severity: Warning,
+		What: "an agent sends nearly as many lines as Wazuh lets it",
+		Why:  "above 1,000 a second its queue fills up, and then it drops audit records",
+		Do:   "find the clients that ask most, and give them a cache or a rate limit; read /usr/share/doc/custom-vault/sizing.md",
+		Run:  "enrich scan {home}/logs/alerts/alerts.json",
+	})
 	HookOptions = manager.fault(Fault{
 		Code: "hook-options", Severity: Warning,
 		What: "the <integration> block for custom-vault has an option that the program does not use",
@@ -250,3 +271,5 @@ var (
 		Or:   "vault audit list -detailed",
 	})
 )
+
+const busyProfile = "enrich ruleset install --home {home} --profile busy && systemctl restart wazuh-manager"

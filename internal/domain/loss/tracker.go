@@ -82,6 +82,7 @@ func (t *Tracker) Record(cluster string, a *alert.Alert, now time.Time) {
 	case r.Type != "response":
 		delete(t.orphans, key)
 		t.remember(key)
+	case a.InGroup(alert.GroupBusy): // its request has no alert
 	case r.Error != "", strings.HasPrefix(r.Path, "sys/audit"), a.Timestamp.Before(t.warmUp):
 		// A standby of OpenBao, a quota and a device that is being added write a response alone.
 	case len(t.orphans) < maxOrphans:

@@ -72,3 +72,17 @@ func TestAFullBufferIsALossUntilItIsNormalAgain(t *testing.T) {
 		t.Errorf("afterwards: %v", got)
 	}
 }
+
+func TestAResponseAloneIsNoLossWhereRequestsHaveNoAlerts(t *testing.T) {
+	t.Parallel()
+	for group, want := range map[string]int{alert.GroupVault: 1, alert.GroupBusy: 0} {
+		tracker, at := NewTracker(), time.Now()
+		for _, id := range []string{"a", "b", "c"} {
+			record := &alert.Record{Type: "response", RequestID: id}
+			tracker.Record("prod", &alert.Alert{Timestamp: at, Rule: alert.Rule{Groups: []string{group}}, Record: record}, at)
+		}
+		if found := tracker.Settle(at.Add(time.Minute)); len(found) != want {
+			t.Errorf("%s: %v", group, found)
+		}
+	}
+}

@@ -25,16 +25,16 @@ type Placed struct {
 	Article []string // files of the published article, which ours take the place of
 }
 
-// InstallRules puts our decoders and rules into the home of a manager. What is wanted is as in Choose and ChooseLevels.
+// InstallRules puts our decoders and rules into the home of a manager. What is wanted is as in WriteRules.
 //
 // It writes over no file that somebody has changed since the last time: the new one lies beside it, and its name ends
 // in .new. Wazuh loads only files whose names end in .xml.
-func InstallRules(home string, wanted int, wantedLevels string) (Placed, error) {
-	base, levels, declared, err := chosenFor(home, wanted, wantedLevels)
+func InstallRules(home string, wanted int, wantedVariant Variant) (Placed, error) {
+	base, variant, declared, err := chosenFor(home, wanted, wantedVariant)
 	if err != nil {
 		return Placed{}, err
 	}
-	files, err := base.Files(levels, declared)
+	files, err := base.Files(variant, declared)
 	if err != nil {
 		return Placed{}, err
 	}

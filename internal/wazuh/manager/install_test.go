@@ -9,7 +9,7 @@ import (
 
 func install(t *testing.T, home string, base int, levels string) Placed {
 	t.Helper()
-	placed, err := InstallRules(home, base, levels)
+	placed, err := InstallRules(home, base, Variant{Levels: Levels(levels)})
 	if err != nil {
 		t.Fatal(err)
 	}

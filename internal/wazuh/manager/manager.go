@@ -19,31 +19,34 @@ func RulesAt(home string) (InstalledRules, error) {
 }
 
 // WriteRules writes our decoders and rules below dir, for the manager whose home is given, and says which ids they have
-// there. What is wanted is as in Choose and ChooseLevels.
-func WriteRules(home, dir string, wanted int, wantedLevels string) (RuleBase, error) {
-	base, levels, declared, err := chosenFor(home, wanted, wantedLevels)
+// there. What is wanted is as in Choose, ChooseLevels and ChooseProfile.
+func WriteRules(home, dir string, wanted int, wantedVariant Variant) (RuleBase, error) {
+	base, variant, declared, err := chosenFor(home, wanted, wantedVariant)
 	if err != nil {
 		return 0, err
 	}
-	return base, base.Write(dir, levels, declared)
+	return base, base.Write(dir, variant, declared)
 }
 
-// chosenFor finds out how our files are to be on a manager: their ids, their levels, and whether the rules for declared
+// chosenFor finds out how our files are to be on a manager: their ids, their variant, and whether the rules for declared
 // jobs are among them.
-func chosenFor(home string, wanted int, wantedLevels string) (base RuleBase, levels Levels, declared bool, err error) {
+func chosenFor(home string, wanted int, wantedVariant Variant) (base RuleBase, v Variant, declared bool, err error) {
 	installed, err := RulesAt(home)
 	if err != nil {
-		return 0, "", false, err
+		return 0, v, false, err
 	}
 	if base, err = installed.Choose(wanted); err != nil {
-		return 0, "", false, err
+		return 0, v, false, err
 	}
-	if levels, err = installed.ChooseLevels(wantedLevels); err != nil {
-		return 0, "", false, err
+	if v.Profile, err = installed.ChooseProfile(wantedVariant.Profile); err != nil {
+		return 0, v, false, err
+	}
+	if v.Levels, err = installed.ChooseLevels(string(wantedVariant.Levels)); err != nil {
+		return 0, v, false, err
 	}
 	conf, err := os.ReadFile(filepath.Join(home, "etc", "ossec.conf"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // there is none below DESTDIR
-		return 0, "", false, fmt.Errorf("look for our list in the manager's configuration: %w", err)
+		return 0, v, false, fmt.Errorf("look for our list in the manager's configuration: %w", err)
 	}
-	return base, levels, DeclaresJobList(conf), nil
+	return base, v, DeclaresJobList(conf), nil
 }

@@ -102,8 +102,8 @@ func (c Clash) String() string {
 
 // InstalledRules is how our rules stand on a manager.
 type InstalledRules struct {
-	Base    RuleBase
-	Levels  Levels
+	Base RuleBase
+	Variant
 	There   bool // they are installed
 	Clashes []Clash
 	taken   []int // ids of all others
@@ -115,7 +115,7 @@ type InstalledRules struct {
 // InspectRules reads a manager's folder etc/rules. What it has found stands beside the error about a file that it could
 // not read.
 func InspectRules(rules fs.FS) (InstalledRules, error) {
-	found := InstalledRules{Base: PublishedBase, Levels: QuietLevels}
+	found := InstalledRules{Base: PublishedBase, Variant: Variant{QuietLevels, Full}}
 	names, err := fs.Glob(rules, "*.xml")
 	if err != nil {
 		return found, err
@@ -138,7 +138,7 @@ func InspectRules(rules fs.FS) (InstalledRules, error) {
 		}
 		switch in := rulesIn(text); {
 		case name == firstFile && len(in) > 0:
-			found.Base, found.Levels, found.There = RuleBase(in[0].id), levelsIn(text), true
+			found.Base, found.Variant, found.There = RuleBase(in[0].id), Variant{levelsIn(text), profileIn(text)}, true
 			found.thresholds = thresholdsEdited(text)
 		case !files[name]:
 			others[name] = in

@@ -88,7 +88,7 @@ func TestAnUpgradeKeepsTheLevels(t *testing.T) {
 	} {
 		manager := t.TempDir()
 		if c.there != "" {
-			if err := RuleBase(110600).Write(manager, c.there, false); err != nil {
+			if err := RuleBase(110600).Write(manager, Variant{Levels: c.there}, false); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -100,7 +100,7 @@ func TestAnUpgradeKeepsTheLevels(t *testing.T) {
 		if err != nil || levels != c.want {
 			t.Errorf("%q wanted where %q is there: %q, %v", c.wanted, c.there, levels, err)
 		}
-		if err := PublishedBase.Write(manager, levels, false); err != nil {
+		if err := PublishedBase.Write(manager, Variant{Levels: levels}, false); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(filepath.Join(manager, "rules", firstFile))
@@ -157,7 +157,7 @@ func TestAMovedRuleKeepsItsMeaning(t *testing.T) {
 func TestAllIDsMoveTogether(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := RuleBase(117000).Write(dir, Article, true); err != nil {
+	if err := RuleBase(117000).Write(dir, Variant{Levels: Article}, true); err != nil {
 		t.Fatal(err)
 	}
 	old := regexp.MustCompile(`\b100[6-9]\d\d\b`)

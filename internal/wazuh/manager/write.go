@@ -16,9 +16,15 @@ type RuleFile struct {
 	Text []byte
 }
 
-// Files are our decoders and rules with the ids and levels that they have on a manager. The rules for declared jobs are
+// Variant is what an operator chooses of our rules, besides their ids. An empty part stays as the manager has it.
+type Variant struct {
+	Levels  Levels
+	Profile Profile
+}
+
+// Files are our decoders and rules with the ids and the variant that they have on a manager. The rules for declared jobs are
 // among them where the manager has their list.
-func (b RuleBase) Files(levels Levels, declared bool) ([]RuleFile, error) {
+func (b RuleBase) Files(v Variant, declared bool) ([]RuleFile, error) {
 	var files []RuleFile
 	for _, from := range []string{decoderDir, ruleDir, declaredDir} {
 		to := from
@@ -37,15 +43,15 @@ func (b RuleBase) Files(levels Levels, declared bool) ([]RuleFile, error) {
 			if err != nil {
 				return nil, err
 			}
-			files = append(files, RuleFile{Name: to + "/" + entry.Name(), Text: b.move(levels.set(text))})
+			files = append(files, RuleFile{Name: to + "/" + entry.Name(), Text: b.move(v.Profile.set(v.Levels.set(text)))})
 		}
 	}
 	return files, nil
 }
 
 // Write writes our files below a folder, for whoever installs them: decoders/ and rules/.
-func (b RuleBase) Write(dir string, levels Levels, declared bool) error {
-	files, err := b.Files(levels, declared)
+func (b RuleBase) Write(dir string, v Variant, declared bool) error {
+	files, err := b.Files(v, declared)
 	for _, file := range files {
 		to := filepath.Join(dir, file.Name)
 		if err = errors.Join(err, os.MkdirAll(filepath.Dir(to), 0o755)); err == nil {
