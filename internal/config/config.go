@@ -174,8 +174,8 @@ func (p Publish) Budget() int {
 // Store says where the state is, and how much of it there may be.
 type Store struct {
 	Dir     string        `yaml:"dir" doc:"Folder of the daemon, mode 0700, on a local file system."`
-	Keep    time.Duration `yaml:"keep" doc:"How long alerts, incidents, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
-	MaxSize int           `yaml:"max_size" doc:"Most MiB that the database may use. Above it the oldest rows are deleted early, but none that are younger than 48 hours."`
+	Keep    time.Duration `yaml:"keep" doc:"How long incidents, their evidence, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
+	MaxSize int           `yaml:"max_size" doc:"Most MiB that the database may use. Above it delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger never go early."`
 }
 
 // Log says how much is logged, and how.

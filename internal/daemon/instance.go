@@ -102,7 +102,7 @@ func (inst *instance) assemble() (err error) {
 		if err := inst.watchSeals(); err != nil {
 			return err
 		}
-		deps.Seals = inst.seals
+		deps.Seals, deps.Recognize = inst.seals, inst.vaults.Recognize
 	}
 	inst.pipeline = pipeline.New(inst.cfg, deps)
 	if inst.store == nil {

@@ -14,8 +14,8 @@ import (
 	"custom-vault/internal/store/grounds"
 )
 
-// decide asks rules and guards, and groups what belongs together.
-func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
+// evaluate asks rules and guards. It leaves no trace.
+func (p *Pipeline) evaluate(out *Decided, in *Observed, snap *snapshot) {
 	state := snap.guards[in.Cluster]
 	state.OurToken = in.Verdict == screen.Suspect || in.Verdict == screen.Peer
 	state.ForeignSource = in.Foreign()
@@ -23,7 +23,7 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 	if state.Maintenance == "" { // its record may come when the window has ended
 		state.Maintenance = snap.maintenanceAt(&p.cfg.Declared, escalation.EvidenceTime(in.Alert))
 	}
-	out := Decided{Observed: in}
+	out.Observed = *in
 	out.Input = escalation.Input{
 		Alert: in.Alert, Identity: in.Identity, Seen: in.Seen, State: state, Now: snap.now, Waited: snap.now.Sub(in.Arrived),
 		Evidence: escalation.Weigh(p.windows, in.Cluster, in.Alert), Past: grounds.Note(p.findings, in.Cluster, escalation.EvidenceTime(in.Alert)),
@@ -36,6 +36,13 @@ func (p *Pipeline) decide(in Observed, snap *snapshot) Decided {
 	out.Input = p.deps.Recall(out.Input)
 	out.Identity, out.Seen = out.Input.Identity, out.Input.Seen
 	out.Decision = escalation.Decide(p.deps.Rules, out.Input)
+}
+
+// decide asks rules and guards, and groups what belongs together.
+func (p *Pipeline) decide(in Observed, snap *snapshot) (out Decided) {
+	if p.evaluate(&out, &in, snap); in.provisional && in.before == nil && snap.confirmer.confirm(&in, &out) {
+		p.evaluate(&out, &in, snap)
+	}
 	p.deps.Explain(out.Input)
 	for _, problem := range out.Decision.Problems {
 		p.report(report.Failure("decide: a rule could not be evaluated", nil, report.Fields{"problem": problem}))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -19,35 +20,52 @@ const (
 	informingAtOnce = 32
 	// urgentWait is how much longer they have once something presses: a Vault nearby has answered by then.
 	urgentWait = 50 * time.Millisecond
+	// outwaitedFor is how long they do not wait at all once Vault had no answer in that time. A backlog would cost it for
+	// each batch.
+	outwaitedFor = time.Second
 )
 
 // identify finds out who acted. It never fails: an identity that could not be had says why.
 func (p *Pipeline) identify(ctx context.Context, batch []Accepted) []Identified {
 	p.unhide(ctx, batch)
 	identified := make([]Identified, len(batch))
-	var acting, informing []*Identified
-	pressing := false
+	var acting, informing, sharing []*Identified
+	askedAbout := make(map[subjectKey]bool)
 	for i, a := range batch {
 		in := &identified[i]
-		pressing = pressing || a.Rule != ""
 		if in.Accepted = a; a.Alert.Record == nil || in.own() {
 			continue
 		}
 		// A suspect uses our own token: asking Vault about it would be one more record to be asked about.
 		var more bool
-		in.Identity, more = p.deps.Resolver.FromCache(a.Cluster, a.Alert, a.Verdict == screen.Suspect)
-		switch {
-		case !more:
-		case a.Rule != "":
+		if in.Identity, more = p.deps.Resolver.FromCache(a.Cluster, a.Alert, a.Verdict == screen.Suspect); !more {
+			continue
+		}
+		switch known, entity := p.recognize(in); {
+		case known:
+		case entity != "" && askedAbout[subjectKey{a.Cluster, entity}]: // one answer does for all its tokens
+			sharing = append(sharing, in)
+		case a.Rule != "" && !in.provisional:
 			acting = append(acting, in)
 		default:
-			informing = append(informing, in)
+			informing, askedAbout[subjectKey{a.Cluster, entity}] = append(informing, in), true
 		}
 	}
 	if len(acting)+len(informing) > 0 {
-		p.ask(ctx, acting, informing, pressing)
+		p.ask(ctx, acting, informing, pressing(identified))
+	}
+	for _, in := range informing {
+		in.provisional = in.provisional && in.Identity.MayImprove()
+	}
+	for _, in := range sharing {
+		in.Identity, _ = p.deps.Recognize(in.Cluster, in.Alert)
 	}
 	return identified
+}
+
+// pressing reports whether alerts that only inform must not wait for Vault: a rule is likely to act on one of the batch.
+func pressing(batch []Identified) bool {
+	return slices.ContainsFunc(batch, func(in Identified) bool { return in.Rule != "" && !in.provisional })
 }
 
 // unhidingAtOnce bounds the records of which it is found out at once what they hide.
@@ -81,11 +99,25 @@ func (p *Pipeline) ask(ctx context.Context, acting, informing []*Identified, pre
 		deciding.Go(func() { p.askAbout(ctx, in) })
 	}
 	asked := make(chan struct{})
+	var answered atomic.Bool
 	go func() { // it ends with what it waits for, below
 		defer close(asked)
-		wait.AllBy(informingAtOnce, len(informing), func(i int) { p.askAbout(patient, informing[i]) })
+		wait.AllBy(informingAtOnce, len(informing), func(i int) {
+			if p.askAbout(patient, informing[i]); !informing[i].Identity.MayImprove() {
+				answered.Store(true)
+			}
+		})
 	}()
 	deciding.Wait()
+	if time.Since(p.outwaited) >= outwaitedFor && !p.awaitAnswers(asked, pressing) && !answered.Load() {
+		p.outwaited = time.Now()
+	}
+	enough()
+	<-asked
+}
+
+// awaitAnswers reports whether all have come before something could wait no longer.
+func (p *Pipeline) awaitAnswers(asked <-chan struct{}, pressing bool) bool {
 	if !pressing {
 		select {
 		case <-asked:
@@ -96,10 +128,10 @@ func (p *Pipeline) ask(ctx context.Context, acting, informing []*Identified, pre
 	defer last.Stop()
 	select {
 	case <-asked:
+		return true
 	case <-last.C:
+		return false
 	}
-	enough()
-	<-asked
 }
 
 func (p *Pipeline) askAbout(ctx context.Context, in *Identified) {

@@ -97,7 +97,9 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		escalation.MarkUntrusted(p.windows, a.Alert)
 	}
 	d := &p.deciding
-	for _, in := range j.identified {
+	for i := range j.identified {
+		in := j.identified[i]
+		snap.confirmer.rest = j.identified[i+1:]
 		switch {
 		case in.own():
 			j.commit.Alerts = append(j.commit.Alerts, in.row("own"))

@@ -22,6 +22,7 @@ const (
 // newcomers is what is remembered of them at a cluster. It belongs to the pipeline's one goroutine.
 type newcomers struct {
 	minute    time.Time // when the present one began
+	asked     int       // in it, whom Vault was asked about for that
 	published int       // in it, with events of their own
 	reminder  incident.Reminder
 	last      *alert.Alert // nil after a restart
@@ -41,15 +42,22 @@ func (p *Pipeline) worthOwnEvent(d *Decided, now time.Time) bool {
 	switch who := d.Identity; {
 	case who.Entity != nil:
 		return true
+	case who.Why == identity.ReasonRoutine:
+		return false // too many to ask about
 	case who.Confidence != identity.Confirmed && (who.Why == identity.ReasonGone || who.Why != identity.ReasonHashed && who.MayImprove()):
 		return false // nobody knows who that is, not now at least
 	}
 	n := p.newcomersAt(d.Cluster)
-	if now.Sub(n.minute).Abs() >= time.Minute {
-		n.minute, n.published = now, 0
-	}
+	n.turn(now)
 	n.published++
 	return n.published <= maxSingleEvents
+}
+
+// turn begins the next minute when it is time.
+func (n *newcomers) turn(now time.Time) {
+	if now.Sub(n.minute).Abs() >= time.Minute {
+		n.minute, n.asked, n.published = now, 0, 0
+	}
 }
 
 func (p *Pipeline) newcomersAt(cluster string) *newcomers {

@@ -96,6 +96,9 @@ type Deps struct {
 	Meaning func(rule string) string
 	// Tuned says whether the operator has changed a frequency rule on the manager, or made exceptions; nil: none.
 	Tuned func(rule string) bool
+	// Recognize answers who acted well enough to tell that an alert is routine, without asking Vault. nil: Vault is
+	// asked about every alert.
+	Recognize func(cluster string, a *alert.Alert) (who identity.Identity, ok bool)
 	// Unhide finds out what a record says behind hashes, and writes it there; nil: nobody can.
 	Unhide func(ctx context.Context, cluster string, record *alert.Record)
 	// Recall gives what an earlier decision about the alert went by, else what it is given; nil for nobody.
@@ -208,10 +211,13 @@ type Pipeline struct {
 	approve   map[escalation.Action]struct{}
 	budgets   map[escalation.Action]escalation.Budget
 	nodes     map[agentKey][]string
+	// recognizes says that alerts may be provisional: see confirm.go.
+	recognizes bool
 
 	deciding          Decided // used again for each alert: it has 4 kB
 	otherManager      screen.OtherManager
 	rulesKept         time.Time   // when the store was last told which rules decide
+	outwaited         time.Time   // when Vault last had no answer at all for alerts that could not wait
 	nodeKept          string      // the manager node of the last alert that was stored whole
 	noSourcesReported string      // the day of the last report
 	catchingUp        atomic.Bool // the first source has alerts from before Run that are not handled yet
@@ -229,6 +235,7 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 		Memory: deps.Memory, cfg: cfg, deps: deps, report: deps.Report, urgent: make(chan struct{}),
 		indexed: indexed, noSources: noSources, nodes: nodesOf(cfg.Clusters), budgets: Budgets(cfg.Decide),
 		armed: inMode(cfg.Decide, config.ModeArmed), approve: inMode(cfg.Decide, config.ModeApprove),
+		recognizes:   deps.Recognize != nil && !cfg.Publish.All() && !deps.Rules.NeedsLookups(),
 		otherManager: screen.OtherManager{ArmedNode: cfg.Decide.ArmedNode},
 	}
 }

@@ -21,8 +21,17 @@ func (p *Pipeline) isRoutine(d *Decided) bool {
 		p.nodeKept = d.Alert.Node
 		return false
 	}
-	return eventless(&d.Decision) && d.Event == nil && d.Verdict != screen.Suspect && d.Verdict != screen.Stranger &&
-		(d.Incident == nil || d.Incident.Alerts > incident.KeptWhole) && p.pending.Get(pending.Identity, d.Alert.Key) == nil
+	if d.Event != nil || d.Verdict == screen.Suspect || d.Verdict == screen.Stranger || p.pending.Get(pending.Identity, d.Alert.Key) != nil {
+		return false
+	}
+	switch n := d.Incident; {
+	case n == nil:
+		return eventless(&d.Decision)
+	case n.Alerts > incident.KeptFirst: // a busy service raises the same alert every few seconds
+		return d.Decision.Wanted <= escalation.Watch
+	default:
+		return eventless(&d.Decision) && n.Highest < escalation.Notify && d.Alert.Record != nil
+	}
 }
 
 // briefRow is what an incident would show of a routine alert. Without a record or a subject it would show nothing.

@@ -90,7 +90,7 @@ func TestOrdinaryRequestsAreEvidenceOnlyAroundAGraveAlert(t *testing.T) {
 			t.Errorf("%s %d alerts are kept, want %d: %v", when, len(own), want, err)
 		}
 	}
-	const each = incident.KeptWhole + 50
+	const each = incident.KeptFirst + 50
 	w.clock.pass(40 * time.Minute)
 	w.takeNow(t, w.routineReads("service", each)...)
 	wantKept("within the hour", 1+each)

@@ -67,7 +67,7 @@ func (p *Pipeline) encodeRows(j *job) {
 			})
 			continue
 		case routineRow:
-			if n := decided[i].Incident; n == nil || !n.Acute(row.At) || row.Grounds == nil {
+			if n := decided[i].Incident; n == nil || !n.Keeps(row.At) || row.Grounds == nil {
 				j.commit.Routine = append(j.commit.Routine, store.Routine{
 					Key: row.Key, AlertID: row.AlertID, At: row.At, Cluster: row.Cluster, Subject: row.Subject, Incident: row.Incident,
 					Brief: row.Grounds,

@@ -26,6 +26,7 @@ type snapshot struct {
 	unordered   map[alert.Key]subjectKey                                 // alerts that report a seal which custom-vault has not ordered
 	foreignPlan *screen.ForeignPlan                                      // of another manager; nil: none was met
 	tokensMade  func(cluster, accessor, entity string) ([]string, error) // asks the store
+	confirmer   confirmer
 
 	maintenance struct { // the last answer of maintenanceAt
 		at     time.Time
@@ -50,6 +51,7 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 		incidents: make(map[subjectKey]*incident.Incident), changed: make(map[string]*incident.Incident),
 		triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]subjectKey),
 	}
+	snap.confirmer = confirmer{Pipeline: p, ctx: ctx}
 	snap.tokensMade = func(cluster, accessor, entity string) ([]string, error) {
 		return p.deps.Store.TokensMade(context.WithoutCancel(ctx), cluster, accessor, entity) // a decided batch is stored whole
 	}

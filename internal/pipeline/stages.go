@@ -29,9 +29,10 @@ type (
 	// Identified is an alert with the answer to who it was.
 	Identified struct {
 		Accepted
-		Identity identity.Identity
-		before   *Decided       // what was decided when less was known; nil the first time
-		awaited  pending.Reason // what the alert has waited for since then; empty the first time
+		Identity    identity.Identity
+		provisional bool           // Vault is asked, or waited for, only if something follows from the alert
+		before      *Decided       // what was decided when less was known; nil the first time
+		awaited     pending.Reason // what the alert has waited for since then; empty the first time
 	}
 	// Observed is an alert with what its subject did lately.
 	Observed struct {

@@ -35,6 +35,7 @@ type caches struct {
 	tokens   *otter.Cache[string, result[knownToken]]
 	entities *otter.Cache[string, result[knownEntity]]
 	groups   *otter.Cache[string, result[string]]
+	profiles *otter.Cache[string, profile]
 
 	// generation rises with each invalidation of more than one accessor. An answer that was asked for before is not
 	// remembered after it.
@@ -49,6 +50,9 @@ func newCaches(opts Options) (caches, error) {
 		return caches{}, err
 	}
 	if c.entities, err = newCache(opts, func(e knownEntity) int { return weighEntity(e.entity) }); err != nil {
+		return caches{}, err
+	}
+	if c.profiles, err = newProfiles(opts); err != nil {
 		return caches{}, err
 	}
 	c.groups, err = newCache(opts, func(name string) int { return len(name) })
@@ -89,6 +93,9 @@ func (c caches) close() {
 	}
 	if c.groups != nil {
 		c.groups.StopAllGoroutines()
+	}
+	if c.profiles != nil {
+		c.profiles.StopAllGoroutines()
 	}
 }
 

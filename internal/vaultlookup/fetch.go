@@ -30,6 +30,7 @@ func (r *Resolver) token(ctx context.Context, accessor string, paid bool) (known
 			r.caches.asked.end(accessor, begun, func() {
 				if answer.value.partly != vaultclient.Throttled { // a question on which more depends would not be held back
 					keep(r.caches, r.caches.tokens, accessor, answer, generation)
+					r.keepReach(answer.value, generation)
 				}
 			})
 			return answer
@@ -50,6 +51,7 @@ func (r *Resolver) entity(ctx context.Context, id, namespace string, paid bool) 
 			generation := r.caches.generation.Load()
 			answer := r.fetchEntity(ctx, id, namespace)
 			keep(r.caches, r.caches.entities, id, answer, generation)
+			r.keepEntity(answer.value, generation)
 			return answer
 		})
 	})

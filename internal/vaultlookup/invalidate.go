@@ -29,6 +29,7 @@ func (r *Resolver) ForgetAccessor(accessor string) {
 // ForgetEntity makes the next Resolve ask anew about an entity and all its tokens.
 func (r *Resolver) ForgetEntity(id string) {
 	r.caches.generation.Add(1)
+	r.caches.profiles.Invalidate(id)
 	r.caches.entities.Invalidate(id)
 	r.flights.Forget("entity:" + id)
 	for accessor, known := range r.caches.tokens.All() {
@@ -114,6 +115,7 @@ func (r *Resolver) InvalidateBy(record *alert.Record) {
 	if changesNames(route) {
 		r.opts.NamesChanged()
 	}
+	r.forgetProfiles(route)
 	switch route.Name {
 	case endpoint.RevokeOwnToken:
 		r.ForgetAccessor(record.Actor().Accessor)

@@ -120,7 +120,7 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	if err != nil {
 		return m, nil, err
 	}
-	if len(own) == maxAlerts || len(own) >= incident.KeptWhole && len(own) < m.row.Alerts {
+	if len(own) == maxAlerts || len(own) >= incident.KeptFirst && len(own) < m.row.Alerts {
 		notes = append(notes, "of "+display.Count(m.row.Alerts, "alert")+" some are left out, about which no rule asked anything. "+
 			"Wazuh's alerts.json has them")
 	}

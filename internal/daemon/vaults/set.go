@@ -71,6 +71,14 @@ func (s *Set) FromCache(cluster string, a *alert.Alert, own bool) (who identity.
 	return v.FromCache(a)
 }
 
+// Recognize answers by the record, and by what Vault has said of the same entity before.
+func (s *Set) Recognize(cluster string, a *alert.Alert) (who identity.Identity, ok bool) {
+	if v, ok := s.Clusters[cluster]; ok {
+		return v.Recognize(a)
+	}
+	return who, false
+}
+
 // Ask asks the cluster's Vault.
 func (s *Set) Ask(ctx context.Context, cluster string, a *alert.Alert, purpose vaultlookup.Purpose) identity.Identity {
 	if v, ok := s.Clusters[cluster]; ok {

@@ -52,7 +52,7 @@ type Confidence string
 
 // The three grades of confidence.
 const (
-	Confirmed   Confidence = "confirmed"   // Vault itself answered for this token, just now or within the cache's time
+	Confirmed   Confidence = "confirmed"   // Vault itself answered for this token or its entity: see Identity.At
 	Recorded    Confidence = "recorded"    // only the audit record says so: Vault wrote it, nobody asked again
 	Unconfirmed Confidence = "unconfirmed" // an answer was wanted and could not be had: see Identity.Why
 )
@@ -86,6 +86,7 @@ var (
 	ReasonTimeout         = reason("lookup ran out of time")
 	ReasonThrottled       = reason("vault rate limit")
 	ReasonNotAsked        = reason("vault was not asked yet") // too many new actors at once
+	ReasonRoutine         = reason("routine request: token was not looked up")
 	ReasonNotPermitted    = reason("own token lacks permission")
 	ReasonOwnTokenInvalid = reason("own token is invalid")
 	ReasonOwnTokenTooLong = reason("own token is too long")
@@ -228,7 +229,7 @@ func (id Identity) MayImprove() bool {
 		ReasonOwnTokenInvalid, ReasonOwnTokenTooLong, ReasonBadAnswer:
 		return true
 	case ReasonNone, ReasonNoAccessor, ReasonJWT, ReasonGone, ReasonEntityGone, ReasonUnanswerable, ReasonNamespace, ReasonOff, ReasonOwnToken, ReasonUnauthenticated, ReasonInvalidToken,
-		ReasonFailedLogin, ReasonLogin, ReasonNoRecord, ReasonCut:
+		ReasonFailedLogin, ReasonLogin, ReasonNoRecord, ReasonCut, ReasonRoutine:
 	}
 	return false
 }

@@ -13,8 +13,8 @@ import (
 // Idle is how long an incident stays open without a further alert.
 const Idle = time.Hour
 
-// KeptWhole is how many of an incident's first alerts are stored with their decisions, even if they are ordinary.
-const KeptWhole = 200
+// KeptFirst is how many of an incident's first alerts are evidence, even if they are ordinary.
+const KeptFirst = 200
 
 // Incident is what one subject did to one cluster, from the first alert that was worth watching.
 type Incident struct {
@@ -33,9 +33,11 @@ type Incident struct {
 // Open reports whether a further alert at that time still belongs to the incident.
 func (i *Incident) Open(at time.Time) bool { return at.Sub(i.Last) < Idle }
 
-// Acute reports whether an ordinary request at that time is evidence. The incident of a busy service never becomes
-// idle, so being open is not enough.
-func (i *Incident) Acute(at time.Time) bool { return !i.Grave.IsZero() && at.Sub(i.Grave) < Idle }
+// Keeps reports whether the ordinary request that has joined last, at that time, is evidence. The incident of a busy
+// service never becomes idle, so being open is not enough.
+func (i *Incident) Keeps(at time.Time) bool {
+	return i.Alerts <= KeptFirst || !i.Grave.IsZero() && at.Sub(i.Grave) < Idle
+}
 
 // Sighting is one decided alert, as far as it concerns incidents.
 type Sighting struct {
