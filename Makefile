@@ -304,10 +304,12 @@ hour: build lab-vault ## play an ordinary hour in five minutes: no alert about c
 	cd lab && go test -count=1 -timeout 30m -v ./scenario/hour -for 5m $(if $(SEED),-seed $(SEED))
 
 .PHONY: bench
-bench: build vaultserver ## measure the speed, each time beside a reference in the same run: [COMPANY=DIR for that of enrich scan]
+bench: build vaultserver ## measure the speed, each time beside a reference in the same run: [COMPANY=DIR for enrich scan, and for the bytes of a record]
 	$(if $(COMPANY),go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./internal/pipeline/scan -company "$(abspath $(COMPANY))")
+	$(if $(COMPANY),$(MAKE) --no-print-directory parity)
+	$(if $(COMPANY),$(MAKE) --no-print-directory decide-report ARGS='-busy -parity "$(COMPANY)"')
 	go test -run '^$$' -bench . -benchtime 1s ./...
-	cd lab && go test -run '^$$' -bench . -benchtime 1s ./...
+	cd lab && go test -run '^$$' -bench . -benchtime 1s -timeout 30m ./...
 
 TIME ?=
 

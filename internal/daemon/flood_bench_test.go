@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -190,4 +191,38 @@ func (f *flood) report(b *testing.B, what string) {
 	b.ReportMetric(0, "ns/op")
 	fmt.Printf("flood of %d unknown accessors a minute, Vault %s away, publish %s: an alert that a rule can act on is decided on within p50 %.2f s, p99 %.2f s, %.2f of %s; %d events, %.3f datagrams an event; %d not decided on\n",
 		unknown, distance, what, p50.Seconds(), p99.Seconds(), p99.Seconds()/decidedSoon.Seconds(), decidedSoon, len(f.events), each, len(f.written))
+}
+
+// BenchmarkUrgentBehindABacklog writes 8,000 reads by tokens of 500 entities at once, and behind them an alert that a rule
+// acts on. The daemon knows none of them, and Vault is far away.
+func BenchmarkUrgentBehindABacklog(b *testing.B) {
+	for b.Loop() {
+		f := newFlood(b, "notable")
+		read := func(id, entity, rule string, level int) string {
+			line := f.alert(id, "token-"+id, rule, level)
+			f.vault.Token("token-"+id, map[string]any{"entity_id": entity})
+			f.vault.Entity(entity, map[string]any{"name": entity})
+			return strings.Replace(line, `\"policies\"`, `\"entity_id\":\"`+entity+`\",\"policies\"`, 1)
+		}
+		cmd := f.serve(b)
+		go f.receive()
+		var lines []string
+		for i := range 8000 {
+			lines = append(lines, read(fmt.Sprint("1.", i), fmt.Sprint("entity-", i%500), "100612", 3))
+		}
+		lines = append(lines, read("2.1", "thief", "100617", 14))
+		time.Sleep(6 * distance) // the daemon's login
+		f.mu.Lock()
+		f.written["2.1"] = time.Now()
+		f.mu.Unlock()
+		write(b, f.alerts, lines...)
+		for end := time.Now().Add(time.Minute); f.left() > 0; time.Sleep(10 * time.Millisecond) {
+			if time.Now().After(end) {
+				b.Fatal("the urgent alert has no event")
+			}
+		}
+		terminate(b, cmd)
+		b.ReportMetric(f.took[0].Seconds(), "s")
+	}
+	b.ReportMetric(0, "ns/op")
 }

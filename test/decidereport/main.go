@@ -4,7 +4,7 @@
 // nothing more. Only the comparer reads what is expected.
 //
 //	decidereport -cases DIR -alerts PROGRAM [-hashed] [-undeclared] [-rules NAME,…] [-case NAME*] [-v] [-keep DIR] [-duel SEED] [-noise N]
-//	decidereport -parity DIR -alerts PROGRAM
+//	decidereport -parity DIR -alerts PROGRAM [-busy]
 //
 // With -keep each story leaves a store of its own, in a folder of its name, which enrich incident --store reads. With
 // -duel each story is changed in many ways that leave true what happened, and played again. With -noise the innocent
@@ -37,7 +37,7 @@ type options struct {
 	hashed, verbose bool
 	undeclared      bool
 	rules           *rules.Set
-	duel            bool
+	duel, busy      bool
 	seed            uint64 // by which stories are changed
 	few             int
 	noise           int
@@ -67,6 +67,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.StringVar(&opts.article, "article", "lab/snippets/testdata/article", "with -noise: the published article's decoders and rules")
 	flags.StringVar(&opts.keep, "keep", "", "`folder` in which each story leaves a store")
 	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
+	flags.BoolVar(&opts.busy, "busy", false, "with -parity: Wazuh has the rules of the profile for busy sites, in place of -pack")
 	names := flags.String("rules", rules.Default, "sets and files of rules, with commas between them")
 	if flags.Parse(args) != nil {
 		return 2

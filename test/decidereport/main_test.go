@@ -80,5 +80,8 @@ func TestTheDaemonDecidesAsAScan(t *testing.T) {
 		if code := run(t.Context(), args, &out, &out); code != want {
 			t.Errorf("%s: exit code %d: %s", story, code, out.String())
 		}
+		if story == "insider-list-then-read" && run(t.Context(), append(args, "-busy"), &out, &out) != 0 {
+			t.Errorf("%s, with the profile for busy sites: %s", story, out.String())
+		}
 	}
 }

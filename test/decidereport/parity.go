@@ -19,7 +19,8 @@ import (
 
 // reportParity returns 0 if the daemon and a scan decide the same about the log in a folder, 1 if not, and 2 on an error.
 func reportParity(ctx context.Context, opts options, folder string, stdout, stderr io.Writer) int {
-	scanned, served, err := decideTwice(ctx, opts, folder)
+	var cost costs
+	scanned, served, err := decideTwice(ctx, opts, folder, &cost)
 	if err == nil && len(scanned)+len(served) == 0 {
 		err = errors.New("the log leads to no decision of notify or higher, so there is nothing to compare")
 	}
@@ -32,11 +33,12 @@ func reportParity(ctx context.Context, opts options, folder string, stdout, stde
 		fmt.Fprintln(stdout, line)
 	}
 	fmt.Fprintf(stdout, "decisions of notify or higher: scan %d, daemon %d; differences: %d\n", len(scanned), len(served), len(found))
+	fmt.Fprint(stdout, cost)
 	return min(len(found), 1)
 }
 
 // decideTwice gives the decisions of notify or higher about an audit log, with the default rules and nothing declared.
-func decideTwice(ctx context.Context, opts options, folder string) (scanned, served []scan.Decision, err error) {
+func decideTwice(ctx context.Context, opts options, folder string, cost *costs) (scanned, served []scan.Decision, err error) {
 	known, err := readTruth(filepath.Join(folder, "truth.json"))
 	if err != nil {
 		return nil, nil, err
@@ -58,7 +60,7 @@ func decideTwice(ctx context.Context, opts options, folder string) (scanned, ser
 	if result.Report.To.After(time.Now()) {
 		return nil, nil, errors.New("the log ends in the future, and the daemon believes no such record")
 	}
-	served, err = serve(ctx, opts, log, known, result.Report.From)
+	served, err = serve(ctx, opts, log, known, result.Report.From, cost)
 	return scanned, served, err
 }
 

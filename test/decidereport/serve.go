@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"custom-vault/internal/config"
@@ -20,10 +21,12 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/source"
 	"custom-vault/test/vaultfake"
 )
@@ -37,7 +40,7 @@ const serveTime = 30 * time.Minute
 // The daemon acts on nothing that is older than a day, or than its first start. So it is told two things: that it first started before
 // the log began, and that each alert came on time and has waited since. Everything is armed, but it has neither a responder's token nor
 // an API: the log goes on as it was recorded.
-func serve(ctx context.Context, opts options, log string, known truth, begins time.Time) (_ []scan.Decision, err error) {
+func serve(ctx context.Context, opts options, log string, known truth, begins time.Time, cost *costs) (_ []scan.Decision, err error) {
 	home, err := os.MkdirTemp("", "parity")
 	if err != nil {
 		return nil, err
@@ -64,6 +67,8 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	o.Since, o.Seams.Sources = time.Since(before), func(sources []source.Source) []source.Source {
 		return []source.Source{backlog{sources[0], before}}
 	}
+	var committed atomic.Int64
+	o.Seams.Store = func(s pipeline.Store) pipeline.Store { return counting{s, &committed} }
 	d, err := daemon.New(ctx, o)
 	if err != nil {
 		return nil, err
@@ -71,9 +76,28 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	ctx, stop := context.WithTimeout(ctx, serveTime)
 	ended := make(chan error, 1)
 	go func() { ended <- d.Run(ctx); stop() }()
+	for committed.Load() < int64(len(alerts)) && wait.For(ctx, 100*time.Millisecond) {
+	}
 	decisions, err := awaitDecisions(ctx, cfg.Store.Dir, alerts)
 	stop()
-	return decisions, errors.Join(err, <-ended, d.Close())
+	if err := errors.Join(err, <-ended, d.Close()); err != nil {
+		return nil, err
+	}
+	return decisions, cost.measure(context.WithoutCancel(ctx), cfg, fake, alerts)
+}
+
+// counting is a store that counts the alerts that it has taken. A routine one leaves no row that a reader could wait for.
+type counting struct {
+	pipeline.Store
+	alerts *atomic.Int64
+}
+
+func (c counting) Commit(ctx context.Context, commit store.Commit) error {
+	err := c.Store.Commit(ctx, commit)
+	if err == nil {
+		c.alerts.Add(int64(len(commit.Alerts) + len(commit.Routine)))
+	}
+	return err
 }
 
 // backlog is a source whose alerts have waited since they were written.
@@ -95,6 +119,7 @@ func install(home string, fake *vaultfake.Server) (config.Config, error) {
 	cfg.Wazuh.Home, cfg.Store.Dir, cfg.Control.Socket, cfg.Decide.HaltFile = home, in("state"), in("control.sock"), in("halt")
 	cfg.Wazuh.API.OrderKeyFile, cfg.Log.File = in("no-key"), ""
 	cfg.Lookup.CanaryEvery, cfg.Lookup.PerSecond = 0, 10_000 // weeks of logins come within a minute
+	cfg.Lookup.Cache = time.Millisecond                   // or a minute of the cache would cover weeks
 	c := &cfg.Clusters[0]
 	c.CAFile, c.TokenFile, c.Responder, c.SecretMounts = in("ca.pem"), in("token"), in("no-token"), []string{"secret/"}
 	c.Nodes = []config.Node{{Name: "vault-1", Address: fake.URL, Agent: "001"}}
@@ -126,9 +151,11 @@ func backdate(ctx context.Context, o daemon.Options, dir string, to time.Time) (
 
 // alertLine is a line of alerts.json.
 type alertLine struct {
-	key     alert.Key
-	at      time.Time
-	request string
+	key      alert.Key
+	at       time.Time
+	request  string
+	bytes    int
+	ordinary bool // its rule has level 3
 }
 
 // writeAlerts fills alerts.json. Of a story analysisd gets only what a scan gets: the audit log, each line at its own time.
@@ -142,6 +169,12 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 	if err := errors.Join(os.Mkdir(story, 0o700), os.Symlink(log, filepath.Join(story, filepath.Base(log))),
 		os.WriteFile(filepath.Join(story, "truth.json"), []byte("{}"), 0o600)); err != nil {
 		return nil, err
+	}
+	if opts.busy {
+		opts.pack = filepath.Join(cfg.Wazuh.Home, "pack")
+		if err := manager.PublishedBase.Write(opts.pack, manager.Variant{Profile: manager.Busy}, false); err != nil {
+			return nil, err
+		}
 	}
 	analysisd := exec.CommandContext(ctx, opts.alerts, opts.pack, story)
 	analysisd.Stdout, analysisd.Stderr = file, os.Stderr
@@ -157,7 +190,7 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 		if err != nil {
 			return nil, fmt.Errorf("line %d of alerts.json: %w", len(alerts)+1, err)
 		}
-		next := alertLine{key: a.Key, at: escalation.EvidenceTime(a).UTC()}
+		next := alertLine{key: a.Key, at: escalation.EvidenceTime(a).UTC(), bytes: len(lines.Bytes()) + 1, ordinary: a.Rule.Level == 3}
 		if a.Record != nil {
 			next.request = strings.Clone(a.Record.RequestID) // or it would keep its line
 		}
@@ -166,7 +199,7 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 	return alerts, lines.Err()
 }
 
-// awaitDecisions reads the row of each alert, once the daemon has written it and waits for no better identity.
+// awaitDecisions reads the row of each alert that has one, once the daemon waits for no better identity.
 func awaitDecisions(ctx context.Context, dir string, alerts []alertLine) (decisions []scan.Decision, err error) {
 	reader, err := sqlite.OpenReader(dir)
 	if err != nil {
@@ -202,8 +235,8 @@ func decisionsAbout(ctx context.Context, reader *store.Reader, alerts []alertLin
 	}
 	for _, a := range alerts {
 		row, stored := rows[a.key]
-		if !stored {
-			return nil, false, nil
+		if !stored || row.Outcome == store.OutcomeRoutine {
+			continue
 		}
 		var d escalation.Decision
 		var who identity.Identity

@@ -1,15 +1,20 @@
 package compat
 
 import (
+	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -34,22 +39,22 @@ log: {file: ""}
 
 const backlog = 100_000
 
-// backlogLines are reads of 10,000 tokens. One in a hundred is notable, and so is each token's first.
-func backlogLines(at time.Time) []byte {
-	var lines bytes.Buffer
-	for i := range backlog {
+// writeBacklog writes reads of 10,000 tokens. One in a hundred is notable, and so is each token's first.
+func writeBacklog(to io.Writer, n int, at time.Time) error {
+	lines := bufio.NewWriter(to)
+	for i := range n {
 		level := 3
 		if i%100 == 0 {
 			level = 12
 		}
-		fmt.Fprintf(&lines, `{"timestamp":%q,"rule":{"level":%d,"description":"Vault: a secret was read","id":"100605","groups":["vault"]},`+
+		fmt.Fprintf(lines, `{"timestamp":%q,"rule":{"level":%d,"description":"Vault: a secret was read","id":"100605","groups":["vault"]},`+
 			`"agent":{"id":"001","name":"vault-1","ip":"10.0.0.7"},"manager":{"name":"m"},"id":"1.%d","full_log":`+
 			`"{\"auth\":{\"accessor\":\"acc-%d\",\"display_name\":\"userpass-user\",\"policies\":[\"default\",\"readers\"],\"token_type\":\"service\"},`+
 			`\"request\":{\"id\":\"r-%d\",\"operation\":\"read\",\"path\":\"secret/data/app-%d\",\"remote_address\":\"10.1.2.3\"},`+
 			`\"time\":\"%s\",\"type\":\"response\"}","decoder":{"name":"vault-audit"},"location":"/var/log/vault_audit.log"}`+"\n",
 			at.Format("2006-01-02T15:04:05.000-0700"), level, i, i%10_000, i, i%977, at.UTC().Format(time.RFC3339))
 	}
-	return lines.Bytes()
+	return lines.Flush()
 }
 
 // awaitAccepted waits until the daemon's metrics say that it has accepted n lines.
@@ -72,8 +77,15 @@ func awaitAccepted(b *testing.B, home string, n int) {
 	b.Fatalf("the daemon has not accepted %d lines", n)
 }
 
-// serveBacklog gives the wall time and the processor time in which a program's daemon handles the backlog.
-func serveBacklog(b *testing.B, program []byte) (wall, cpu time.Duration) {
+// served is what a backlog has cost a daemon.
+type served struct {
+	wall, cpu time.Duration
+	peak      float64 // MiB of memory
+	stored    float64 // bytes of the database for each alert
+}
+
+// serveBacklog has a program's daemon handle n alerts.
+func serveBacklog(b *testing.B, program []byte, n int) (cost served) {
 	b.Helper()
 	home := testbed.Home(b)
 	for _, dir := range []string{"logs/alerts", "queue/sockets", "queue/custom-vault/journal", "state"} {
@@ -103,34 +115,59 @@ func serveBacklog(b *testing.B, program []byte) (wall, cpu time.Duration) {
 	}
 	go func() { _, _ = io.Copy(io.Discard, log) }()
 
-	lines := backlogLines(time.Now())
+	lines, err := os.Create(filepath.Join(home, "backlog"))
+	must(b, err)
+	defer lines.Close()
+	must(b, writeBacklog(lines, n, time.Now()))
 	alerts, err := os.OpenFile(filepath.Join(home, "logs/alerts/alerts.json"), os.O_APPEND|os.O_WRONLY, 0)
 	must(b, err)
 	defer alerts.Close()
 	begun := time.Now()
-	_, err = alerts.Write(lines)
+	_, err = io.Copy(alerts, io.NewSectionReader(lines, 0, math.MaxInt64))
 	must(b, err)
-	awaitAccepted(b, home, backlog)
-	wall = time.Since(begun)
-	must(b, daemon.Process.Signal(syscall.SIGTERM))
-	must(b, daemon.Wait())
-	return wall, daemon.ProcessState.UserTime() + daemon.ProcessState.SystemTime()
+	awaitAccepted(b, home, n)
+	cost.wall = time.Since(begun)
+	// The rusage of a child begins with the peak of its parent.
+	status := read(b, "/proc", strconv.Itoa(daemon.Process.Pid), "status")
+	_, err = fmt.Sscanf(status[strings.Index(status, "VmHWM:"):], "VmHWM: %f", &cost.peak)
+	must(b, errors.Join(err, daemon.Process.Signal(syscall.SIGTERM), daemon.Wait()))
+	database, err := os.Stat(filepath.Join(home, "state/state.db"))
+	must(b, errors.Join(err, os.Remove(lines.Name()), os.Remove(alerts.Name())))
+	cost.cpu = daemon.ProcessState.UserTime() + daemon.ProcessState.SystemTime()
+	cost.peak, cost.stored = cost.peak/1024, float64(database.Size())/float64(n)
+	return cost
 }
 
 // BenchmarkDaemonBesideTheRelease gives the same backlog to the daemon of 0.1.0 and to today's, by turns. The aim is a
-// rate-ratio of at least 2/3. On a busy machine, go by cpu-ratio.
+// rate-ratio of at least 2. On a busy machine, go by cpu-ratio.
 func BenchmarkDaemonBesideTheRelease(b *testing.B) {
 	programs := [2][]byte{testbed.OldProgram(b, today, testbed.Release010, "enrich"), []byte(read(b, today, "build/bin/enrich"))}
-	var wall, cpu [2]time.Duration
+	var sum [2]served
 	for b.Loop() {
 		for i, program := range programs {
-			w, c := serveBacklog(b, program)
-			wall[i], cpu[i] = wall[i]+w, cpu[i]+c
+			cost := serveBacklog(b, program, backlog)
+			sum[i] = served{wall: sum[i].wall + cost.wall, cpu: sum[i].cpu + cost.cpu, stored: cost.stored}
 		}
 	}
-	b.ReportMetric(float64(backlog*b.N)/wall[0].Seconds(), "release-alerts/s")
-	b.ReportMetric(float64(backlog*b.N)/wall[1].Seconds(), "alerts/s")
-	b.ReportMetric(wall[0].Seconds()/wall[1].Seconds(), "rate-ratio")
-	b.ReportMetric(cpu[0].Seconds()/cpu[1].Seconds(), "cpu-ratio")
+	b.ReportMetric(float64(backlog*b.N)/sum[0].wall.Seconds(), "release-alerts/s")
+	b.ReportMetric(float64(backlog*b.N)/sum[1].wall.Seconds(), "alerts/s")
+	b.ReportMetric(sum[0].wall.Seconds()/sum[1].wall.Seconds(), "rate-ratio")
+	b.ReportMetric(sum[0].cpu.Seconds()/sum[1].cpu.Seconds(), "cpu-ratio")
+	b.ReportMetric(sum[0].stored, "release-stored-B/alert")
+	b.ReportMetric(sum[1].stored, "stored-B/alert")
+	b.ReportMetric(0, "ns/op")
+}
+
+// BenchmarkTenTimesTheBacklog aims at a time-ratio of at most 11, and at the same memory.
+func BenchmarkTenTimesTheBacklog(b *testing.B) {
+	program := []byte(read(b, today, "build/bin/enrich"))
+	for b.Loop() {
+		once, ten := serveBacklog(b, program, backlog), serveBacklog(b, program, 10*backlog)
+		b.ReportMetric(ten.wall.Seconds()/once.wall.Seconds(), "time-ratio")
+		b.ReportMetric(ten.cpu.Seconds()/once.cpu.Seconds(), "cpu-ratio")
+		b.ReportMetric(once.peak, "peak-MiB")
+		b.ReportMetric(ten.peak, "tenfold-peak-MiB")
+		b.ReportMetric(ten.stored, "stored-B/alert")
+	}
 	b.ReportMetric(0, "ns/op")
 }
