@@ -199,7 +199,7 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 	return alerts, lines.Err()
 }
 
-// awaitDecisions reads the row of each alert that has one, once the daemon waits for no better identity.
+// awaitDecisions reads the row of each alert that has one, once no act waits for a better identity.
 func awaitDecisions(ctx context.Context, dir string, alerts []alertLine) (decisions []scan.Decision, err error) {
 	reader, err := sqlite.OpenReader(dir)
 	if err != nil {
@@ -243,7 +243,7 @@ func decisionsAbout(ctx context.Context, reader *store.Reader, alerts []alertLin
 		if err := errors.Join(json.Unmarshal([]byte(row.Decision), &d), json.Unmarshal([]byte(row.Identity), &who)); err != nil {
 			return nil, false, fmt.Errorf("alert %s, with the outcome %s: %w", row.AlertID, row.Outcome, err)
 		}
-		if who.MayImprove() {
+		if d.Wanted > escalation.Notify && who.MayImprove() { // in a backlog the others may never get an answer
 			return nil, false, nil
 		}
 		if d.Action >= escalation.Notify {
