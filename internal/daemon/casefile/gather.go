@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 )
@@ -206,27 +207,29 @@ func (s *seen) because() string {
 	return why
 }
 
-// Rules that tell who used a login: a person with a machine's, or somebody else than its owner.
-var (
-	byHand    = []string{"machine-by-hand"}
-	byAnother = []string{"token-in-two-networks", "patient-thief", "patient-thief-in-batches", "account-taken-over", "guessed-password", "stolen-credential"}
-)
+// implies reports whether a rule that matched implies something. 0.1.0 did not store that, so today's default rules are asked, too.
+func (s *seen) implies(what escalation.Implication) bool {
+	if slices.Contains(s.decision.Implies, what) {
+		return true
+	}
+	if len(s.decision.Matched) == 0 {
+		return false
+	}
+	shipped, err := rules.Load(nil, rules.Default)
+	return err == nil && slices.ContainsFunc(shipped.Rules, func(rule rules.Rule) bool {
+		return rule.Implies == what && slices.Contains(s.decision.Matched, rule.Name)
+	})
+}
 
 // userOf says who probably used a login that Vault has confirmed; empty: the login is not certain itself.
 func userOf(alerts []seen, who Actor) (text string, misused bool) {
 	if who.Identity.Confidence != identity.Confirmed {
 		return "", false
 	}
-	found := func(rules []string) bool {
-		return slices.ContainsFunc(alerts, func(s seen) bool {
-			return slices.ContainsFunc(s.decision.Matched, func(rule string) bool { return slices.Contains(rules, rule) })
-		})
-	}
-	switch {
-	case found(byAnother):
-		return ". Probably somebody used it who should not have it", true
-	case found(byHand):
-		return ". Probably a person used it, who typed commands with the login of this machine", true
+	for i := range alerts {
+		if alerts[i].implies(escalation.OtherHands) {
+			return ". Probably somebody used it who should not have it", true
+		}
 	}
 	return ". It is not known who used it", false
 }

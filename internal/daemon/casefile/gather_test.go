@@ -56,16 +56,17 @@ func TestWhoProbablyUsedALogin(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		matched    string
+		implies    []escalation.Implication
 		confidence identity.Confidence
 		want       string
 		misused    bool
 	}{
-		{"notable", identity.Confirmed, "not known who", false},
-		{"machine-by-hand", identity.Confirmed, "a person used it", true},
-		{"token-in-two-networks", identity.Confirmed, "should not have it", true},
-		{"token-in-two-networks", identity.Unconfirmed, "", false},
+		{"notable", nil, identity.Confirmed, "not known who", false},
+		{"one-of-yours", []escalation.Implication{escalation.OtherHands}, identity.Confirmed, "should not have it", true},
+		{"token-in-two-networks", nil, identity.Confirmed, "should not have it", true},
+		{"token-in-two-networks", nil, identity.Unconfirmed, "", false},
 	} {
-		alerts := []seen{{}, {decision: escalation.Decision{Matched: []string{c.matched}}}}
+		alerts := []seen{{}, {decision: escalation.Decision{Matched: []string{c.matched}, Implies: c.implies}}}
 		text, misused := userOf(alerts, Actor{Identity: identity.Identity{Confidence: c.confidence}})
 		if !strings.Contains(text, c.want) || c.want == "" && text != "" || misused != c.misused {
 			t.Errorf("%s, %s: %q, %t", c.matched, c.confidence, text, misused)

@@ -14,6 +14,9 @@ func Decide(rules *RuleSet, in Input) Decision {
 	d := Decision{Rule: "none", Severity: in.Alert.Rule.Level, Found: l.found, Problems: l.problems}
 	for _, m := range l.matched {
 		d.Matched = append(d.Matched, m.Name)
+		if m.Implies != "" && !slices.Contains(d.Implies, m.Implies) {
+			d.Implies = append(d.Implies, m.Implies)
+		}
 		switch {
 		case m.rests:
 			d.Rested = append(d.Rested, m.Name)

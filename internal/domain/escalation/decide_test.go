@@ -340,6 +340,16 @@ func TestATieBetweenRulesGoesToTheGraverOne(t *testing.T) {
 }
 
 // A path may look like an expression: it is data, and never evaluated.
+func TestADecisionHasWhatItsRulesImply(t *testing.T) {
+	t.Parallel()
+	for when, want := range map[string]int{"true": 1, "false": 0} {
+		rules := compiledRules(t, Rule{Name: "a", When: when, Implies: OtherHands}, Rule{Name: "b", When: when, Implies: OtherHands})
+		if got := Decide(rules, armedInput()).Implies; len(got) != want {
+			t.Errorf("when %s: %v", when, got)
+		}
+	}
+}
+
 func TestHostileTextIsDataToARule(t *testing.T) {
 	set, err := Compile("test", []Rule{{Name: "r", When: `path contains "admin"`, Action: Watch}})
 	if err != nil {

@@ -33,6 +33,8 @@ type Decision struct {
 
 	Silence *Silence `json:"silence,omitempty"` // it makes the event quiet; nil: none does
 
+	Implies []Implication `json:"implies,omitempty"` // of every rule that matched
+
 	References []string `json:"references,omitempty"` // of the rules that asked: ATT&CK techniques and addresses
 	ByLevel    bool     `json:"by_level,omitempty"`   // the rule goes by Wazuh's own rule, which says why
 }

@@ -23,8 +23,15 @@ type Rule struct {
 	Reasons  []string      // why it asks, with facts in braces: {actor.name}
 	Evidence []string      // what a person should look at, likewise
 
-	References []string // ATT&CK techniques and addresses
+	References []string    // ATT&CK techniques and addresses
+	Implies    Implication `json:",omitempty"` // left out, so that rules without one keep their hash
 }
+
+// Implication is what a match says about an incident, besides the action that it asks for.
+type Implication string
+
+// OtherHands says that somebody has the credential who should not.
+const OtherHands Implication = "other-hands"
 
 // RuleSet is compiled rules. It may be used by any number of goroutines.
 type RuleSet struct {

@@ -20,22 +20,23 @@ type file struct {
 // Rule is a rule as people write it. Struct tags are the declaration of a key: its name, and its documentation, which
 // stands in docs/rules.md.
 type Rule struct {
-	Name        string             `yaml:"name" doc:"Name of the rule in events: small letters, digits and dashes. A rule of a later file replaces an earlier rule of the same name." required:"true"`
-	Off         bool               `yaml:"off" doc:"true switches the rule of this name off. The other keys are then not needed."`
-	Description string             `yaml:"description" doc:"What the rule finds, and the usual innocent cause."`
-	Family      string             `yaml:"family" doc:"What the rule is about: A blinding, B keys, C privilege, D taking, E destroying, F credential. If it is left out, the family of row. With a family, a match is a signal that other rules see."`
-	Row         string             `yaml:"row" doc:"Row of the table in docs/detections.md, such as D1."`
-	When        string             `yaml:"when" doc:"The condition." required:"true"`
-	Severity    int                `yaml:"severity" doc:"How serious a match is, from 1 to 15. If it is left out, the level of the Wazuh rule. With notify, the event has at least this level. Wazuh sends a mail from level 12 on."`
-	Action      escalation.Action  `yaml:"action" doc:"record, watch, notify, revoke, disable or seal."`
-	For         time.Duration      `yaml:"for" doc:"For how long the entity is disabled. The action disable needs it, and no other action has it."`
-	Alone       bool               `yaml:"alone" doc:"true: the rule may seal without a second signal. The event about the seal says so, and enrich rules lint warns."`
-	Cooldown    time.Duration      `yaml:"cooldown" doc:"After it has asked for an action, the rule asks for nothing more about the same actor for this long, at most 24h. This time ends early when somebody unseals Vault."`
-	Reasons     []string           `yaml:"reasons" doc:"Why the rule asks for the action. Values stand in braces: {actor.name} read {last_5m.read_paths} paths."`
-	Evidence    []string           `yaml:"evidence" doc:"What a person should look at, written in the same way."`
-	References  []string           `yaml:"references" doc:"Where to read more: an ATT&CK technique, a web address."`
-	Matches     []escalation.Facts `yaml:"matches" doc:"Examples that must match. Each example gives some of the values that a condition can name. The other values are empty."`
-	Ignores     []escalation.Facts `yaml:"ignores" doc:"Examples that must not match."`
+	Name        string                 `yaml:"name" doc:"Name of the rule in events: small letters, digits and dashes. A rule of a later file replaces an earlier rule of the same name." required:"true"`
+	Off         bool                   `yaml:"off" doc:"true switches the rule of this name off. The other keys are then not needed."`
+	Description string                 `yaml:"description" doc:"What the rule finds, and the usual innocent cause."`
+	Family      string                 `yaml:"family" doc:"What the rule is about: A blinding, B keys, C privilege, D taking, E destroying, F credential. If it is left out, the family of row. With a family, a match is a signal that other rules see."`
+	Row         string                 `yaml:"row" doc:"Row of the table in docs/detections.md, such as D1."`
+	When        string                 `yaml:"when" doc:"The condition." required:"true"`
+	Severity    int                    `yaml:"severity" doc:"How serious a match is, from 1 to 15. If it is left out, the level of the Wazuh rule. With notify, the event has at least this level. Wazuh sends a mail from level 12 on."`
+	Action      escalation.Action      `yaml:"action" doc:"record, watch, notify, revoke, disable or seal."`
+	For         time.Duration          `yaml:"for" doc:"For how long the entity is disabled. The action disable needs it, and no other action has it."`
+	Alone       bool                   `yaml:"alone" doc:"true: the rule may seal without a second signal. The event about the seal says so, and enrich rules lint warns."`
+	Cooldown    time.Duration          `yaml:"cooldown" doc:"After it has asked for an action, the rule asks for nothing more about the same actor for this long, at most 24h. This time ends early when somebody unseals Vault."`
+	Reasons     []string               `yaml:"reasons" doc:"Why the rule asks for the action. Values stand in braces: {actor.name} read {last_5m.read_paths} paths."`
+	Evidence    []string               `yaml:"evidence" doc:"What a person should look at, written in the same way."`
+	References  []string               `yaml:"references" doc:"Where to read more: an ATT&CK technique, a web address."`
+	Implies     escalation.Implication `yaml:"implies" doc:"other-hands: a match shows that somebody has the credential who should not. The incident says so, and advises to replace it."`
+	Matches     []escalation.Facts     `yaml:"matches" doc:"Examples that must match. Each example gives some of the values that a condition can name. The other values are empty."`
+	Ignores     []escalation.Facts     `yaml:"ignores" doc:"Examples that must not match."`
 }
 
 // maxRules bounds a file: each rule costs time with every alert.
@@ -89,6 +90,9 @@ func check(document *strictyaml.Document, at string, rule Rule, before []Rule) {
 	if rule.Action == escalation.Drill || rule.Action == escalation.Follow {
 		fail(".action", "%q is no action of a rule: only people order it", rule.Action)
 	}
+	if rule.Implies != "" && rule.Implies != escalation.OtherHands {
+		fail(".implies", "%q is not %s", rule.Implies, escalation.OtherHands)
+	}
 	if rule.Severity < 0 || rule.Severity > 15 {
 		fail(".severity", "%d is not between 1 and 15", rule.Severity)
 	}
@@ -140,6 +144,6 @@ func (r Rule) compiled() escalation.Rule {
 	}
 	return escalation.Rule{
 		Name: r.Name, Family: family, Row: r.Row, When: r.When, Action: r.Action, For: r.For, Severity: r.Severity, Alone: r.Alone,
-		Cooldown: r.Cooldown, Reasons: r.Reasons, Evidence: r.Evidence, References: r.References,
+		Cooldown: r.Cooldown, Reasons: r.Reasons, Evidence: r.Evidence, References: r.References, Implies: r.Implies,
 	}
 }

@@ -79,6 +79,7 @@ rules:
     when: 'baseline.hands >= (baseline.machine ? 2 : 3) and not baseline.repeats and declared.job == ""'
     severity: 12
     action: notify
+    implies: other-hands
     cooldown: 24h
     reasons: ["somebody else may have the credential of {actor.name}. {baseline.why}"]
     references: [T1078]
@@ -118,6 +119,7 @@ rules:
       and (baseline.hands >= 2 and baseline.deed >= 2 or baseline.new_place and baseline.deed >= 3 and not baseline.machine)
     severity: 13
     action: revoke
+    implies: other-hands
     cooldown: 10m
     reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
     references: [T1078, T1555.006]
@@ -140,6 +142,7 @@ rules:
       and baseline.hands >= 2 and actor.entity != "" and (actor.batch or pattern.reminted)
     severity: 14
     action: disable
+    implies: other-hands
     for: 24h
     cooldown: 10m
     reasons: ["somebody else uses the credential of {actor.name}, and to revoke the token does not stop that. {baseline.why}"]
@@ -162,6 +165,7 @@ rules:
     when: pattern.two_networks
     severity: 12
     action: notify
+    implies: other-hands
     cooldown: 1h
     reasons: ["the token of {actor.name} is used from two networks in turn, now from {address}"]
     references: [T1550.001]
@@ -311,6 +315,7 @@ rules:
     when: pattern.guessed
     severity: 12
     action: notify
+    implies: other-hands
     cooldown: 1h
     reasons: ["{actor.name} logged in from {address} after many failures"]
     references: [T1078]
@@ -324,6 +329,7 @@ rules:
     when: pattern.taken_over
     severity: 13
     action: notify
+    implies: other-hands
     cooldown: 1h
     reasons: ["somebody else set the password of {actor.name}, and the next login comes from {address}"]
     references: [T1098]
@@ -969,6 +975,7 @@ rules:
       and not declared.responder
     severity: 13
     action: revoke
+    implies: other-hands
     cooldown: 10m
     reasons: ["somebody else seems to use the credential of {actor.name}"]
     references: [T1078]
@@ -1020,6 +1027,7 @@ rules:
     when: pattern.two_networks and outside and new.network_3d and any(signals, .row in ["C9", "C10", "D1", "D2", "D3"] and .age <= duration("10m"))
     severity: 13
     action: revoke
+    implies: other-hands
     cooldown: 10m
     reasons: ["the token of {actor.name} has a second holder at {address}, outside the declared networks"]
     references: [T1550.001]
