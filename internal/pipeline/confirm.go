@@ -43,29 +43,34 @@ type confirmer struct {
 
 // confirm asks about the actor of a provisional decision if that needs it, and reports whether in has changed.
 func (c *confirmer) confirm(in *Observed, d *Decided) bool {
-	var acting, informing []*Identified
-	switch {
 	// A rule that rests acts on another token all the same, but only on a confirmed one.
-	case d.Decision.Wanted >= escalation.Notify || c.deps.Rules.Acting(d.Decision.Matched):
-		acting = append(acting, &in.Identified)
+	grave := d.Decision.Wanted >= escalation.Notify || c.deps.Rules.Acting(d.Decision.Matched)
+	if !grave && !c.wantsName(d) {
+		return false
+	}
+	asked := new(in.Identified) // a copy, so that in stays on the stack where nothing is asked
+	acting, informing := []*Identified(nil), []*Identified{asked}
+	if grave {
+		acting, informing = informing, nil
 		for i := 0; i < len(c.rest) && c.slow; i++ {
 			if next := &c.rest[i]; next.provisional && next.Rule != "" {
 				acting, next.provisional = append(acting, next), false
 			}
 		}
-	case in.Identity.Confidence == identity.Confirmed, in.Identity.MayImprove(): // the second: it was asked about, and waits
-		return false
-	case !eventless(&d.Decision) || c.namesNewcomer(d):
-		informing = append(informing, &in.Identified)
-	default:
-		return false
 	}
-	began, owner := time.Now(), in.Identity.Owner
+	began := time.Now()
 	c.ask(c.ctx, acting, informing, c.slow || len(informing) > 0 && pressing(c.rest))
 	c.slow = c.slow || time.Since(began) > 2*urgentWait
-	in.provisional, in.Identity.Owner = false, owner
+	asked.Identity.Owner = in.Identity.Owner
+	in.provisional, in.Identity = false, asked.Identity
 	in.Identity.Login = c.windows.LoginOf(in.Cluster, in.Alert.Record, in.Identity)
 	return true
+}
+
+// wantsName reports whether a decision that calls nobody is short of a confirmed identity. One that may improve was
+// asked about already, and waits.
+func (p *Pipeline) wantsName(d *Decided) bool {
+	return d.Identity.Confidence != identity.Confirmed && !d.Identity.MayImprove() && (!eventless(&d.Decision) || p.namesNewcomer(d))
 }
 
 // namesNewcomer reports whether Vault is to be asked about a newcomer, so that it can have an event of its own.

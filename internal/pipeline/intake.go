@@ -7,8 +7,8 @@ import (
 	"custom-vault/internal/wazuh/source"
 )
 
-// read reads a source ahead of the stages. It joins what the pipeline has not taken yet into one job, up to the limits
-// of a batch, so that an alert that a rule could act on is seen while the pipeline still waits for Vault. When the
+// read reads a source ahead of the stages. It joins what the pipeline has not taken yet into one job, until it is full,
+// so that an alert that a rule could act on is seen while the pipeline still waits for Vault. When the
 // source fails, read hands on what it has before it returns the error.
 func (p *Pipeline) read(ctx context.Context, from source.Source, primary bool, jobs chan<- *job) error {
 	parsed, failed := make(chan *job), make(chan error, 1)
@@ -70,5 +70,8 @@ func (j *job) join(next *job) *job {
 	return j
 }
 
+// maxJoined is how many lines of a backlog go into one commit. Each commit writes most pages of the trail's index anew.
+const maxJoined = 4 * source.MaxLines
+
 // full says that nothing more is to be held: then nobody knows what comes behind it.
-func (j *job) full() bool { return j.lines >= source.MaxLines || j.bytes >= source.MaxBytes }
+func (j *job) full() bool { return j.lines >= maxJoined || j.bytes >= source.MaxBytes }

@@ -31,11 +31,13 @@ func (p *Pipeline) trackBuffer(b alert.Buffer) {
 // markIncomplete says of each count that a loss overlaps that the true number may be higher.
 func (p *Pipeline) markIncomplete(seen *observe.Observations, cluster string, at time.Time) {
 	for _, l := range p.Losses.Between(cluster, at.Add(-time.Hour), at) {
-		for length, span := range map[time.Duration]*observe.Span{
-			time.Minute: &seen.Last1m, 5 * time.Minute: &seen.Last5m, 10 * time.Minute: &seen.Last10m, time.Hour: &seen.Last1h,
-		} {
+		mark := func(span *observe.Span, length time.Duration) {
 			span.AtLeast = span.AtLeast || l.Overlaps(at.Add(-length), at)
 		}
+		mark(&seen.Last1m, time.Minute)
+		mark(&seen.Last5m, 5*time.Minute)
+		mark(&seen.Last10m, 10*time.Minute)
+		mark(&seen.Last1h, time.Hour)
 		seen.AtLeast = seen.Last1m.AtLeast
 	}
 }

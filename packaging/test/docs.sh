@@ -5,6 +5,7 @@
 # NOT RUN: how the line begins.
 not_run=(
   'enrich notify test' # it needs a service that takes the message; TestADestinationIsTriedByHand has one
+  'enrich ruleset install --profile' 'enrich store' # they would change the site under the other commands
   'vault secrets tune' # the lab's Vault has no PKI engine
 )
 

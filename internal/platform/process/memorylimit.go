@@ -21,20 +21,32 @@ const (
 func memoryLimit(alive int64) int64 { return max(leastMemory, alive+alive/4+runtimeMemory) }
 
 // LimitMemory has the runtime give memory back to the manager early, until ctx ends. The limit is a soft one: above it
-// collecting costs more, and nothing fails. GOMEMLIMIT has the last word.
+// collecting costs more, and nothing fails. During a backlog it leaves garbageRoom, or a quarter of the time would go
+// into collecting. GOGC and GOMEMLIMIT have the last word.
 func LimitMemory(ctx context.Context) {
-	if os.Getenv("GOMEMLIMIT") != "" {
+	if os.Getenv("GOGC")+os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1)) // as it was
-	alive := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	for wait.For(ctx, time.Second) {
-		metrics.Read(alive)
-		debug.SetMemoryLimit(memoryLimit(int64(alive[0].Value.Uint64())))
+	defer debug.SetGCPercent(100)
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
+	metrics.Read(samples)
+	for before := samples[1].Value.Uint64(); wait.For(ctx, time.Second/4); before = samples[1].Value.Uint64() {
+		metrics.Read(samples)
+		live := int64(samples[0].Value.Uint64())
+		limit, percent := memoryLimit(live), 100
+		if samples[1].Value.Uint64()-before > busyAllocation {
+			limit, percent = max(limit, live+garbageRoom), 400
+		}
+		debug.SetMemoryLimit(limit)
+		debug.SetGCPercent(percent)
 	}
 }
 
-// garbageRoom is what a short run may hold beside what is alive, in bytes.
+// busyAllocation is how many bytes in a quarter of a second show a backlog: some thousand alerts a second.
+const busyAllocation = 4 << 20
+
+// garbageRoom is what a short run or a backlog may hold beside what is alive, in bytes.
 const garbageRoom = 96 << 20
 
 // CollectRarely is for a command that makes much garbage and keeps little: until ctx ends the collector runs when that

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/klauspost/compress/s2"
@@ -35,6 +36,8 @@ type brief struct {
 	Login    *identity.Login `json:"login,omitempty"`
 }
 
+var briefPool = sync.Pool{New: func() any { return new(brief) }}
+
 // shortHash is how much of a token's hash a brief keeps: enough to tell the tokens of one actor apart.
 const shortHash = len(alert.HashPrefix) + 8
 
@@ -50,7 +53,9 @@ func shortened(token string) string {
 // which the record cannot tell.
 func WriteBrief(in *escalation.Input) ([]byte, error) {
 	a := in.Alert
-	doc := brief{
+	doc := briefPool.Get().(*brief)
+	defer briefPool.Put(doc)
+	*doc = brief{
 		At: a.Timestamp, Now: in.Now.UnixMilli(), Rule: a.Rule.ID, Level: a.Rule.Level, Groups: a.Rule.Groups, Agent: a.Agent,
 		Record: *a.Record, Place: in.Place, Login: in.Identity.Login,
 	}
@@ -59,7 +64,7 @@ func WriteBrief(in *escalation.Input) ([]byte, error) {
 	if in.Identity.AccessorHash != "" {
 		doc.Accessor = in.Identity.Accessor
 	}
-	text, err := pack(formBrief, withBriefDictionary, &doc)
+	text, err := pack(formBrief, withBriefDictionary, doc)
 	if err != nil {
 		return nil, fmt.Errorf("write down a routine request: %w", err)
 	}

@@ -65,7 +65,7 @@ func open(ctx context.Context, dir string) (_ *store.Store, _ *engine, err error
 // Page cache of each connection, in KiB. Readers look up keys, which are hashes and hit only the upper pages twice; the
 // kernel caches the rest.
 const (
-	writerCache = 2000
+	writerCache = 8000
 	readerCache = 500
 )
 
