@@ -119,7 +119,7 @@ func install(home string, fake *vaultfake.Server) (config.Config, error) {
 	cfg.Wazuh.Home, cfg.Store.Dir, cfg.Control.Socket, cfg.Decide.HaltFile = home, in("state"), in("control.sock"), in("halt")
 	cfg.Wazuh.API.OrderKeyFile, cfg.Log.File = in("no-key"), ""
 	cfg.Lookup.CanaryEvery, cfg.Lookup.PerSecond = 0, 10_000 // weeks of logins come within a minute
-	cfg.Lookup.Cache = time.Millisecond                   // or a minute of the cache would cover weeks
+	cfg.Lookup.Cache = time.Millisecond                      // or a minute of the cache would cover weeks
 	c := &cfg.Clusters[0]
 	c.CAFile, c.TokenFile, c.Responder, c.SecretMounts = in("ca.pem"), in("token"), in("no-token"), []string{"secret/"}
 	c.Nodes = []config.Node{{Name: "vault-1", Address: fake.URL, Agent: "001"}}

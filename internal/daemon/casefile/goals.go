@@ -102,6 +102,7 @@ func (m *material) told() []ledger.Entry {
 func (m *material) ofActor() []seen {
 	return slices.DeleteFunc(slices.Clone(m.alerts), func(s seen) bool {
 		record := s.in.Alert.Record
-		return record != nil && endpoint.RouteOf(record).Name == endpoint.Seal && s.Subject != m.row.Subject && lastGoal(m.goals, escalation.Seal) != nil
+		return record != nil && endpoint.RouteOf(record).Name == endpoint.Seal &&
+			s.Subject != m.row.Subject && lastGoal(m.goals, escalation.Seal) != nil
 	})
 }

@@ -1,8 +1,8 @@
 package baseline
 
 import (
-	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/domain/endpoint"
@@ -177,7 +177,8 @@ func (s *sighting) count() {
 		s.who.Strays, v.strays = s.who.Strays[:n-1], v.strays-1
 	}
 	if s.activity == granting {
-		v.first(policyKey(path.Base(s.Path)), rewrote)
+		name := strings.TrimRight(s.Path, "/")
+		v.first(policyKey(name[strings.LastIndexByte(name, '/')+1:]), rewrote)
 	}
 	isNew := !slices.ContainsFunc(v.novel, func(r endpoint.Request) bool { return r.Verb == s.Verb && r.Kind == s.Kind })
 	covered := s.usualHere(s.activity) || s.Verb == endpoint.Mint && s.role.usual(s.activity, s.today) // a release begins to use a database

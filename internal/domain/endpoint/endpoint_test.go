@@ -66,7 +66,8 @@ func TestWhereARequestGoes(t *testing.T) {
 		"identity identity/ identity/entity-alias/id/a-1": {Alias, "id/a-1"},
 	} {
 		words := strings.Fields(request)
-		if got := RouteOf(&alert.Record{MountType: words[0], MountPoint: words[1], Path: words[2]}); got.Name != want.name || got.Rest != want.rest {
+		got := RouteOf(&alert.Record{MountType: words[0], MountPoint: words[1], Path: words[2]})
+		if got.Name != want.name || got.Rest != want.rest {
 			t.Errorf("%s goes to %+v, want %+v", request, got, want)
 		}
 	}

@@ -95,7 +95,8 @@ func TestTheTableAndWazuhsRulesAgreeOnTheRecordings(t *testing.T) {
 		}
 		for _, row := range escalation.RowsOf(a) {
 			if met[row] = true; verbs[row] != nil && !slices.Contains(verbs[row], request.Verb.String()) {
-				t.Errorf("%s %s: rule %s detects %s, and the table says %s %s", record.Operation, record.Path, a.Rule.ID, row, request.Verb, request.Kind)
+				t.Errorf("%s %s: rule %s detects %s, and the table says %s %s",
+					record.Operation, record.Path, a.Rule.ID, row, request.Verb, request.Kind)
 			}
 		}
 	})

@@ -98,7 +98,7 @@ func findIn(ctx context.Context, path, id string, wanted alertID) ([]Line, error
 	if err != nil {
 		return nil, err
 	}
-	defer from.Close()
+	defer func() { _ = from.Close() }() // it was only read
 	var lines []Line
 	for held := 0; ; {
 		text, _, err := from.line()

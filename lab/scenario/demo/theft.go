@@ -91,7 +91,7 @@ func Theft(ctx context.Context, o Options) (err error) {
 		}
 	}
 	page := filepath.Join(dir, "incident.html")
-	if _, err := t.enrich(ctx, "incident", "show", "last", "--html", page); err != nil {
+	if err := t.enrich(ctx, "incident", "show", "last", "--html", page); err != nil {
 		return err
 	}
 	t.tell.end(fmt.Sprintf("  who      %s, whose token was used from %s\n"+
@@ -101,12 +101,12 @@ func Theft(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-func (t *theft) enrich(ctx context.Context, args ...string) (service.Output, error) {
+func (t *theft) enrich(ctx context.Context, args ...string) error {
 	out, err := t.Run(ctx, args...)
 	if err == nil && out.Code != 0 {
 		err = fmt.Errorf("enrich %s ends with %d: %s", strings.Join(args, " "), out.Code, out.Stderr)
 	}
-	return out, err
+	return err
 }
 
 // prepare makes a service whose policy is far too wide, its entity, and the token with which the daemon revokes.
@@ -168,7 +168,7 @@ func (t *theft) teach(ctx context.Context) error {
 	if err := makeUpHistory(t.Story.AuditFile, t.token.EntityID, history); err != nil {
 		return err
 	}
-	if _, err := t.enrich(ctx, "scan", "--learn", history); err != nil {
+	if err := t.enrich(ctx, "scan", "--learn", history); err != nil {
 		return err
 	}
 	t.tell.tell(KindStage, "enrich scan --learn reads a MADE-UP history: one real round of %s, copied into each hour of the last %d days. "+
