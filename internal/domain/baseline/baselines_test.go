@@ -60,6 +60,22 @@ func TestTheTwoQuestions(t *testing.T) {
 			s.as("svc2", "kubernetes", "10.8.0.2", agent)
 			return s.as("svc3", "kubernetes", "10.8.0.3", agent).read(3, "svc3")
 		}},
+		"the second moves, with the first one's new client": {"quiet", func(s *site) baseline.Facts {
+			s.as("svc1", "kubernetes", "10.8.0.1", "bao/2.4")
+			return s.as("svc2", "kubernetes", "10.8.0.2", "bao/2.4").read(3, "svc2")
+		}},
+		"a person collects for days what only colleagues use": {"tell", func(*site) (facts baseline.Facts) {
+			s := newSite(1)
+			for range 9 {
+				s.as("dev2", "userpass", office, browser).read(1, folders("team", 9)...)
+				s.work(1)
+			}
+			for day := range 3 {
+				s.work(1)
+				facts = s.as("dev1", "userpass", office, browser).read(3, folders("team", 9)[3*day:3*day+3]...)
+			}
+			return facts
+		}},
 		"a person travels": {"quiet", func(s *site) baseline.Facts { return s.as("dev1", "userpass", abroad, browser).read(3, services...) }},
 		"a new colleague looks around": {"quiet", func(s *site) baseline.Facts {
 			return s.as("dev4", "userpass", office, browser).read(5, services...)

@@ -20,7 +20,7 @@ const (
 	scriptTakes    = 15 // by a person's script that lists folders
 	unusedTakes    = 5  // in folders that nobody uses
 	gainedTakes    = 2  // by a right that is new
-	personStrays   = 24 // within a week, outside the folders of the person and the role
+	personStrays   = 24 // within a week, outside the person's own folders
 	personWrites   = 50
 	harms          = 10 // secrets destroyed, or overwritten by somebody who does not do that there
 	newRoles       = 3  // for credentials
@@ -116,9 +116,9 @@ func (s *sighting) weighTaken(a *answer, foreign bool, hands int) {
 		if points = grade(kept, max(personTakes, 3*most)); v.listed >= machineFolders {
 			points = max(points, min(strong, grade(min(kept, v.quick), max(scriptTakes, most*3/2))))
 		}
-		if strays := len(s.who.Strays); v.strange > 0 && s.site.pastFirstWeek(s.today) && s.role.established() {
+		if strays := len(s.who.Strays); v.strays > 0 && s.site.pastFirstWeek(s.today) && s.role.established() {
 			if week := min(strong, grade(strays, s.site.strayThreshold())); week > points {
-				a.raise(week, "Within a week it read %d secrets outside its usual folders and those of its role", strays)
+				a.raise(week, "Within a week it read %d secrets outside its usual folders", strays)
 				return
 			}
 		}

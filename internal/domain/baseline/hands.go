@@ -95,7 +95,7 @@ func (s *sighting) machinesHands() (a answer) {
 	default:
 		a.add(points, "First request from %s", place.name)
 	}
-	if s.surprises(ref, s.client.key) && !s.siteChanges(s.client.key) && !s.stays(s.client.key) {
+	if s.surprises(ref, s.client.key) && !s.siteChanges(s.client.key) && !s.stays(s.client.key) && !s.follows(place.key) {
 		if v.otherClient && s.who.usual(s.token.client, s.today) {
 			a.add(strong, "First request with %s, and the token belongs to another client", display.Word(s.client.name, maxName))
 		} else {
@@ -169,6 +169,15 @@ func (s *sighting) machinesPlace(ref *entry) (place named, points int) {
 		return place, weak
 	}
 	return place, strong
+}
+
+// follows reports whether a machine has logged in where another of its auth method has just come, with the same new client.
+func (s *sighting) follows(place key) bool {
+	came := func(k key) bool {
+		m := s.method.find(k)
+		return m != nil && !m.Held && !s.method.settled(m.probation, s.today) && s.othersAt(m)
+	}
+	return !s.public() && !s.visit.otherClient && came(place) && came(s.client.key)
 }
 
 // othersAt reports whether another identity has come to a mark of the auth method.

@@ -122,7 +122,7 @@ const (
 	leastWeeks = 50 // before the site's own days say anything
 )
 
-// rank keeps how many strays a person had at the end of the last active day, and forgets those of more than a week ago.
+// rank keeps how many strays a person had at the end of the last active day, and forgets those that are told, or a week old.
 func (e *entry) rank(person *entry, strays int) {
 	if !e.pastFirstWeek(person.Last) { // everything is new in the first days
 		person.Strays = nil
@@ -131,7 +131,7 @@ func (e *entry) rank(person *entry, strays int) {
 	if person.Alarm.Last+delayDays < person.Last {
 		e.Weeks = append(e.Weeks[max(0, len(e.Weeks)-maxWeeks+1):], uint16(strays))
 	}
-	person.Strays = slices.DeleteFunc(person.Strays, func(s stray) bool { return s.Day+delayDays <= person.Last })
+	person.Strays = slices.DeleteFunc(person.Strays, func(s stray) bool { return s.Day+delayDays <= person.Last || s.Day <= person.Alarm.Last })
 }
 
 // strayThreshold is half as much again as 49 in 50 of the site's own days have.

@@ -200,6 +200,9 @@ func (s *sighting) countTaken(asset key) {
 	if newFolder {
 		v.takenFolders++
 	}
+	if !s.machine {
+		s.countStray(asset, folder)
+	}
 	if s.usualHere(asset) {
 		return
 	}
@@ -218,9 +221,14 @@ func (s *sighting) countTaken(asset key) {
 	if v.met[folder]&isUnused != 0 {
 		v.unused++
 	}
+}
+
+// countStray counts a secret outside a person's own folders. The role covers only a newcomer: administrators together read everything.
+func (s *sighting) countStray(asset, folder key) {
 	strays := s.who.Strays
-	if !s.machine && len(strays) < maxStrays && !slices.ContainsFunc(strays, func(o stray) bool { return o.Asset == asset }) {
-		s.who.Strays, v.strays = append(strays, stray{asset, s.today}), v.strays+1
+	covered := s.who.usual(folder, s.today) || !s.who.pastFirstWeek(s.today) && s.role.usual(folder, s.today) && s.role.often(folder)
+	if !covered && len(strays) < maxStrays && !slices.ContainsFunc(strays, func(o stray) bool { return o.Asset == asset }) {
+		s.who.Strays, s.visit.strays = append(strays, stray{asset, s.today}), s.visit.strays+1
 	}
 }
 
