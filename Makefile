@@ -136,8 +136,19 @@ test-slow: build vaultserver ## run only the slow tests: the whole fault table, 
 	$(GO_TEST) -run '$(SLOW)' ./...
 	$(LAB_TEST) -parallel 10 -run '$(SLOW)' ./...
 
+# The distribution's PostgreSQL, or else that of conda-forge.
+POSTGRES_BIN ?= $(patsubst %/initdb,%,$(lastword $(wildcard /usr/bin/initdb /usr/pgsql-*/bin/initdb /usr/lib/postgresql/*/bin/initdb)))
+
+build/postgres/bin:
+	@command -v micromamba >/dev/null || { echo 'PostgreSQL is missing: apt-get install postgresql, or name its programs with POSTGRES_BIN=DIR' >&2; exit 2; }
+	micromamba create -q -y -p '$(CURDIR)/build/postgres' -c conda-forge postgresql
+
+.PHONY: test-postgres
+test-postgres: $(if $(POSTGRES_BIN),,build/postgres/bin) ## run the store's suite and the daemon on a real PostgreSQL: [POSTGRES_BIN=DIR]
+	POSTGRES_BIN='$(abspath $(or $(POSTGRES_BIN),$<))' $(GO_TEST) -count=1 -run '^TestPostgres' ./internal/store/postgres ./internal/daemon
+
 .PHONY: test-all
-test-all: test test-race test-slow test-vault ## run make test, the race detector, the slow tests, and the lab on a complete Vault from conda-forge
+test-all: test test-race test-slow test-postgres test-vault ## run make test, the race detector, the slow tests, PostgreSQL, and the lab on a complete Vault from conda-forge
 
 .PHONY: e2e
 e2e: build lab-vault ## run the end-to-end tests alone, the slow ones only by name: [VAULT_BIN=PATH] [RUN=NAME]
@@ -161,7 +172,8 @@ test-vaults: ## the same on each supported version of Vault, from conda-forge
 
 .PHONY: docs
 docs: ## write the generated parts of the manual, and the table of rules for enrich scan
-	$(GO_TEST) ./internal/config ./internal/domain/catalog ./internal/domain/rules ./internal/notify -update
+	@# one test at a time: others read the pages that are being written
+	$(GO_TEST) -p 1 -parallel 1 ./internal/config ./internal/domain/catalog ./internal/domain/rules ./internal/notify -update
 	$(GO_TEST) -run Reference ./internal/cli/commands -update
 	cd lab && go test -run TestTheProductsTableIsThePack ./snippets -update
 

@@ -8,11 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli/view"
+	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/engines"
 )
 
 // Asking makes a command that asks the running daemon, and shows what it says. An answer can be an exit.Coder.
@@ -44,20 +45,20 @@ type StoreOptions struct {
 // Reads makes what a command does that reads the store, whose folder is dir.
 func (o *StoreOptions) Reads(do func(cmd *cobra.Command, kept *store.Reader, dir string, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		dir := o.Store
-		if dir == "" {
+		place := config.Store{Dir: o.Store}
+		if o.Store == "" {
 			cfg, err := o.Load()
 			if err != nil {
 				return err
 			}
-			dir = cfg.Store.Dir
+			place = cfg.Store
 		}
-		kept, err := sqlite.OpenReader(dir)
+		kept, err := engines.OpenReader(cmd.Context(), place)
 		if err != nil {
 			return Coded(err)
 		}
 		defer func() { _ = kept.Close() }() // it was only read
-		return do(cmd, kept, dir, args)
+		return do(cmd, kept, place.Dir, args)
 	}
 }
 

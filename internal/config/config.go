@@ -173,9 +173,12 @@ func (p Publish) Budget() int {
 
 // Store says where the state is, and how much of it there may be.
 type Store struct {
-	Dir     string        `yaml:"dir" doc:"Folder of the daemon, mode 0700, on a local file system."`
-	Keep    time.Duration `yaml:"keep" doc:"How long incidents, their evidence, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
-	MaxSize int           `yaml:"max_size" doc:"Most MiB that the database may use. Above it delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger never go early."`
+	Dir          string        `yaml:"dir" doc:"Folder of the daemon, mode 0700, on a local file system."`
+	URL          string        `yaml:"url" doc:"PostgreSQL database in place of SQLite, as postgres://USER@HOST:5432/DATABASE. With several hosts, separated by commas, the one that takes writes is used. Empty for SQLite in store.dir."`
+	PasswordFile string        `yaml:"password_file" doc:"File with the password of that user."`
+	CAFile       string        `yaml:"ca_file" doc:"Certificates of the authorities for that database. TLS is always used and verified."`
+	Keep         time.Duration `yaml:"keep" doc:"How long incidents, their evidence, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
+	MaxSize      int           `yaml:"max_size" doc:"Most MiB that the database may use. Above it delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger never go early."`
 }
 
 // Log says how much is logged, and how.

@@ -51,9 +51,20 @@ func (m Metrics) Network() (network, address string, ok bool) {
 	return "tcp", m.Listen, m.Listen != ""
 }
 
+const postgresHost = `(?:[\w.-]+|\[[0-9a-fA-F:.]+\])(?::\d{1,5})?`
+
+var postgresURL = regexp.MustCompile(`^postgres(?:ql)?://[\w.%-]+@` + postgresHost + `(?:,` + postgresHost + `){0,7}/[\w.-]+$`)
+
 func (cfg *Config) checkOperation(c *checker) {
 	c.within("$.store.keep", cfg.Store.Keep, ShortestKeep, 10*365*24*time.Hour)
 	c.count("$.store.max_size", cfg.Store.MaxSize, 64, 1_000_000)
+	if cfg.Store.URL != "" {
+		if !postgresURL.MatchString(cfg.Store.URL) { // not shown: it may have a password
+			c.fail("$.store.url", "is not of the form postgres://USER@HOST:5432/DATABASE; it takes no password and no options")
+		}
+		c.absolute("$.store.password_file", cfg.Store.PasswordFile)
+		c.absolute("$.store.ca_file", cfg.Store.CAFile)
+	}
 	if cfg.Control.Socket != "" {
 		c.socket("$.control.socket", cfg.Control.Socket)
 	}

@@ -24,6 +24,7 @@ import (
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/unixhttp"
+	"custom-vault/test/postgrestest"
 	"custom-vault/test/vaultfake"
 )
 
@@ -32,14 +33,16 @@ const patience = 60 * time.Second
 
 // machine is a manager's machine with the daemon on it.
 type machine struct {
-	t      *testing.T
-	dir    string
-	queue  *net.UnixConn // analysisd's
-	notify *net.UnixConn // systemd's
-	reload chan os.Signal
-	stop   context.CancelFunc
-	ended  chan error
-	said   *text
+	database config.Store         // zero: SQLite
+	server   *postgrestest.Server // of that database
+	t        *testing.T
+	dir      string
+	queue    *net.UnixConn // analysisd's
+	notify   *net.UnixConn // systemd's
+	reload   chan os.Signal
+	stop     context.CancelFunc
+	ended    chan error
+	said     *text
 }
 
 // text is a log that is read while it is written.
@@ -99,6 +102,10 @@ func newMachine(t *testing.T) *machine {
 	m.append("ossec/logs/alerts/alerts.json", "")
 	m.queue = m.socket("ossec/queue/sockets/queue")
 	m.notify = m.socket("notify")
+	if strings.HasPrefix(t.Name(), onPostgres) {
+		m.server = postgrestest.Start(t)
+		m.database = m.server.Database()
+	}
 	m.configure("")
 	return m
 }
@@ -123,8 +130,8 @@ func (m *machine) socket(name string) *net.UnixConn {
 // configure replaces the configuration file in one step.
 func (m *machine) configure(more string) {
 	m.t.Helper()
-	text := fmt.Sprintf("wazuh:\n  home: %[1]s/ossec\n%[2]s\nstore: {dir: %[1]s/state}\ncontrol: {socket: %[1]s/control}\n"+
-		"log: {format: text, file: \"\"}\n", m.dir, more)
+	text := fmt.Sprintf("wazuh:\n  home: %[1]s/ossec\n%[2]s\nstore: {%[3]sdir: %[1]s/state}\ncontrol: {socket: %[1]s/control}\n"+
+		"log: {format: text, file: \"\"}\n", m.dir, more, m.storeKeys())
 	if !strings.Contains(more, "publish:") {
 		text += "publish: {what: all, pace: 5000}\n"
 	}

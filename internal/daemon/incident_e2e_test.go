@@ -20,6 +20,7 @@ func TestAnIncidentIsClosed(t *testing.T) {
 	must(t, err)
 	must(t, keptstory.Keep(t.Context(), m.path("state"), alerts, "../../internal/daemon/casefile/testdata/rules.yml"))
 	m.configure(fmt.Sprintf("access: {people: [{user: %q, may: [close]}]}", fmt.Sprint(os.Getuid())))
+	m.moveStore()
 	m.start()
 	id := strings.Fields(strings.Split(m.prints("incident", "list"), "\n")[1])[2]
 	for _, c := range []struct {

@@ -77,6 +77,9 @@ func (d *Daemon) loadInstance(old config.Config) (*instance, error) {
 	if cfg.Store.Dir != old.Store.Dir {
 		return nil, fmt.Errorf("store.dir changes from %s to %s: that takes a restart", old.Store.Dir, cfg.Store.Dir)
 	}
+	if now, was := cfg.Store, old.Store; now.URL != was.URL || now.PasswordFile != was.PasswordFile || now.CAFile != was.CAFile {
+		return nil, errors.New("store.url, store.password_file or store.ca_file changes: that takes a restart")
+	}
 	cas, err := preflight.ReadFiles(cfg, d.warn)
 	if err != nil {
 		return nil, err

@@ -22,7 +22,7 @@ import (
 	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/store"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/wazuh/source"
 )
@@ -57,12 +57,14 @@ type sharedState struct {
 
 // openSharedState opens the store, and takes up what the process before has left.
 func openSharedState(ctx context.Context, cfg config.Config, o Options, log logrus.FieldLogger) (_ *sharedState, err error) {
-	cfg.Store.Dir = cmp.Or(o.scratch, cfg.Store.Dir)
+	if o.scratch != "" {
+		cfg.Store.Dir, cfg.Store.URL = o.scratch, ""
+	}
 	s := &sharedState{started: time.Now(), memory: pipeline.NewMemory(), dir: cfg.Store.Dir, journal: cmp.Or(o.scratch, cfg.Wazuh.JournalDir())}
 	if s.own.Memory, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
 		return nil, err
 	}
-	if s.store, err = sqlite.Open(ctx, cfg.Store.Dir); err != nil {
+	if s.store, err = engines.Open(ctx, cfg.Store); err != nil {
 		return nil, err
 	}
 	if err = s.checkStore(ctx, cfg, o.Since, log); err == nil {

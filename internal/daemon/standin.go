@@ -13,7 +13,7 @@ import (
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store"
 )
 
 // leaveFor is how long a command that has done the daemon's work waits until its events have left. What has not is sent
@@ -26,7 +26,7 @@ const leaveFor = 3 * time.Second
 // opened, it works on an empty one that it throws away.
 func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Client) error) error {
 	d, err := New(ctx, o)
-	if broken := (*storeError)(nil); errors.As(err, &broken) && !errors.Is(err, sqlite.ErrLocked) {
+	if broken := (*storeError)(nil); errors.As(err, &broken) && !errors.Is(err, store.ErrLocked) {
 		if o.scratch, err = os.MkdirTemp("", "custom-vault-"); err != nil {
 			return errors.Join(broken, err)
 		}

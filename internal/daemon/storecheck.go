@@ -119,7 +119,7 @@ const markEvery = time.Second
 // ErrRestoring ends Run when a backup waits to become the store. The next daemon that New makes has it.
 var ErrRestoring = errors.New("a backup is being restored")
 
-// runStoreMark keeps the store mark up to date until ctx ends, or a backup waits.
+// runStoreMark keeps the store mark up to date until ctx ends, a backup waits, or another daemon has the store.
 func (inst *instance) runStoreMark(ctx context.Context) error {
 	ticker := time.NewTicker(markEvery)
 	defer ticker.Stop()
@@ -132,6 +132,9 @@ func (inst *instance) runStoreMark(ctx context.Context) error {
 		if sqlite.Staged(inst.dir) {
 			return ErrRestoring
 		}
+		if err := inst.store.Check(); errors.Is(err, store.ErrTakenOver) {
+			return err
+		}
 		if err := inst.writeStoreMark(ctx); err != nil && ctx.Err() == nil && !inst.markFailed {
 			inst.markFailed = true
 			inst.log.WithError(err).Error("serve: store.json cannot be written, so a store that is lost or put back from a copy will not be noticed")
@@ -143,7 +146,7 @@ func (inst *instance) runStoreMark(ctx context.Context) error {
 func (s *sharedState) writeStoreMark(ctx context.Context) error {
 	h, err := s.store.History(ctx)
 	if err != nil || h.Store == "" || h.Writes == s.markedWrites {
-		return err
+		return nil //nolint:nilerr // the monitor reports a store that cannot be read
 	}
 	if err := sqlite.WriteMark(s.journal, sqlite.Mark{Store: h.Store, Writes: h.Writes, Place: h.Place}); err != nil {
 		return err

@@ -1,5 +1,5 @@
 // Package store is the daemon's state, in SQL that SQLite and PostgreSQL both understand. What differs between
-// databases is behind Engine; package sqlite opens a store, and package storetest is the suite for every engine.
+// databases is behind Engine; package engines opens a store, and package storetest is the suite for every engine.
 //
 // The store caches no data, so every answer is the database's. It never decides anything: each consumer declares the
 // few methods that it needs, and knows what a row means.
@@ -9,10 +9,18 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"io/fs"
 	"sync"
 	"sync/atomic"
 
 	"custom-vault/internal/domain/event"
+)
+
+// Why a store cannot be used.
+var (
+	ErrLocked    = errors.New("the store is in use by another process")
+	ErrTakenOver = errors.New("another daemon has taken the store over")
+	ErrNone      = fs.ErrNotExist // no daemon has made it yet
 )
 
 // Engine is an open database. Its methods are safe for concurrent use.
@@ -27,6 +35,8 @@ type Engine interface {
 	Dialect(schema string) string
 	// Check fails if a write would be lost although the database reports success. The store calls it before each one.
 	Check() error
+	// Fence is the first thing in each transaction. It fails with ErrTakenOver if this process may not write any more.
+	Fence(ctx context.Context, tx *sql.Tx) error
 	// Explain adds to an error of the driver what the operator can do. It returns other errors unchanged.
 	Explain(err error) error
 	// Size returns how many bytes of the database are in use.
@@ -65,6 +75,9 @@ func (s *Store) Size(ctx context.Context) (int64, error) {
 	}
 	return size, nil
 }
+
+// Check fails if the engine knows that no write would last.
+func (s *Store) Check() error { return s.engine.Check() }
 
 // Close closes the engine, and with it all prepared statements.
 func (s *Store) Close() error { return s.engine.Close() }

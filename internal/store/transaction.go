@@ -46,6 +46,9 @@ func (s *Store) transact(ctx context.Context, f func(*transaction) error) error 
 		return fmt.Errorf("begin: %w", s.engine.Explain(err))
 	}
 	defer func() { _ = tx.Rollback() }() // fails after Commit, and where the database has rolled back by itself
+	if err := s.engine.Fence(ctx, tx); err != nil {
+		return fmt.Errorf("begin: %w", s.engine.Explain(err))
+	}
 	w := &transaction{s: s, tx: tx, ctx: ctx, prepared: make(map[string]*sql.Stmt), before: make(map[alert.Key]bool)}
 	if err := f(w); err != nil {
 		return s.engine.Explain(err)

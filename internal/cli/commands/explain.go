@@ -18,7 +18,7 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/replay"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/wazuh/recorded"
 )
 
@@ -88,7 +88,7 @@ func explainKept(cmd *cobra.Command, opts *cli.Options, flags explainOptions, id
 	if err != nil {
 		return err
 	}
-	records, err := sqlite.OpenReader(cfg.Store.Dir)
+	records, err := engines.OpenReader(cmd.Context(), cfg.Store)
 	if err != nil {
 		return cli.Coded(err)
 	}

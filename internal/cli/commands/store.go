@@ -1,18 +1,43 @@
 package commands
 
 import (
+	"errors"
 	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
+	"custom-vault/internal/config"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/store/sqlite"
 )
 
 func newStore(opts *cli.Options) *cobra.Command {
-	return cli.Group("store", "Back up, restore and verify the daemon's database",
-		newStoreBackup(opts), newStoreRestore(opts), newStoreVerify(opts))
+	return cli.Group("store", "Back up, restore, verify and move the daemon's database",
+		newStoreBackup(opts), newStoreRestore(opts), newStoreVerify(opts), newStoreMove(opts))
+}
+
+func inSQLite(cfg config.Config, err error) (config.Config, error) {
+	if err == nil && cfg.Store.URL != "" {
+		err = cli.Usage(errors.New("the store is in PostgreSQL (store.url): use its own tools, pg_dump, pg_restore and pg_amcheck"))
+	}
+	return cfg, err
+}
+
+func newStoreMove(opts *cli.Options) *cobra.Command {
+	return &cobra.Command{
+		Use: "move", Short: "Copy the SQLite database into the empty one at store.url, while the daemon is stopped", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			cfg, err := opts.LoadAsDaemon()
+			if err != nil {
+				return err
+			}
+			moved, err := engines.Move(cmd.Context(), cfg.Store)
+			return sayDone(cmd, err, "%d rows are in %s. Start the daemon, and delete the database of before when you no longer need it: %s",
+				moved.Rows, cfg.Store.URL, moved.Aside)
+		},
+	}
 }
 
 func sayDone(cmd *cobra.Command, err error, format string, args ...any) error {
@@ -26,7 +51,7 @@ func newStoreBackup(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
 		Use: "backup FILE", Short: "Copy the database into a new file, while the daemon runs", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			cfg, err := opts.Load()
+			cfg, err := inSQLite(opts.Load())
 			if err != nil {
 				return err
 			}
@@ -44,7 +69,7 @@ func newStoreRestore(opts *cli.Options) *cobra.Command {
 				return cli.Usage(err)
 			}
 			defer backup.Close()
-			cfg, err := opts.LoadAsDaemon()
+			cfg, err := inSQLite(opts.LoadAsDaemon())
 			if err != nil {
 				return err
 			}
@@ -58,7 +83,7 @@ func newStoreVerify(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
 		Use: "verify", Short: "Read every page of the database, however long it takes", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := opts.Load()
+			cfg, err := inSQLite(opts.Load())
 			if err != nil {
 				return err
 			}

@@ -117,6 +117,9 @@ func ReadAuthorities(cfg config.Config, warn func(string)) (Authorities, []confi
 	if len(cfg.Wazuh.API.Addresses) > 0 {
 		cas.API = read("$.wazuh.api.ca_file", cfg.Wazuh.API.CAFile)
 	}
+	if cfg.Store.URL != "" {
+		read("$.store.ca_file", cfg.Store.CAFile)
+	}
 	found = append(found, notify.CheckFiles(cfg)...)
 	for i, to := range cfg.Notify {
 		if to.CAFile != "" {
@@ -159,6 +162,9 @@ func checkSecrets(cfg config.Config) []config.Problem {
 		if _, err := os.Stat(path); path != "" && !errors.Is(err, fs.ErrNotExist) { // without it nobody is revoked
 			check(fmt.Sprintf("$.clusters[%d].responder_token_file", i), path, vaultclient.CheckToken)
 		}
+	}
+	if cfg.Store.URL != "" {
+		check("$.store.password_file", cfg.Store.PasswordFile, func(secret.Text) error { return nil })
 	}
 	if api := cfg.Wazuh.API; len(api.Addresses) > 0 {
 		check("$.wazuh.api.password_file", api.PasswordFile, func(held secret.Text) error { return wazuhapi.CheckPassword(held.Reveal()) })

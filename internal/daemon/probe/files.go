@@ -20,6 +20,8 @@ import (
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/platform/strictyaml"
+	"custom-vault/internal/store"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/wazuhapi"
@@ -151,13 +153,16 @@ func (i *Installation) store(ctx context.Context) ([]catalog.Finding, error) {
 	if found := i.storeAccess(); len(found) > 0 {
 		return found, nil
 	}
-	if sqlite.InUse(i.Config.Store.Dir) {
+	if sqlite.InUse(i.Config.Store.Dir) && i.Config.Store.URL == "" {
 		if found := i.openStore(); len(found) > 0 || errors.Is(i.statusErr, api.ErrStarting) { // it may be migrating
 			return found, nil
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTime*2/3)
 	defer cancel()
+	if i.Config.Store.URL != "" {
+		return i.database(ctx), nil
+	}
 	switch err := sqlite.Verify(ctx, i.Config.Store.Dir); {
 	case sqlite.Damaged(err):
 		return fault(catalog.StoreDamaged, "", nil, "%s", firstLine(err)), nil
@@ -168,6 +173,24 @@ func (i *Installation) store(ctx context.Context) ([]catalog.Finding, error) {
 	default:
 		return nil, err
 	}
+}
+
+// database looks whether the daemon could use the database at store.url.
+func (i *Installation) database(ctx context.Context) []catalog.Finding {
+	kept, err := engines.OpenReader(ctx, i.Config.Store)
+	switch {
+	case err == nil:
+		err = kept.Close()
+	case errors.Is(err, store.ErrNone): // the daemon makes it
+		err = nil
+	}
+	if err == nil && sqlite.Exists(i.Config.Store.Dir) {
+		err = engines.ErrNotMoved
+	}
+	if err != nil {
+		return fault(catalog.DatabaseUnusable, "", nil, "%s", strings.Join(strings.Fields(err.Error()), " "))
+	}
+	return nil
 }
 
 // storeAccess looks whether the daemon may write its folder, and its files in it.

@@ -5,7 +5,7 @@ import (
 
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/respond/response"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/engines"
 )
 
 // reportOwnSeal adds that custom-vault has sealed nodes of the cluster, if so: by the word of the daemon, or else by
@@ -18,7 +18,7 @@ func (v *vault) reportOwnSeal(ctx context.Context, r *catalog.Report) bool {
 			return true
 		}
 	}
-	kept, err := sqlite.OpenReader(v.Config.Store.Dir)
+	kept, err := engines.OpenReader(ctx, v.Config.Store)
 	if err != nil {
 		return false
 	}

@@ -20,7 +20,7 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/wait"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/vaultlookup"
@@ -115,7 +115,7 @@ func (v *Cluster) keyOf(ctx context.Context, cfg config.Config, cluster, typed s
 		return string(ref), nil
 	}
 	if unanswered != nil || len(matches) == 1 && matches[0].Entity == "" {
-		seen, err := entitiesSeen(ctx, cfg.Store.Dir, cluster, ref, found.Directory)
+		seen, err := entitiesSeen(ctx, cfg.Store, cluster, ref, found.Directory)
 		if err != nil {
 			return "", errors.Join(unanswered, err)
 		}
@@ -151,12 +151,12 @@ var mistypedAccessor = regexp.MustCompile(`^[0-9A-Za-z]{20,28}$`)
 const searchedAlerts = 5000
 
 // entitiesSeen lists the entities of stored alerts that a reference fits.
-func entitiesSeen(ctx context.Context, dir, cluster string, ref identity.Ref, directory identity.Directory) (matches []identity.Match, err error) {
+func entitiesSeen(ctx context.Context, place config.Store, cluster string, ref identity.Ref, directory identity.Directory) (matches []identity.Match, err error) {
 	text := path.Base(string(ref))
 	if known := directory[ref]; len(known) == 1 && len(known[0].Keys) > 0 {
 		text = path.Base(string(known[0].Keys[0]))
 	}
-	err = sqlite.EachIdentity(ctx, dir, cluster, text, searchedAlerts, func(stored string, _ time.Time) (enough bool) {
+	err = engines.EachIdentity(ctx, place, cluster, text, searchedAlerts, func(stored string, _ time.Time) (enough bool) {
 		var who identity.Identity
 		if json.Unmarshal([]byte(stored), &who) != nil || who.Entity == nil || who.Entity.Gone || !directory.Fits(ref, who) {
 			return false

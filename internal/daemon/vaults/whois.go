@@ -17,7 +17,7 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/smallfile"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/vaultcluster"
 )
@@ -101,7 +101,7 @@ const recalled = 100
 // recall gives what was last known of somebody, and when Vault said so, or else when the alert was handled. at is zero
 // where nothing was. It reads the store of a daemon that may run, and changes nothing.
 func recall(ctx context.Context, cfg config.Config, cluster, key string) (who identity.Identity, at time.Time, err error) {
-	err = sqlite.EachIdentity(ctx, cfg.Store.Dir, cluster, path.Base(key), recalled, func(text string, kept time.Time) (enough bool) {
+	err = engines.EachIdentity(ctx, cfg.Store, cluster, path.Base(key), recalled, func(text string, kept time.Time) (enough bool) {
 		var seen identity.Identity
 		if json.Unmarshal([]byte(text), &seen) != nil || !identity.ParseRef(key).Fits(seen) {
 			return false // the text has the key elsewhere: somebody may have put it there

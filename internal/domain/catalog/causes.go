@@ -19,11 +19,11 @@ func Causes() map[Code][]Code {
 	}
 	manager := []Code{ManagerDaemonDown, OssecConfBroken, RulesUnreadable, RulesBroken, RuleBeyondLimits, DiskFull}
 	return map[Code][]Code{
-		DaemonDown: slices.Concat([]Code{ConfigMissing, ConfigRefused, StoreUnusable, StoreDamaged, FileExposed, CAUnusable,
+		DaemonDown: slices.Concat([]Code{ConfigMissing, ConfigRefused, StoreUnusable, StoreDamaged, DatabaseUnusable, FileExposed, CAUnusable,
 			JournalUnwritable}, secret, files, []Code{DiskFull, DaemonMasked, ProgramAccess, SetupUnfinished}),
 		ConfigRefused:     slices.Concat([]Code{FileExposed, FileUnreadable, CAUnusable}, secret),
 		NotListening:      {DaemonDown, FolderMissing},
-		StoreFailing:      {StoreUnusable, DiskFull, StoreGone, StoreDamaged},
+		StoreFailing:      {StoreUnusable, DiskFull, StoreGone, StoreDamaged, DatabaseUnusable},
 		StoreUnusable:     {ConfigMissing, ConfigRefused, DiskFull, MountWrong, InTheWay},
 		WazuhMissing:      {ConfigMissing, ConfigRefused},
 		WorkerStuck:       {StoreFailing, DiskFull},

@@ -95,6 +95,13 @@ var (
 		Do:   "give the folder to the daemon's user; if it is on a disk that is mounted read-only, mount it again",
 		Run:  "install -d -m 0700 {file} && chown -R {user}:{group} {file} && chmod -R u+rwX {file}",
 	})
+	DatabaseUnusable = files.fault(Fault{
+		Code: "database-unusable", Severity: Error,
+		What: "the PostgreSQL database at store.url cannot be used",
+		Why:  "the daemon does not start, or decides nothing; alerts wait in Wazuh's files",
+		Do:   "do what the error says, and check again",
+		Run:  "enrich check",
+	})
 	StoreDamaged = files.fault(Fault{
 		Code: "store-damaged", Severity: Error,
 		What: "the daemon's database is damaged",

@@ -1,13 +1,14 @@
 package replay
 
 import (
+	"context"
 	"errors"
-	"io/fs"
 	"strings"
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/rules"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/wazuh/manager"
 )
 
@@ -37,10 +38,10 @@ func NewTrial(cfg config.Config, lists []string) (Trial, error) {
 
 // AskStore has the store of a daemon, which may run, tell who acted, until it is closed. Where there is no store, or
 // none that this user may read, the records alone tell it. That there is none is no error.
-func (t *Trial) AskStore() (done func(), err error) {
-	kept, err := sqlite.OpenReader(t.Config.Store.Dir)
+func (t *Trial) AskStore(ctx context.Context) (done func(), err error) {
+	kept, err := engines.OpenReader(ctx, t.Config.Store)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case errors.Is(err, store.ErrNone):
 		return func() {}, nil
 	case err != nil:
 		return func() {}, err

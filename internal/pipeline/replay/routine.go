@@ -27,7 +27,7 @@ func explainRoutine(ctx context.Context, cfg config.Config, id string) (kept Sto
 	if err != nil {
 		return kept, err
 	}
-	done, _ := t.AskStore() // else the records tell who acted
+	done, _ := t.AskStore(ctx) // else the records tell who acted
 	defer done()
 	why, err := t.Explain(ctx, &found, id)
 	if err != nil {

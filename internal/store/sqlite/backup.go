@@ -16,6 +16,7 @@ import (
 
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/store"
 )
 
 // ErrDamaged says that a database has a page that is not as SQLite wrote it.
@@ -128,7 +129,7 @@ func Restore(ctx context.Context, dir string, backup io.Reader) error {
 		if err == nil {
 			return errors.Join(swapStaged(dir), closeAll(held))
 		}
-		if errors.Is(err, ErrLocked) && wait.For(ctx, lockedFor/10) {
+		if errors.Is(err, store.ErrLocked) && wait.For(ctx, lockedFor/10) {
 			continue
 		}
 		if os.Remove(filepath.Join(dir, stagedFile)) == nil { // else the daemon has just taken it

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"custom-vault/internal/store"
 	"custom-vault/internal/store/storetest"
 )
 
@@ -84,7 +85,7 @@ func TestWhatIsNoBackupChangesNothing(t *testing.T) {
 		"empty": nil, "text": []byte(strings.Repeat("text ", 1000)), "cut": sound[:len(sound)-2*pageSize], "newer": newer,
 		"of another program": backupOf(t, foreign),
 	} {
-		if err := Restore(t.Context(), dir, bytes.NewReader(text)); err == nil || errors.Is(err, ErrLocked) || Staged(dir) {
+		if err := Restore(t.Context(), dir, bytes.NewReader(text)); err == nil || errors.Is(err, store.ErrLocked) || Staged(dir) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -15,10 +15,8 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/store"
 )
-
-// ErrLocked says that another process owns the store.
-var ErrLocked = errors.New("the store is in use by another process")
 
 // ErrMoved says that the database is not where it was opened: somebody has moved, removed or replaced it.
 var ErrMoved = errors.New("the database was moved, removed or replaced while it is in use")
@@ -70,7 +68,7 @@ func takeLocks(ctx context.Context, dir string) (held []*os.File, err error) {
 		}
 		held = append(held, file)
 		if err := lock(ctx, file); err != nil {
-			return held, fmt.Errorf("%w (%s): is enrich serve running?", ErrLocked, path)
+			return held, fmt.Errorf("%w (%s): is enrich serve running?", store.ErrLocked, path)
 		}
 	}
 	return held, nil

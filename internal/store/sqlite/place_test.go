@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/store"
 	"custom-vault/internal/store/storetest"
 )
 
@@ -31,7 +32,7 @@ func TestTheLockCannotBeRemoved(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if second, err := Open(t.Context(), dir); !errors.Is(err, ErrLocked) {
+		if second, err := Open(t.Context(), dir); !errors.Is(err, store.ErrLocked) {
 			t.Errorf("without %s a second process opens it: %v, %v", files, second, err)
 		}
 		if !InUse(dir) {
@@ -55,7 +56,7 @@ func TestAnEarlierReleaseKeepsItsStore(t *testing.T) {
 	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(t.Context(), dir); !errors.Is(err, ErrLocked) || !InUse(dir) {
+	if _, err := Open(t.Context(), dir); !errors.Is(err, store.ErrLocked) || !InUse(dir) {
 		t.Errorf("error %v, in use %t", err, InUse(dir))
 	}
 	lock.Close()

@@ -105,7 +105,7 @@ func TestOneProcessOwnsTheStore(t *testing.T) {
 	dir := folder(t)
 	first := openIn(t, dir)
 	second, err := Open(t.Context(), dir)
-	if !errors.Is(err, ErrLocked) || second != nil {
+	if !errors.Is(err, store.ErrLocked) || second != nil {
 		t.Fatalf("a second opening: %v", err)
 	}
 	if !strings.Contains(err.Error(), "enrich serve") {

@@ -80,13 +80,16 @@ func Kept(t *testing.T, s DB, id string) []string {
 	if last != nil {
 		there = append(there, "incident")
 	}
-	for part, query := range map[string]string{
-		"event": `SELECT COUNT(*) FROM outbox WHERE event_id='event-` + id + `'`, "intent": `SELECT COUNT(*) FROM intents WHERE id='int-` + id + `'`,
-		"approval": `SELECT COUNT(*) FROM approvals WHERE id='apr-` + id + `'`,
-		"suspect":  `SELECT COUNT(*) FROM suspects WHERE key=x'` + keyOf("suspect-"+id).String() + `'`,
+	suspect := keyOf("suspect-" + id)
+	for part, row := range map[string]struct {
+		where string
+		key   any
+	}{
+		"event": {"outbox WHERE event_id", "event-" + id}, "intent": {"intents WHERE id", "int-" + id},
+		"approval": {"approvals WHERE id", "apr-" + id}, "suspect": {"suspects WHERE key", suspect[:]},
 	} {
 		var n int
-		must(s.SQL.QueryRowContext(ctx, query).Scan(&n))
+		must(s.SQL.QueryRowContext(ctx, `SELECT COUNT(*) FROM `+row.where+`=$1`, row.key).Scan(&n))
 		if n > 0 {
 			there = append(there, part)
 		}

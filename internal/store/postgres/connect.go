@@ -1,0 +1,127 @@
+package postgres
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/smallfile"
+)
+
+// Deadlines. The server's are the shorter ones, so that its error names the cause.
+const (
+	connectTime   = 3 * time.Second // for each host
+	statementTime = 20 * time.Second
+	silenceTime   = statementTime + 5*time.Second
+	// frozenTime ends the transaction of a process that hangs, which would keep the lease's row locked.
+	frozenTime = 10 * time.Second
+)
+
+// connector takes all settings from the configuration, and none from libpq's variables or files.
+func connector(cfg config.Store) (driver.Connector, error) {
+	certificates, err := smallfile.ReadCertificates(cfg.CAFile)
+	if err != nil {
+		return nil, err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(certificates.PEM)
+	settings, err := pgx.ParseConfig(cfg.URL + "?sslmode=disable&sslrootcert=&sslcert=&sslkey=&target_session_attrs=read-write")
+	if err != nil {
+		return nil, fmt.Errorf("store.url: %w", err)
+	}
+	verified := func(host string) *tls.Config {
+		return &tls.Config{RootCAs: roots, ServerName: host, MinVersion: tls.VersionTLS12}
+	}
+	settings.TLSConfig, settings.ConnectTimeout, settings.DialFunc = verified(settings.Host), connectTime, dial
+	for _, other := range settings.Fallbacks {
+		other.TLSConfig = verified(other.Host)
+	}
+	settings.RuntimeParams = map[string]string{
+		"application_name": "custom-vault", "client_encoding": "UTF8", "default_transaction_isolation": "read committed",
+		"statement_timeout":                   fmt.Sprint(statementTime.Milliseconds()),
+		"idle_in_transaction_session_timeout": fmt.Sprint(frozenTime.Milliseconds()),
+	}
+	login := func(_ context.Context, next *pgx.ConnConfig) error { // the password may have been changed
+		password, err := secret.ReadFile(cfg.PasswordFile)
+		next.Password = string(password.Reveal())
+		return err
+	}
+	return textConnector{stdlib.GetConnector(*settings, stdlib.OptionBeforeConnect(login), stdlib.OptionAfterConnect(makeDurable))}, nil
+}
+
+// makeDurable overrules a server that would report a commit before it is on its disk. A stricter setting stays.
+func makeDurable(ctx context.Context, conn *pgx.Conn) error {
+	_, err := conn.Exec(ctx, `SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit')='off'`)
+	return err
+}
+
+func pool(from driver.Connector, connections int) *sql.DB {
+	db := sql.OpenDB(from)
+	db.SetMaxOpenConns(connections)
+	db.SetMaxIdleConns(connections)
+	return db
+}
+
+func dial(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := (&net.Dialer{Timeout: connectTime}).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return &watchedConn{Conn: conn}, nil
+}
+
+// watchedConn closes itself when the server is silent for silenceTime. No context ends a transaction of the store.
+type watchedConn struct{ net.Conn }
+
+func (c *watchedConn) Read(b []byte) (int, error) {
+	defer c.watch().Stop()
+	return c.Conn.Read(b)
+}
+
+func (c *watchedConn) Write(b []byte) (int, error) {
+	defer c.watch().Stop()
+	return c.Conn.Write(b)
+}
+
+// watch uses a timer, because the connection's deadline is pgx's.
+func (c *watchedConn) watch() *time.Timer {
+	return time.AfterFunc(silenceTime, func() { _ = c.Close() }) // the read or write that waits reports it
+}
+
+// textConnector makes connections that take any string. PostgreSQL refuses NUL and invalid UTF-8, so one such name in an alert
+// would fail its commit for good.
+type textConnector struct{ driver.Connector }
+
+func (c textConnector) Connect(ctx context.Context) (driver.Conn, error) {
+	conn, err := c.Connector.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if conn, ok := conn.(*stdlib.Conn); ok {
+		return textConn{conn}, nil
+	}
+	return nil, errors.Join(fmt.Errorf("pgx has made a connection of type %T", conn), conn.Close())
+}
+
+type textConn struct{ *stdlib.Conn }
+
+// CheckNamedValue makes no string longer: a key in an index has at most 2,704 bytes.
+func (textConn) CheckNamedValue(arg *driver.NamedValue) (err error) {
+	arg.Value, err = driver.DefaultParameterConverter.ConvertValue(arg.Value)
+	if text, ok := arg.Value.(string); ok {
+		arg.Value = strings.ReplaceAll(strings.ToValidUTF8(text, "?"), "\x00", "?")
+	}
+	return err
+}

@@ -1,0 +1,138 @@
+package postgres
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/store"
+	"custom-vault/internal/store/storetest"
+	"custom-vault/test/postgrestest"
+	"custom-vault/test/testbed"
+	"custom-vault/test/vaultfake"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func owner(name string) Owner { return Owner{Name: name, Unlock: func() error { return nil }} }
+
+func openAs(t *testing.T, cfg config.Store, name string) (storetest.DB, *engine) {
+	t.Helper()
+	s, e, err := open(t.Context(), cfg, owner(name))
+	must(t, err)
+	t.Cleanup(func() { s.Close() })
+	reopen := func(t *testing.T) storetest.DB { db, _ := openAs(t, cfg, name); return db }
+	return storetest.DB{Store: s, SQL: e.writer, Reopen: reopen}, e
+}
+
+func alerts(t *testing.T, db storetest.DB) (n int) {
+	t.Helper()
+	must(t, db.SQL.QueryRowContext(t.Context(), `SELECT COUNT(*) FROM alerts`).Scan(&n))
+	return n
+}
+
+func TestPostgresSuite(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t)
+	storetest.Run(t, func(t *testing.T) storetest.DB { db, _ := openAs(t, server.Database(), "a"); return db })
+}
+
+func TestPostgresLetsOnlyTheHolderOfTheLeaseWrite(t *testing.T) {
+	t.Parallel()
+	cfg := postgrestest.Start(t).Database()
+	sleeper, e := openAs(t, cfg, "a")
+	if _, err := Open(t.Context(), cfg, owner("b")); !errors.Is(err, store.ErrLocked) {
+		t.Fatalf("a second daemon: %v", err)
+	}
+	e.lease.stop()
+	e.lease.renewing.Wait()
+	runOut := func() {
+		_, err := e.reader.ExecContext(t.Context(), `UPDATE lease SET until=clock_timestamp()-INTERVAL '1 second'`)
+		must(t, err)
+	}
+	runOut()
+	must(t, sleeper.Commit(t.Context(), storetest.CommitOf("nobody has taken it")))
+	runOut()
+	next, _ := openAs(t, cfg, "b")
+	if err := sleeper.Commit(t.Context(), storetest.CommitOf("too late")); !errors.Is(err, store.ErrTakenOver) || alerts(t, next) != 1 {
+		t.Errorf("the daemon that slept: %v", err)
+	}
+	must(t, sleeper.Close())
+	if _, err := Open(t.Context(), cfg, owner("a")); !errors.Is(err, store.ErrLocked) {
+		t.Errorf("it has released the lease of the next one: %v", err)
+	}
+	restarted, _ := openAs(t, cfg, "b")
+	must(t, restarted.Close())
+	openAs(t, cfg, "a")
+}
+
+func TestPostgresGoesOnAfterACrashAndAFailover(t *testing.T) {
+	t.Parallel()
+	primary := postgrestest.Start(t)
+	cfg := primary.Database()
+	standby := primary.Standby()
+	cfg.URL = strings.Replace(cfg.URL, "@", "@"+standby.Address()+",", 1)
+	db, _ := openAs(t, cfg, "a")
+	commit := func(name string) {
+		testbed.Until(t, "the commit of "+name, func() bool { return db.Commit(t.Context(), storetest.CommitOf(name)) == nil })
+	}
+	commit("first")
+	primary.Crash()
+	if err := db.Commit(t.Context(), storetest.CommitOf("second")); err == nil {
+		t.Fatal("a commit succeeds without a primary")
+	}
+	primary.Up()
+	commit("second")
+	primary.SQL("postgres", `DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE state='streaming') LOOP
+  PERFORM pg_sleep(0.05), pg_stat_clear_snapshot(); END LOOP; END $$`)
+	primary.Stop()
+	standby.Promote()
+	commit("third")
+	if n := alerts(t, db); n != 3 {
+		t.Errorf("%d of 3 alerts are there", n)
+	}
+}
+
+func TestPostgresTakesAnyName(t *testing.T) {
+	t.Parallel()
+	db, _ := openAs(t, postgrestest.Start(t).Database(), "a")
+	c, hostile := storetest.CommitOf("a"), "secret/\x00\xff'; --"
+	c.Alerts[0].Subject = hostile
+	c.Memories = []store.Memory{store.Replacement("prod", hostile, "entity:bob", time.Now())}
+	must(t, db.Commit(t.Context(), c))
+	if who, _, err := db.Reader().Replaced(t.Context(), "prod", hostile); err != nil || who != "entity:bob" {
+		t.Errorf("%q, %v", who, err)
+	}
+}
+
+func TestPostgresSaysWhyItCannotBeUsed(t *testing.T) {
+	t.Parallel()
+	good, other := postgrestest.Start(t).Database(), t.TempDir()
+	must(t, vaultfake.WriteFiles(other))
+	must(t, os.WriteFile(filepath.Join(other, "password"), []byte("not-"+postgrestest.Password), 0o600))
+	for want, change := range map[string]func(*config.Store){
+		"unknown authority":   func(c *config.Store) { c.CAFile = filepath.Join(other, "ca.pem") },
+		"store.password_file": func(c *config.Store) { c.PasswordFile = filepath.Join(other, "password") },
+		"create the database": func(c *config.Store) { c.URL += "x" },
+		"pg_hba.conf":         func(c *config.Store) { c.URL = strings.Replace(c.URL, "wazuh", "postgres", 1) },
+	} {
+		cfg := good
+		change(&cfg)
+		_, err := Open(t.Context(), cfg, owner("a"))
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), postgrestest.Password) {
+			t.Errorf("%s: %v", want, err)
+		}
+	}
+	if _, err := OpenReader(t.Context(), good); !errors.Is(err, store.ErrNone) {
+		t.Errorf("before the first start: %v", err)
+	}
+}
