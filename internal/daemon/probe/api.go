@@ -14,7 +14,6 @@ import (
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/platform/versions"
-	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/wazuhapi"
 )
 
@@ -53,7 +52,7 @@ func (i *Installation) api(ctx context.Context) (found []catalog.Finding, err er
 	clock, err := client.Clock(ctx)
 	if err == nil {
 		found = i.judgeAPI(clock, time.Now())
-		ready, err = watch.CheckAgents(ctx, activeresponse.NewLookout(client, time.Now), i.Config.Clusters)
+		ready, err = watch.CheckAgents(ctx, watch.LookoutAt(i.Config, client), i.Config.Clusters)
 		i.agentsSeen.Store(ready.Checked)
 	}
 	if err != nil {

@@ -41,7 +41,10 @@ func (i *Installation) daemonRuns(context.Context) ([]catalog.Finding, error) {
 // knownToDaemon are the faults of the running daemon, without those that this check has just looked for itself: the
 // daemon needs up to a minute to notice that they are over.
 func (i *Installation) knownToDaemon(trips []Trip, own []catalog.Finding, namesAsked bool) (found []catalog.Finding) {
-	ofAPI := []catalog.Code{catalog.APIUnreachable, catalog.APILoginRefused, catalog.APINotPermitted, catalog.AgentAway, catalog.AgentTooOld, catalog.AgentDisabled, catalog.AgentUnseen}
+	ofAPI := []catalog.Code{
+		catalog.APIUnreachable, catalog.APILoginRefused, catalog.APINotPermitted, catalog.AgentAway, catalog.AgentTooOld, catalog.AgentDisabled,
+		catalog.AgentUnseen, catalog.AgentElsewhere,
+	}
 	for _, f := range i.status.Faults {
 		back := slices.ContainsFunc(trips, func(t Trip) bool { return t.Cluster == f.Of })
 		again := slices.ContainsFunc(own, func(o catalog.Finding) bool { return o.Code == f.Code && o.Of == f.Of })

@@ -321,6 +321,7 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 		"api-unreachable":     {by(Readiness{NoAPI: "unreachable"}.Report)},
 		"api-not-permitted":   {agent(activeresponse.NotPermitted)},
 		"agent-away":          {agent(activeresponse.Away)},
+		"agent-elsewhere":     {agent(activeresponse.Elsewhere)},
 		"agent-too-old":       {agent(activeresponse.TooOld)},
 		"agent-unseen":        {agent(activeresponse.Unseen)},
 		"audit-log-silent":    {trip(canary.Trip{Request: canary.Leg{Tried: true, Lost: epoch}})},

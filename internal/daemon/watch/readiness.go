@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/activeresponse"
+	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuhapi"
 )
 
@@ -37,6 +38,16 @@ type Readiness struct {
 type Unready struct {
 	Cluster, Node string
 	activeresponse.Unready
+}
+
+// LookoutAt also finds agents that report to another node of this manager's Wazuh cluster, if this one is to decide.
+func LookoutAt(cfg config.Config, client *wazuhapi.Client) *activeresponse.Lookout {
+	lookout := activeresponse.NewLookout(client, time.Now)
+	host, _ := manager.Inspect(cfg.Wazuh.Home) // a manager that cannot be read counts as the only one
+	if armed := cfg.Decide.ArmedNode; armed == "" || armed == host.Cluster.Node {
+		lookout.Node = host.Cluster.Node
+	}
+	return lookout
 }
 
 // CheckReadiness logs in at the Wazuh API, and asks it about the agents of some clusters.
@@ -112,7 +123,7 @@ func (s Readiness) Report(r *catalog.Report) {
 
 var obstacles = map[activeresponse.Obstacle]catalog.Code{
 	activeresponse.NotPermitted: catalog.APINotPermitted, activeresponse.Away: catalog.AgentAway, activeresponse.TooOld: catalog.AgentTooOld,
-	activeresponse.Disabled: catalog.AgentDisabled, activeresponse.Unseen: catalog.AgentUnseen,
+	activeresponse.Disabled: catalog.AgentDisabled, activeresponse.Unseen: catalog.AgentUnseen, activeresponse.Elsewhere: catalog.AgentElsewhere,
 }
 
 // again is how long the next look can wait. Several managers do not look at the same time for long.
@@ -142,7 +153,7 @@ func (a *Agents) Run(ctx context.Context) {
 	if !a.needed() {
 		return
 	}
-	for lookout := activeresponse.NewLookout(a.API, time.Now); ; {
+	for lookout := LookoutAt(a.Config, a.API); ; {
 		found := CheckReadiness(ctx, a.API, lookout, a.Config.Clusters)
 		if ctx.Err() != nil {
 			return

@@ -119,7 +119,7 @@ type link struct {
 func links() []link {
 	return []link{
 		{"the audit device", []Code{AuditDeviceNone, AuditDeviceUnknown, AuditUnreadable, AuditFiltered}},
-		{"the agent", []Code{AgentAway}},
+		{"the agent", []Code{AgentAway, AgentElsewhere}},
 		{"the manager", []Code{ManagerDaemonDown, AnalysisdAway, AnalysisdDrops}},
 		{"the ruleset", append(rulesetFaults(), RuleIDsTaken, ManagerOldSettings)},
 		{"alerts.json", []Code{JSONAlertsOff, AlertLevelHigh, AlertsDetached, DiskFull, SourceUnreadable, AlertsSilent}},

@@ -36,6 +36,14 @@ var (
 			"/var/ossec/logs/ossec.log; if the manager does not know it, correct clusters[].nodes[].agent in the configuration",
 		Run: restartAgent,
 	})
+	AgentElsewhere = orders.fault(Fault{
+		Code: "agent-elsewhere", Severity: Error,
+		What: "the agent of a Vault node reports to another node of the Wazuh cluster",
+		Why:  "only that manager gets its audit records, so this daemon would not see an attack, and Vault would stay open",
+		Do: "give the agent this manager's own address in <server>, and not a load balancer's; or run a daemon on the other manager, " +
+			"and name that one in decide.armed_node",
+		Run: "ssh root@{node} grep -w address /var/ossec/etc/ossec.conf",
+	})
 	AgentDisabled = orders.fault(Fault{
 		Code: "agent-responses-disabled", Severity: Error,
 		What: "the agent of a Vault node does not run active responses",

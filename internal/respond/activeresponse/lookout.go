@@ -29,6 +29,7 @@ const (
 	TooOld       Obstacle = "too-old"       // its release hands programs other messages than vault-seal reads
 	Disabled     Obstacle = "disabled"      // its configuration disables active responses
 	Unseen       Obstacle = "unseen"        // the API user may not ask about it, so all else is not known
+	Elsewhere    Obstacle = "elsewhere"     // it would obey, but its lines go to another node of the Wazuh cluster, so no rule sees them
 )
 
 // Unready is an agent that would not carry out an order now.
@@ -45,10 +46,14 @@ const (
 	// hungFor is how long an agent is not asked again that let the manager wait: the API answers nobody else meanwhile,
 	// for up to 109 s.
 	hungFor = time.Hour
+	maxNode = 80 // bytes of a name that are shown
 )
 
 // Lookout finds out which agents would not carry out an order, before one is needed. It is for one goroutine.
 type Lookout struct {
+	// Node is this manager's name in its Wazuh cluster; empty: it is in none, or it does not matter where agents report.
+	Node string
+
 	manager Manager
 	now     func() time.Time
 	hung    map[wazuh.AgentID]time.Time // when an agent let the manager wait
@@ -122,7 +127,10 @@ func (l *Lookout) judge(ctx context.Context, agent wazuhapi.Agent, rights wazuha
 	case agent.OlderThan("4.2"):
 		return TooOld, "runs " + agent.Version
 	}
-	return l.ask(ctx, agent.ID)
+	if obstacle, why = l.ask(ctx, agent.ID); obstacle == "" && l.Node != "" && agent.Node != "" && agent.Node != l.Node {
+		return Elsewhere, fmt.Sprintf("reports to manager %s, and this is %s", display.Word(agent.Node, maxNode), display.Word(l.Node, maxNode))
+	}
+	return obstacle, why
 }
 
 // ask asks the agent itself, through the manager.

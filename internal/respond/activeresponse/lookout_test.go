@@ -52,7 +52,7 @@ func (m *managed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/agents":
 		var listed []map[string]any
 		for _, a := range m.agents {
-			listed = append(listed, map[string]any{"id": a.ID, "status": a.Status, "version": a.Version, "group": a.Group, "lastKeepAlive": a.LastKeepAlive.Format(time.RFC3339)})
+			listed = append(listed, map[string]any{"id": a.ID, "status": a.Status, "version": a.Version, "group": a.Group, "node_name": "manager-" + a.ID, "lastKeepAlive": a.LastKeepAlive.Format(time.RFC3339)})
 		}
 		text, _ := json.Marshal(listed)
 		fmt.Fprintf(w, `{"data":{"affected_items":%s,"failed_items":[{"error":{"code":1701,"message":"m"},"id":["009"]}]},"error":0}`, text)
@@ -119,6 +119,20 @@ func TestAnAgentThatWouldNotObeyIsFoundBeforeItIsNeeded(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %s", strings.Join(got, "\n    "))
+	}
+}
+
+func TestAnAgentAtAnotherManagerIsFound(t *testing.T) {
+	t.Parallel()
+	in := []string{"vault"}
+	lookout := lookoutOf(t, &managed{
+		policies: may, config: map[string]string{"001": "no", "002": "no"},
+		agents: []row{{"001", "active", "Wazuh v4.14.4", in, time.Now()}, {"002", "active", "Wazuh v4.14.4", in, time.Now()}},
+	}, time.Now)
+	lookout.Node = "manager-001"
+	unready, err := lookout.Check(t.Context(), []wazuh.AgentID{"001", "002"})
+	if err != nil || len(unready) != 1 || unready[0].Agent != "002" || unready[0].Obstacle != Elsewhere {
+		t.Errorf("%+v, %v", unready, err)
 	}
 }
 
