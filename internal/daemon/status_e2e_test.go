@@ -275,7 +275,9 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 	sealed := func(s service.Status) bool {
 		return slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.SealedByUs && f.Of == "prod" })
 	}
-	r.until("the cluster is sealed by us", sealed)
+	r.until("the plan has ended", func(s service.Status) bool {
+		return sealed(s) && !slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.PlanRunning }) && s.Responses.Running == 0
+	})
 	for range 2 {
 		code, said := r.statusSays()
 		if code != exit.Failed || !strings.Contains(said, "custom-vault sealed Vault cluster prod because of ") || !strings.Contains(said, "do not unseal it before the attacker is stopped") ||

@@ -23,12 +23,13 @@ var _ publish.Outbox = Outbox{}
 // bare is an engine with nothing but a database in memory.
 type bare struct{ *sql.DB }
 
-func (bare) Name() string                        { return "memory" }
-func (b bare) Dialect(schema string) string      { return schema }
-func (b bare) Pools() (writer, reader *sql.DB)   { return b.DB, b.DB }
-func (bare) Check() error                        { return nil }
-func (bare) Explain(err error) error             { return err }
-func (bare) Size(context.Context) (int64, error) { return 0, errors.ErrUnsupported }
+func (bare) Name() string                         { return "memory" }
+func (b bare) Dialect(schema string) string       { return schema }
+func (b bare) Pools() (writer, reader *sql.DB)    { return b.DB, b.DB }
+func (bare) Check() error                         { return nil }
+func (bare) Fence(context.Context, *sql.Tx) error { return nil }
+func (bare) Explain(err error) error              { return err }
+func (bare) Size(context.Context) (int64, error)  { return 0, errors.ErrUnsupported }
 
 func openBare(t *testing.T) *Store {
 	t.Helper()

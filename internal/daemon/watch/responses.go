@@ -89,7 +89,9 @@ func ReportPlans(ctx context.Context, r *catalog.Report, cfg config.Config, plan
 		// A raft cluster serves nobody though a node is left, for which the plan still waits or has waited.
 		state, failed := plans.PlanState(ctx, cluster.Name, escalation.Seal, r.Now)
 		partly := func(p response.Plan) bool { return p.Cluster == cluster.Name && p.State == response.PlanPartly }
-		if err = errors.Join(err, failed); state.Running || r.Has(catalog.ResponseIncomplete, cluster.Name) && slices.ContainsFunc(last, partly) {
+		listed := func(p response.Plan) bool { return p.Cluster == cluster.Name && !p.Ended.Before(state.Closed) }
+		ours := state.Running || !state.Closed.IsZero() && !slices.ContainsFunc(last, listed) // it has ended since last was read
+		if err = errors.Join(err, failed); ours || r.Has(catalog.ResponseIncomplete, cluster.Name) && slices.ContainsFunc(last, partly) {
 			r.Add(catalog.SealedByUs, cluster.Name, "custom-vault has ordered the nodes of Vault cluster %s to seal", cluster.Name).Since = state.Began
 		}
 	}

@@ -112,52 +112,6 @@ rules:
     matches: [{baseline: {deed: 2}}]
     ignores: [{baseline: {deed: 1}}]
 
-  - name: theft
-    description: Both at once, and both strong. For a person at a new place, an overwhelming deed will do.
-    when: >
-      any(signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
-      and (baseline.hands >= 2 and baseline.deed >= 2 or baseline.new_place and baseline.deed >= 3 and not baseline.machine)
-    severity: 13
-    action: revoke
-    implies: other-hands
-    cooldown: 10m
-    reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
-    references: [T1078, T1555.006]
-    matches:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3}}
-    ignores:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 4, deed: 1}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, deed: 3}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 2}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3, machine: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}, declared: {responder: true}}
-      - {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2, deed: 2}}
-      - {signals: [{rule: sweep}], baseline: {hands: 2, deed: 2}}
-
-  - name: theft-goes-on
-    description: As theft, but it does not help to revoke the token. The thief has got another one, or the token cannot be revoked.
-    when: >
-      any(signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
-      and baseline.hands >= 2 and actor.entity != "" and (actor.batch or pattern.reminted)
-    severity: 14
-    action: disable
-    implies: other-hands
-    for: 24h
-    cooldown: 10m
-    reasons: ["somebody else uses the credential of {actor.name}, and to revoke the token does not stop that. {baseline.why}"]
-    references: [T1078, T1555.006]
-    matches:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1}, pattern: {reminted: true}}
-    ignores:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {batch: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1}, actor: {entity: e-1, batch: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}, declared: {responder: true}}
-      - {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
-      - {signals: [{rule: sweep}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
-
   # ---- Signals about a credential (family F) ----------------------------------------------------------------------
   - name: token-in-two-networks
     description: Somebody uses one token from two networks in turn. Innocent if a proxy hides the clients.
@@ -1052,6 +1006,52 @@ rules:
       - {signals: [{rule: successor-token}]}
       - {pattern: {reminted: true}, signals: [{rule: sweep}]}
       - {pattern: {reminted: true}, signals: [{rule: successor-token, age: 1m}]}
+
+  - name: theft
+    description: Both at once, and both strong. For a person at a new place, an overwhelming deed will do.
+    when: >
+      any(signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
+      and (baseline.hands >= 2 and baseline.deed >= 2 or baseline.new_place and baseline.deed >= 3 and not baseline.machine)
+    severity: 13
+    action: revoke
+    implies: other-hands
+    cooldown: 10m
+    reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
+    references: [T1078, T1555.006]
+    matches:
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3}}
+    ignores:
+      - {signals: [{rule: strong-deed}], baseline: {hands: 4, deed: 1}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, deed: 3}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 2}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3, machine: true}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}, declared: {responder: true}}
+      - {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2, deed: 2}}
+      - {signals: [{rule: sweep}], baseline: {hands: 2, deed: 2}}
+
+  - name: theft-goes-on
+    description: As theft, but it does not help to revoke the token. The thief has got another one, or the token cannot be revoked.
+    when: >
+      any(signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
+      and baseline.hands >= 2 and actor.entity != "" and (actor.batch or pattern.reminted)
+    severity: 14
+    action: disable
+    implies: other-hands
+    for: 24h
+    cooldown: 10m
+    reasons: ["somebody else uses the credential of {actor.name}, and to revoke the token does not stop that. {baseline.why}"]
+    references: [T1078, T1555.006]
+    matches:
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1}, pattern: {reminted: true}}
+    ignores:
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {batch: true}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 1}, actor: {entity: e-1, batch: true}}
+      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}, declared: {responder: true}}
+      - {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
+      - {signals: [{rule: sweep}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
 
   # ---- Pairs that may seal. The guard corroboration asks for two channels besides ----------------------------------
   - name: blinded-and-in-power
