@@ -2,10 +2,12 @@ package pipeline
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/response"
@@ -102,4 +104,46 @@ func TestOrdinaryRequestsAreEvidenceOnlyAroundAGraveAlert(t *testing.T) {
 	w.clock.pass(30 * time.Minute)
 	w.takeNow(t, lineOf("second", "100617", 14, "service"))
 	wantKept("with the hour before the next one", 2+2*each)
+}
+
+// The records are those of a real Vault, at the pace of ten million a day. A third of the store is left for the rest.
+func TestTenMillionRoutineRecordsADayFitTheDefaultSize(t *testing.T) {
+	t.Parallel()
+	const perDay, records = 10_000_000, 4096
+	w := newWorld(t)
+	var read string
+	for _, line := range bobsLines(t) {
+		if strings.Contains(line, `"id":"100611"`) && strings.Contains(line, `"operation":"read"`) {
+			read = strings.Replace(line, `"id":"100611"`, `"id":"100612"`, 1) // which no frequency rule counts
+		}
+	}
+	size := func(later time.Duration) float64 {
+		t.Helper()
+		w.clock.pass(later)
+		w.retain(t, 1<<40)
+		used, err := w.store.Size(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return float64(used) / records
+	}
+	for first := 0; first < records; first += 128 {
+		batch := batchOf("alerts", "c", slices.Repeat([]string{read}, 128)...)
+		for i, a := range batch.Alerts {
+			w.clock.pass(24 * time.Hour / perDay)
+			a.Key, a.Timestamp, a.Record.Time = alert.KeyOf(fmt.Append(nil, first+i)), w.clock.now(), w.clock.now()
+			a.Record.RequestID = a.Key.String()[:36]
+		}
+		if result, err := w.Take(t.Context(), batch); err != nil || len(result.Decided) != 128 {
+			t.Fatal(len(result.Decided), err)
+		}
+	}
+	whole, deduped, rest := size(0), size(store.LookBack+time.Minute), size(store.DedupeWindow)
+	brief, fingerprint := whole-deduped, deduped-rest
+	const pruneEvery = 10 * time.Minute
+	day := (brief*(store.LookBack+pruneEvery).Hours() + fingerprint*(store.DedupeWindow+pruneEvery).Hours()) * perDay / 24
+	t.Logf("a brief takes %.0f bytes and a fingerprint %.0f, which makes %.0f MiB", brief, fingerprint, day/(1<<20))
+	if limit := float64(config.Default().Store.MaxSize << 20); brief == 0 || fingerprint == 0 || day > limit*2/3 || rest*records > 512<<10 {
+		t.Errorf("%.0f bytes of %.0f, and %.0f stay", day, limit, rest*records)
+	}
 }

@@ -28,6 +28,9 @@ func reportParity(ctx context.Context, opts options, folder string, stdout, stde
 		fmt.Fprintln(stderr, "decidereport:", err)
 		return 2
 	}
+	if opts.busy {
+		scanned, served = byRequest(scanned), byRequest(served)
+	}
 	found := differences(scanned, served)
 	for _, line := range found {
 		fmt.Fprintln(stdout, line)
@@ -62,6 +65,21 @@ func decideTwice(ctx context.Context, opts options, folder string, cost *costs) 
 	}
 	served, err = serve(ctx, opts, log, known, result.Report.From, cost)
 	return scanned, served, err
+}
+
+// byRequest leaves the gravest decision about each request, and among equals the last, without its time. A scan sees both
+// records of a request, and a daemon with the profile for busy sites only the second.
+func byRequest(decisions []scan.Decision) (fewer []scan.Decision) {
+	for _, d := range decisions {
+		d.Time = time.Time{}
+		switch at := slices.IndexFunc(fewer, func(other scan.Decision) bool { return other.RequestID == d.RequestID }); {
+		case at < 0:
+			fewer = append(fewer, d)
+		case d.Action >= fewer[at].Action:
+			fewer[at] = d
+		}
+	}
+	return fewer
 }
 
 // compared is what has to be the same of a decision. Names differ, since only the daemon asks Vault, and so do the ids of incidents.
