@@ -39,7 +39,8 @@ log: {file: ""}
 
 const backlog = 100_000
 
-// writeBacklog writes reads of 10,000 tokens. One in a hundred is notable, and so is each token's first.
+// writeBacklog writes reads of 10,000 tokens, each of its own ten secrets: with more they would all be thieves.
+// One in a hundred is notable, and so is each token's first.
 func writeBacklog(to io.Writer, n int, at time.Time) error {
 	lines := bufio.NewWriter(to)
 	for i := range n {
@@ -52,7 +53,7 @@ func writeBacklog(to io.Writer, n int, at time.Time) error {
 			`"{\"auth\":{\"accessor\":\"acc-%d\",\"display_name\":\"userpass-user\",\"policies\":[\"default\",\"readers\"],\"token_type\":\"service\"},`+
 			`\"request\":{\"id\":\"r-%d\",\"operation\":\"read\",\"path\":\"secret/data/app-%d\",\"remote_address\":\"10.1.2.3\"},`+
 			`\"time\":\"%s\",\"type\":\"response\"}","decoder":{"name":"vault-audit"},"location":"/var/log/vault_audit.log"}`+"\n",
-			at.Format("2006-01-02T15:04:05.000-0700"), level, i, i%10_000, i, i%977, at.UTC().Format(time.RFC3339))
+			at.Format("2006-01-02T15:04:05.000-0700"), level, i, i%10_000, i, i%backlog%977, at.UTC().Format(time.RFC3339))
 	}
 	return lines.Flush()
 }
