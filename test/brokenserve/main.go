@@ -63,8 +63,16 @@ func (forgetful) Known(context.Context, []*alert.Alert) (map[alert.Key]bool, err
 
 func (f forgetful) Commit(ctx context.Context, c store.Commit) error {
 	c.Events = slices.Clone(c.Events)
+	alerts := make([]*alert.Alert, len(c.Alerts))
+	for i := range c.Alerts {
+		alerts[i] = &alert.Alert{Key: c.Alerts[i].Key, Timestamp: c.Alerts[i].At}
+	}
+	known, err := f.Store.Known(ctx, alerts)
+	if err != nil {
+		return err
+	}
 	for i := range c.Events {
-		if known, err := f.Store.Known(ctx, []*alert.Alert{{Key: c.Events[i].Alert}}); err == nil && len(known) > 0 {
+		if known[c.Events[i].Alert] {
 			c.Events[i].Alert, c.Events[i].EventID = alert.Key{}, rand.Text() // the id in its body stays
 		}
 	}

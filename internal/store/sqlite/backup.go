@@ -45,7 +45,7 @@ func verify(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	defer db.Close()
+	defer func() { _ = db.Close() }() // it was only read
 	var finding string
 	if err := db.QueryRowContext(ctx, `PRAGMA quick_check(1)`).Scan(&finding); err != nil {
 		return fmt.Errorf("%s: %w", path, errors.Join(ctx.Err(), err))
@@ -83,7 +83,7 @@ func Backup(ctx context.Context, dir, to string) (err error) {
 	if err != nil {
 		return err
 	}
-	defer db.Close()
+	defer func() { _ = db.Close() }() // it was only read
 	if _, err := db.ExecContext(ctx, `VACUUM INTO $1`, partial.Name()); err != nil {
 		return fmt.Errorf("copy %s to %s: %w", path, to, err)
 	}
@@ -174,7 +174,7 @@ func isStore(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	defer db.Close()
+	defer func() { _ = db.Close() }() // it was only read
 	return db.QueryRowContext(ctx, `SELECT (SELECT COUNT(*) FROM bookmarks) FROM schema_version`).Scan(new(int64))
 }
 

@@ -89,7 +89,7 @@ func testOnlySpareRowsMakeRoom(t *testing.T, open Open) {
 	commit(t, s, c)
 	plan := planOf(c.Intents[0], "plan-a")
 	begin(t, s, plan)
-	end(t, s, plan, response.PlanClosed)
+	end(t, s, plan, response.PlanPartly)
 	if err := s.KeepCertificate(t.Context(), plan, "signed", now); err != nil {
 		t.Fatal(err)
 	}
