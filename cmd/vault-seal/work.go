@@ -113,7 +113,16 @@ func (w *work) settle(h *host, err error) (int, error) {
 	return exit.Failed, err
 }
 
+// unlock lets the next order in. To close the file is not enough: a child has a copy of it between fork and exec.
 func (w *work) unlock() {
+	if w.lock != nil {
+		_ = syscall.Flock(int(w.lock.Fd()), syscall.LOCK_UN) // or the end of the process frees it
+	}
+	w.dropLock()
+}
+
+// dropLock leaves the lock to whoever else has its file.
+func (w *work) dropLock() {
 	_ = w.lock.Close() // nothing is written to it; it may be closed already
 	w.lock = nil
 }
@@ -159,6 +168,7 @@ func (w *work) detach(ctx context.Context, configFile string) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+	w.dropLock()
 	return cmd.Process.Release()
 }
 
