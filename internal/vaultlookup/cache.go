@@ -25,8 +25,9 @@ type knownToken struct {
 }
 
 type knownEntity struct {
-	at     time.Time
-	entity *identity.Entity
+	at        time.Time
+	entity    *identity.Entity
+	namespace string // in which it was found
 }
 
 // caches remember answers by accessor, entity id and group id, refusals too but shortly. What is in them is shared:

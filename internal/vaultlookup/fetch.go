@@ -139,7 +139,7 @@ func (r *Resolver) fetchEntity(ctx context.Context, id, namespace string) result
 		return result[knownEntity]{failure: vaultclient.BadAnswer}
 	}
 	r.nameGroups(ctx, place, entity)
-	return result[knownEntity]{value: knownEntity{at: r.opts.Now(), entity: entity}}
+	return result[knownEntity]{value: knownEntity{at: r.opts.Now(), entity: entity, namespace: place}}
 }
 
 // nameGroups fills in the names of the groups, all at once: Vault may be far away. A name that cannot be had is left

@@ -68,6 +68,7 @@ func (r *Resolver) Recognize(a *alert.Alert) (who identity.Identity, ok bool) {
 		return who, false
 	}
 	who.Rung, who.Confidence, who.At, who.Entity = identity.RungEntity, identity.Confirmed, known.at, known.entity
+	who.Token.Namespace = known.namespace // declared names may begin with it, and a record has only that of its request
 	for _, reach := range known.reaches {
 		if slices.Equal(reach.policies, who.Policies.All) && now.Sub(reach.at).Abs() < profileTTL {
 			who.Reach = reach.Reach

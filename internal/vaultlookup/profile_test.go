@@ -63,3 +63,42 @@ func TestAnEntityIsRecognizedUntilSomethingChangesIt(t *testing.T) {
 		}
 	}
 }
+
+// inTeam is a Vault whose entity e is in the namespace team1, and logs in by the role backup.
+type inTeam struct{}
+
+func (inTeam) Write(_ context.Context, _ string, body map[string]any) (vaultcluster.Fields, vaultclient.Failure) {
+	return vaultcluster.Fields{
+		"accessor": body["accessor"], "entity_id": "e", "namespace_path": "team1/", "path": "auth/approle/login",
+		"display_name": "team1-auth-approle", "meta": map[string]any{"role_name": "backup"},
+	}, vaultclient.None
+}
+
+func (inTeam) ReadIn(_ context.Context, namespace, _ string) (vaultcluster.Fields, vaultclient.Failure) {
+	if namespace != "team1/" {
+		return nil, vaultclient.NotFound
+	}
+	alias := map[string]any{"name": "role-id", "mount_path": "auth/approle/", "mount_type": "approle"}
+	return vaultcluster.Fields{"id": "e", "aliases": []any{alias}}, vaultclient.None
+}
+
+// Else a declared job would be one only for the tokens that were looked up.
+func TestARecognizedTokenHasTheNamesOfItsNamespace(t *testing.T) {
+	t.Parallel()
+	r, err := New(Options{Vault: inTeam{}, Namespaces: []string{"team1/"}, Deadline: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	a := doneBy("first", "ops", "read", "secret/data/x")
+	a.Record.Namespace, a.Record.Auth.DisplayName = "team1/", "team1-auth-approle"
+	a.Record.Auth.Metadata = map[string]string{"role_name": "backup"}
+	asked := r.Resolve(t.Context(), a)
+	a.Record.Auth.Accessor = "second"
+	recognized, _ := r.Recognize(a)
+	for _, who := range []identity.Identity{asked, recognized} {
+		if !identity.Ref("team1/approle/backup").FitsRole(who) {
+			t.Errorf("the role does not fit the token %s", who.Accessor)
+		}
+	}
+}
