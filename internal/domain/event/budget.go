@@ -17,7 +17,7 @@ type OverBudget struct {
 	Incidents []string `json:"incidents,omitempty" doc:"of a digest: \"incident: actor (rule)\""`
 }
 
-// graveLevel is the level from which no budget holds an event back.
+// graveLevel is the level from which no budget holds an event back, and no routine lowers it.
 const graveLevel = 14
 
 // Calls reports whether an event has a level at which people are called.

@@ -45,7 +45,7 @@ func LevelOf(in escalation.Input, d escalation.Decision) int {
 // loweredBy says why an event may have a lower level than its alert, and why nothing has to be done; empty: it may not.
 // It may not where a rule has found something else in the same alert.
 func loweredBy(in escalation.Input, d escalation.Decision) string {
-	known := in.Declared
+	known, level := in.Declared, in.Alert.Rule.Level
 	switch {
 	case len(d.Besides) > 0:
 		return ""
@@ -59,7 +59,7 @@ func loweredBy(in escalation.Input, d escalation.Decision) string {
 		return "it is part of a declared ceremony"
 	case known.Responder:
 		return "the actor is a declared responder"
-	case in.Seen.Baseline.Routine && in.Alert.Rule.Level >= mailLevel && d.Wanted < escalation.Notify && len(d.Rested) == 0:
+	case in.Seen.Baseline.Routine && level >= mailLevel && level < graveLevel && d.Wanted < escalation.Notify && len(d.Rested) == 0:
 		return "the actor does this as a routine"
 	}
 	return ""

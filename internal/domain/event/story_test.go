@@ -53,6 +53,7 @@ func TestAnEventHasAtLeastTheLevelOfItsAlert(t *testing.T) {
 		"refuted":          {14, escalation.Watch, escalation.Seal, 14, func(in *escalation.Input) { in.Evidence = refuted }, 5, "False alarm. "},
 		"a declared job":   {14, escalation.Record, escalation.Record, 14, func(in *escalation.Input) { in.Declared = declared.Known{Job: "nightly"} }, 3, "This is expected: it fits the declared job nightly."},
 		"a routine":        {12, escalation.Watch, escalation.Watch, 12, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 5, "This is expected: the actor does this as a routine."},
+		"a grave routine":  {14, escalation.Watch, escalation.Watch, 14, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 14, "Next: "},
 		"a local rule, 16": {16, escalation.Notify, escalation.Notify, 16, nil, 15, "Next: "},
 	} {
 		in, decision := bobsAlert()
