@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/budget"
 	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/escalation"
@@ -37,6 +38,9 @@ func (p *Pipeline) fold(d *Decided) bool {
 	if record := d.Alert.Record; record != nil {
 		path, _ := record.UsedPath()
 		in.Deed, in.Target, in.Address = record.Operation+" "+endpoint.Of(record).Kind, path, record.From()
+		if outcome := record.Outcome(); in.Level >= callLevel && outcome != alert.Denied && outcome != alert.Failed {
+			in.Marks = append(in.Marks, "allowed") // people may have been called only about an attempt
+		}
 	} else if line := d.Alert.Operational; line != nil {
 		in.Target = line.Message
 	}

@@ -228,3 +228,16 @@ func TestAnAttackerCannotFillTheBudgetToHideAnotherIncident(t *testing.T) {
 		}
 	}
 }
+
+// Wazuh has one rule for the bait, whether Vault gives it out or not.
+func TestASuccessIsNoRepeatOfARefusedAttempt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, byDefault)
+	for i, c := range []struct{ allowed, told bool }{{false, true}, {false, false}, {true, true}, {true, false}, {false, false}} {
+		line := strings.Replace(lineOf(fmt.Sprint(i), "100800", 14, "bob"), `{\"accessor\"`,
+			fmt.Sprintf(`{\"policy_results\":{\"allowed\":%t},\"accessor\"`, c.allowed), 1)
+		if d := w.handle(t, line).Decided[0]; (d.Event != nil) != c.told {
+			t.Errorf("request %d is %s, and has an event: %t", i, d.Alert.Record.Outcome(), d.Event != nil)
+		}
+	}
+}
