@@ -1,5 +1,5 @@
 // Package budget limits how often people are called on one day (UTC). It is pure: the time is an argument. It must never
-// hide an incident: a call that it holds back is named in a digest, unless people know of its incident already.
+// hide an incident: a call that it holds back is named in a digest, unless one as grave has told of its incident.
 package budget
 
 import (
@@ -39,10 +39,10 @@ type Day struct {
 	Used      int            `json:"used"`
 	Held      int            `json:"held"`
 	ByActor   map[string]int `json:"by_actor,omitempty"`
-	Findings  []string       `json:"findings,omitempty"`  // that have called
-	Incidents []string       `json:"incidents,omitempty"` // that a call or a digest names
-	Waiting   []Call         `json:"waiting,omitempty"`   // for the next digest
-	Next      time.Time      `json:"next,omitzero"`       // when that may leave
+	Findings  []string       `json:"findings,omitempty"` // that have called
+	Incidents map[string]int `json:"levels,omitempty"`   // the highest level of a call or a digest that names each
+	Waiting   []Call         `json:"waiting,omitempty"`  // for the next digest
+	Next      time.Time      `json:"next,omitzero"`      // when that may leave
 }
 
 // version is that of the JSON form of Day.
@@ -68,7 +68,7 @@ func (d *Day) Allow(c Call, perDay int, now time.Time) bool {
 	if date := dateOf(now); d.Date != date {
 		*d = Day{V: version, Date: date, Waiting: d.Waiting, Next: d.Next}
 	}
-	newFinding, newIncident := learn(&d.Findings, c.Finding), c.Incident == "" || learn(&d.Incidents, c.Incident)
+	newFinding, newIncident := learn(&d.Findings, c.Finding), c.Incident == "" || d.raise(c)
 	if d.Used < perDay && d.ByActor[c.Actor] < max(1, perDay/shares) {
 		if d.ByActor == nil {
 			d.ByActor = make(map[string]int)
@@ -96,6 +96,22 @@ func learn(known *[]string, name string) bool {
 	}
 	if len(*known) < maxKnown {
 		*known = append(*known, strings.Clone(name))
+	}
+	return true
+}
+
+// raise notes the level of a call, and reports whether none about its incident was as high: a destination may take only
+// the higher one. Beyond maxKnown each further incident stays new.
+func (d *Day) raise(c Call) bool {
+	level, known := d.Incidents[c.Incident]
+	if known && level >= c.Level {
+		return false
+	}
+	if d.Incidents == nil {
+		d.Incidents = make(map[string]int)
+	}
+	if known || len(d.Incidents) < maxKnown {
+		d.Incidents[strings.Clone(c.Incident)] = c.Level
 	}
 	return true
 }

@@ -71,3 +71,17 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+// A destination that takes only level 13 has not heard of an incident by a call of level 12.
+func TestAHeldCallIsInADigestIfItIsGraverThanThoseAboutItsIncident(t *testing.T) {
+	for _, c := range []struct{ first, second, digests int }{{12, 13, 1}, {13, 13, 0}, {13, 12, 0}} {
+		var d Day
+		call := callOf("eve", "rule")
+		call.Level = c.first
+		d.Allow(call, 1, noon)
+		call.Level = c.second
+		if allowed := d.Allow(call, 1, noon); allowed || len(d.Digests(noon.Add(time.Hour))) != c.digests {
+			t.Errorf("level %d, then %d: allowed %t, or not %d digests", c.first, c.second, allowed, c.digests)
+		}
+	}
+}
