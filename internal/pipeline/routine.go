@@ -21,7 +21,11 @@ func (p *Pipeline) isRoutine(d *Decided) bool {
 		p.nodeKept = d.Alert.Node
 		return false
 	}
-	if d.Event != nil || d.Verdict == screen.Suspect || d.Verdict == screen.Stranger || p.pending.Get(pending.Identity, d.Alert.Key) != nil {
+	if d.Event != nil || d.Verdict == screen.Suspect || d.Verdict == screen.Stranger {
+		return false
+	}
+	// One that waits for proof has asked for an act, so it is never routine.
+	if p.pending.Get(pending.Identity, d.Alert.Key) != nil || p.pending.Get(pending.Response, d.Alert.Key) != nil {
 		return false
 	}
 	switch n := d.Incident; {

@@ -2,6 +2,8 @@ package pipeline
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -145,5 +147,27 @@ func TestTenMillionRoutineRecordsADayFitTheDefaultSize(t *testing.T) {
 	t.Logf("a brief takes %.0f bytes and a fingerprint %.0f, which makes %.0f MiB", brief, fingerprint, day/(1<<20))
 	if limit := float64(config.Default().Store.MaxSize << 20); brief == 0 || fingerprint == 0 || day > limit*2/3 || rest*records > 512<<10 {
 		t.Errorf("%.0f bytes of %.0f, and %.0f stay", day, limit, rest*records)
+	}
+}
+
+// The rule rests while its first seal is under way, so at first nothing follows from the alert.
+func TestTheDecisionIsKeptOfAnAlertThatSealsAfterAFailedSeal(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "rules.yml")
+	const text = `rules: [{name: reader, when: 'rule.id == "100611"', severity: 15, action: seal, alone: true, cooldown: 1h}]`
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w := newWorld(t, func(c *config.Config) { c.Decide.Rules = config.RuleSets{file} })
+	w.handle(t, readAt("first", "bob", 39))
+	plan := w.beginPlan(t)
+	w.handle(t, w.routineReads("bob", incident.KeptFirst)...)
+	left := w.handle(t, readAt("left", "bob", 40)).Decided[0]
+	w.endPlan(t, plan, response.PlanFailed, w.clock.now())
+	if w.decideLeft(t.Context()); len(w.intents(t)) != 1 {
+		t.Fatalf("no seal follows: %+v", left.Decision)
+	}
+	if row, _, err := w.store.Reader().Find(t.Context(), left.Alert.ID); err != nil || row.Outcome != "decided" {
+		t.Errorf("the alert is kept as %q: %v", row.Outcome, err)
 	}
 }
