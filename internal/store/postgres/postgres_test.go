@@ -9,8 +9,12 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/storetest"
+	"custom-vault/internal/vault/sealwatch"
 	"custom-vault/test/postgrestest"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
@@ -112,6 +116,38 @@ func TestPostgresTakesAnyName(t *testing.T) {
 	if who, _, err := db.Reader().Replaced(t.Context(), "prod", hostile); err != nil || who != "entity:bob" {
 		t.Errorf("%q, %v", who, err)
 	}
+}
+
+func errOf[T any](_ T, err error) error { return err }
+
+func errOfBoth[T, U any](_ T, _ U, err error) error { return err }
+
+// PostgreSQL refuses a query for its types alone, so no row has to fit.
+func TestPostgresTakesTheQueriesOfCommandsAndResponses(t *testing.T) {
+	t.Parallel()
+	db, _ := openAs(t, postgrestest.Start(t).Database(), "a")
+	ctx, r, now := t.Context(), db.Reader(), time.Now()
+	must(t, db.Commit(ctx, storetest.CommitOf("a")))
+	must(t, errors.Join(
+		errOf(r.Incidents(ctx, now)), errOf(r.IncidentsLike(ctx, "inc")), errOf(r.NewestIncident(ctx)),
+		errOf(r.IncidentsAround(ctx, "prod", now, 5)), errOf(r.IncidentsOf(ctx, "prod", "a", "b")), errOf(r.Entries(ctx, ledger.Closed)),
+		errOf(r.PlansOf(ctx, "prod", "inc")), errOfBoth(r.LastSeal(ctx, "prod")), errOf(r.Certificate(ctx, "plan")),
+		errOfBoth(r.Find(ctx, "1.1")), errOfBoth(r.RuleSet(ctx, "hash")), errOf(r.Losses(ctx, now)),
+		errOf(r.LedgerStrays(ctx)), errOf(r.LedgerOf(ctx, "inc")), r.Ledger(ctx, 0, func(ledger.Row) bool { return true }),
+		r.EachIdentity(ctx, "prod", `a_%!\`, 5, func(string, time.Time) bool { return false }),
+		errOf(db.Uncertified(ctx, now)), errOf(db.Questions(ctx, "prod", now)), errOf(db.WaitingApprovals(ctx)),
+		errOf(db.TokensMade(ctx, "prod", "a", "e")), errOf(db.OffspringOf(ctx, "prod", "e", []string{"a"}, 5)),
+		errOf(db.GraveIncident(ctx, "prod", now)), errOf(db.Issued(ctx, "plan")), errOfBoth(db.Ordered(ctx, "plan")),
+		errOfBoth(db.SealingPlan(ctx, "prod", now, now)), errOfBoth(db.LastDrill(ctx, "prod")), db.Reopened(ctx, "plan", now),
+		errOf(db.ManagerNode(ctx)), db.KeepMembers(ctx, "prod", nil, now), errOf(db.Members(ctx, "prod")),
+		db.KeepSeals(ctx, sealwatch.Seal{Cluster: "prod", At: now}), errOf(db.Seals(ctx)), errOf(db.Waits(ctx)),
+		db.SaveGoals(ctx, response.Change{Holds: []response.Hold{{Plan: "plan"}}, Fence: 1}), errOf(db.Goals(ctx, now)),
+		db.Commit(ctx, store.Commit{Approvals: []approval.Approval{{ID: "q", State: approval.Waiting}}, Late: []store.LateDecision{{}}}),
+		db.ChangeApproval(ctx, "q", func(a approval.Approval) (approval.Change, error) {
+			a.State = approval.Approved
+			return approval.Change{Approval: &a, Intent: &response.Intent{ID: "intent"}}, nil
+		}),
+	))
 }
 
 func TestPostgresSaysWhyItCannotBeUsed(t *testing.T) {
