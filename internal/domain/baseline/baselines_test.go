@@ -162,9 +162,10 @@ func TestAFleetThatMovesIsToldTwiceAndNeverStopped(t *testing.T) {
 	told := 0
 	for day := range 10 {
 		for i, v := range play(func(i int) string { return fmt.Sprintf("198.%d.%d.9", 18+i%2, day*8+i) }, "curl/8") {
-			if v == "revoke" {
+			switch v {
+			case "revoke":
 				t.Fatalf("%s is revoked on day %d", jobs[i], day)
-			} else if v == "tell" {
+			case "tell":
 				told++
 			}
 		}
