@@ -23,6 +23,9 @@ import (
 	"custom-vault/lab/vault"
 )
 
+// restartTime bounds how long a node is away while its service restarts.
+const restartTime = 20 * time.Second
+
 // ErrOpen says that the story was played to its end, and not every node is closed.
 var ErrOpen = errors.New("not every node is closed")
 
@@ -158,7 +161,13 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 		return fmt.Errorf("somebody read the secret at %s, after the cluster was closed at %s", last, closing.ended)
 	}
 	for i, node := range s.Cluster.Nodes {
-		if status, err := node.SealStatus(ctx); node.Running() && (err != nil || !status.Sealed) {
+		status, err := node.SealStatus(ctx)
+		// A node can say that it is sealed while it shuts down, and its agent may be restarting it still.
+		for end := time.Now().Add(restartTime); err != nil && node.Running() && time.Now().Before(end) && ctx.Err() == nil; {
+			time.Sleep(restartTime / 200)
+			status, err = node.SealStatus(ctx)
+		}
+		if node.Running() && (err != nil || !status.Sealed) {
 			return fmt.Errorf("node %d says that it is not sealed, or nothing: %w", i+1, err)
 		}
 	}
