@@ -30,7 +30,7 @@ func TestSlowASealOutlastsAnOutageOfTheAPI(t *testing.T) {
 	t.Parallel()
 	s, thief, _ := baited(t, decides("seal: armed"))
 	s.Manager.API().Down()
-	takeBait(t, thief)
+	takeBaitOnce(t, thief)
 	s.responded(t, "stuck")
 	time.Sleep(75 * time.Second)
 	must(t, s.Manager.API().Up())

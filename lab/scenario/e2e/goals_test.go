@@ -21,9 +21,10 @@ func baited(t testing.TB, settings map[string]any) (s installation, thief *vault
 	s = install(t, site.Config{TrustForwardedFrom: []string{"127.0.0.1/32"}}, "observe")
 	root, rules := s.Vault.Root(), s.Path("secrets", "rules.yml")
 	s.respondsWithToken(t)
+	const bait = `path == "secret/data/bait" or path == "secret/data/once" and outcome == "asked"`
 	text := "rules:\n"
 	for name, action := range map[string]string{"revokes": "revoke", "disables": "disable, for: 2s", "seals": "seal, alone: true"} {
-		text += "  - {name: " + name + `, when: 'path == "secret/data/bait"', cooldown: 10m, action: ` + action + "}\n"
+		text += "  - {name: " + name + ", when: '" + bait + "', cooldown: 10m, action: " + action + "}\n"
 	}
 	must(t, os.WriteFile(rules, []byte(text), 0o640))
 	s.configureBait(t, settings)
@@ -47,6 +48,11 @@ func (s installation) configureBait(t testing.TB, settings map[string]any) {
 }
 
 func takeBait(t testing.TB, thief *vault.Client) { _, _ = thief.Read(t.Context(), "secret/data/bait") }
+
+// takeBaitOnce has the rules match one record. A read has two, and the second would make up for an act that was lost.
+func takeBaitOnce(t testing.TB, thief *vault.Client) {
+	_, _ = thief.Read(t.Context(), "secret/data/once")
+}
 
 // works tells whether Vault still accepts a client's token.
 func works(t testing.TB, c *vault.Client) bool {
@@ -73,7 +79,7 @@ func (s installation) question(t *testing.T) (id string) {
 func TestTheTokenStaysDeadWhenADisableHasEnded(t *testing.T) {
 	t.Parallel()
 	s, thief, _ := baited(t, map[string]any{"decide": map[string]any{"revoke": "armed", "disable": "armed"}})
-	takeBait(t, thief)
+	takeBaitOnce(t, thief)
 	s.responded(t, "enabled")
 	if works(t, thief) {
 		t.Error("the stolen token works again")
