@@ -22,7 +22,7 @@ func bytesRead(t *testing.T, do func()) int {
 	sofar := func() (n int) {
 		text, err := os.ReadFile("/proc/thread-self/io")
 		if err != nil {
-			t.Skip(err)
+			t.Skip("this kernel does not count the bytes that a thread reads:", err)
 		}
 		_, err = fmt.Sscanf(string(text), "rchar: %d", &n)
 		must(t, err)

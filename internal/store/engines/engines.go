@@ -1,5 +1,5 @@
 // Package engines opens the store in the database that the configuration names: PostgreSQL if it has a URL, and else SQLite in the
-// store's folder.
+// store's folder. It must never start a daemon on an empty PostgreSQL while the folder still has a database.
 package engines
 
 import (
