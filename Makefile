@@ -147,6 +147,16 @@ build/postgres/bin:
 test-postgres: $(if $(POSTGRES_BIN),,build/postgres/bin) ## run the store's suite and the daemon on a real PostgreSQL: [POSTGRES_BIN=DIR]
 	POSTGRES_BIN='$(abspath $(or $(POSTGRES_BIN),$<))' $(GO_TEST) -count=1 -run '^TestPostgres' ./internal/store/postgres ./internal/daemon
 
+KUBE_BIN ?= build/kube/bin
+KUBE_PACKAGES := kubernetes-server etcd kubernetes-client kubernetes-helm docker-compose
+
+.PHONY: test-deploy
+test-deploy: ## try the files for Kubernetes and Docker on a real kube-apiserver: [KUBE_BIN=DIR] [RUN=NAME]
+	@[ -d '$(KUBE_BIN)' -o '$(origin KUBE_BIN)' != file ] || ! command -v micromamba >/dev/null || micromamba create -q -y -p '$(CURDIR)/build/kube' -c conda-forge $(KUBE_PACKAGES)
+	@for tool in kube-apiserver kube-controller-manager etcd kubectl helm docker-compose; do [ -x '$(KUBE_BIN)'/$$tool ] || \
+		{ echo "$$tool is missing: micromamba create -p build/kube -c conda-forge $(KUBE_PACKAGES), or name a folder with KUBE_BIN=DIR" >&2; exit 2; }; done
+	KUBE_BIN='$(abspath $(KUBE_BIN))' $(GO_TEST) -count=1 -p 1 -v -run '^TestDeploy.*$(RUN)' $$(grep -rl --include='*_test.go' '^func TestDeploy' ./cmd ./internal ./test | xargs dirname | sort -u)
+
 .PHONY: test-all
 test-all: test test-race test-slow test-postgres test-vault ## run make test, the race detector, the slow tests, PostgreSQL, and the lab on a complete Vault from conda-forge
 
