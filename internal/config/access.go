@@ -59,14 +59,18 @@ func (a *Access) check(c *checker) {
 		if (person.User == "") == (person.Group == "") {
 			c.fail(at, "wants either user or group")
 		}
-		for j, right := range person.May {
-			if !slices.Contains(access.Rights(), right) {
-				c.fail(fmt.Sprintf("%s.may[%d]", at, j), "%q is none of %q", right, access.Rights())
-			}
+		checkGrant(c, at, person.May, person.Approve)
+	}
+}
+
+func checkGrant(c *checker, at string, may []access.Right, approve string) {
+	for j, right := range may {
+		if !slices.Contains(access.Rights(), right) {
+			c.fail(fmt.Sprintf("%s.may[%d]", at, j), "%q is none of %q", right, access.Rights())
 		}
-		if person.Approve != "" {
-			c.oneOf(at+".approve", person.Approve, escalation.Revoke.String(), escalation.Disable.String(), escalation.Seal.String())
-		}
+	}
+	if approve != "" {
+		c.oneOf(at+".approve", approve, escalation.Revoke.String(), escalation.Disable.String(), escalation.Seal.String())
 	}
 }
 

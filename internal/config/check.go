@@ -120,6 +120,7 @@ func (cfg *Config) problemsBeside(unread func(path string) bool) []Problem {
 	cfg.checkNotify(c)
 	c.absolute("$.store.dir", cfg.Store.Dir)
 	cfg.Access.check(c)
+	cfg.Console.check(c)
 	cfg.checkOperation(c)
 	if cfg.Decide.DrilledWithin > cfg.Store.Keep {
 		c.fail("$.decide.drilled_within", "is longer than store.keep, after which drills are forgotten")

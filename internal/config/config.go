@@ -25,6 +25,7 @@ type Config struct {
 	Metrics  Metrics           `yaml:"metrics" doc:"The daemon's numbers, for Prometheus."`
 	Control  Control           `yaml:"control" doc:"How commands reach the daemon."`
 	Access   Access            `yaml:"access" doc:"Who may do what with the running daemon, and how people approve responses."`
+	Console  Console           `yaml:"console" doc:"The web console and its JSON API (docs/console.md). Off by default."`
 	Log      Log               `yaml:"log" doc:"The daemon's log."`
 
 	Changed time.Time `yaml:"-"` // when the file was changed last; zero: it was not read from a file
@@ -206,6 +207,7 @@ func Default() Config {
 		Store:   Store{Dir: "/var/lib/custom-vault", Keep: 30 * 24 * time.Hour, MaxSize: 4096},
 		Control: Control{Socket: "/run/custom-vault/control.sock"},
 		Access:  Access{ApproveWithin: 15 * time.Minute, Approvers: Approvers{Seal: 1, Revoke: 1, Disable: 1}},
+		Console: Console{Session: time.Hour, OIDC: OIDC{GroupsClaim: "groups"}},
 		Log:     Log{Level: "info", Format: "json", File: "logs/integrations.log"},
 	}
 }

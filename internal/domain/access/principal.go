@@ -12,6 +12,9 @@ type Method string
 const (
 	ByUnixPeer   Method = "unix-peer"   // the kernel named the process at the control socket
 	ByFileAccess Method = "file-access" // the process could open the store's files
+	ByPasskey    Method = "passkey"     // an invited person has logged in to the console
+	ByOIDC       Method = "oidc"        // the provider has named them to the console
+	ByToken      Method = "token"       // a program has sent a token of the console's API
 )
 
 // Principal is an authenticated caller. The zero value has no right.
@@ -47,6 +50,13 @@ func (r *Refused) Error() string {
 		return fmt.Sprintf("the daemon answers only root, and those whom access.people in its configuration names: use sudo (you are "+
 			"%s)", r.ID)
 	}
+	switch r.Method {
+	case ByPasskey, ByOIDC:
+		return fmt.Sprintf("you (%s) may not %s: console.people in the daemon's configuration says who may", r.ID, r.Right)
+	case ByToken:
+		return fmt.Sprintf("%s may not %s", r.ID, r.Right)
+	case ByUnixPeer, ByFileAccess:
+	}
 	return fmt.Sprintf("you (%s) may not %s: access.people in the daemon's configuration says who may", r.ID, r.Right)
 }
 
@@ -57,6 +67,7 @@ type Person struct {
 	// without a login can write any into its own (kernel/audit.c).
 	Login   uint32 `json:"login,omitempty"`
 	Account string `json:"account,omitempty"` // stable id at another authenticator than the kernel
+	Realm   Method `json:"realm,omitempty"`   // which one that is
 	Known   bool   `json:"known"`             // false: it can be several people
 }
 
@@ -70,9 +81,9 @@ func (p Person) Is(other Person) bool {
 	return p.Account != "" && p.Account == other.Account
 }
 
-// Differs reports whether two are surely not the same person. A Unix user and an account can belong to one person, so
-// an authenticator has to give an account its UID before the two count as different.
+// Differs reports whether two are surely not the same person. A Unix user and an account, or accounts of two realms,
+// can belong to one person, so an authenticator has to give an account its UID before the two count as different.
 func (p Person) Differs(other Person) bool {
-	sameRealm := p.UID != 0 && other.UID != 0 || p.Account != "" && other.Account != ""
+	sameRealm := p.UID != 0 && other.UID != 0 || p.Account != "" && other.Account != "" && p.Realm == other.Realm
 	return p.Known && other.Known && sameRealm && !p.Is(other)
 }

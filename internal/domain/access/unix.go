@@ -42,12 +42,18 @@ func (t Table) Principal(user UnixUser, nameOf func(uid uint32) string) Principa
 		if !grant.isFor(user) {
 			continue
 		}
-		p.Rights = append(append(p.Rights, Look), grant.May...)
-		for act := escalation.Revoke; act <= grant.Approve; act++ {
-			p.Rights = append(p.Rights, Approving(act))
-		}
+		p.Rights = append(p.Rights, granted(grant.May, grant.Approve)...)
 	}
 	return p
+}
+
+// granted are the rights that one grant gives.
+func granted(may []Right, approve escalation.Action) []Right {
+	rights := append([]Right{Look}, may...)
+	for act := escalation.Revoke; act <= approve; act++ {
+		rights = append(rights, Approving(act))
+	}
+	return rights
 }
 
 func (g Grant) isFor(user UnixUser) bool {
