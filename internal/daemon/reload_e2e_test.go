@@ -80,7 +80,10 @@ func (r *reloading) writes(name, text string, mode os.FileMode) {
 	r.t.Helper()
 	path := r.path(name)
 	must(r.t, os.RemoveAll(path))
-	must(r.t, os.WriteFile(path, []byte(text), 0o600))
+	syscall.ForkLock.RLock() // a child of another test would hold a program open, and it could not be run (ETXTBSY)
+	err := os.WriteFile(path, []byte(text), 0o600)
+	syscall.ForkLock.RUnlock()
+	must(r.t, err)
 	must(r.t, os.Chmod(path, mode)) // whatever the umask
 }
 

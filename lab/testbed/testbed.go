@@ -5,7 +5,6 @@ package testbed
 import (
 	"os"
 	"path/filepath"
-	"syscall"
 	"testing"
 	"time"
 
@@ -33,11 +32,7 @@ func Write(t testing.TB, path string, mode os.FileMode, text string) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	// No process is forked meanwhile: it would hold the file open for writing for a moment, and a program that is open
-	// so cannot be run.
-	syscall.ForkLock.RLock()
-	defer syscall.ForkLock.RUnlock()
-	if err := os.WriteFile(path, []byte(text), mode); err != nil {
+	if err := scratch.WriteProgram(path, []byte(text), mode); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -35,7 +36,9 @@ func build(t *testing.T) (dir string, names []string) {
 		t.Fatal(err)
 	}
 	for _, program := range []string{"enrich", "vault-seal"} { // stand-ins that print something
-		if err := os.WriteFile(filepath.Join(r.host, program), []byte("#!/bin/sh\necho \"$@\"\n"), 0o700); err != nil {
+		syscall.ForkLock.RLock() // a child of another test would hold it open, and it could not be run (ETXTBSY)
+		err := os.WriteFile(filepath.Join(r.host, program), []byte("#!/bin/sh\necho \"$@\"\n"), 0o700)
+		if syscall.ForkLock.RUnlock(); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/scratch"
 )
 
 // contract is a set of lines, each a name that people's scripts, dashboards and files can depend on.
@@ -119,7 +120,7 @@ func TestSlowTheReleasedCLICommandsTodaysDaemon(t *testing.T) {
 	old := testbed.OldProgram(t, today, testbed.Release010, "enrich")
 	s := install(t, today)
 	must(t, s.Daemon.Start(t.Context()))
-	must(t, os.WriteFile(s.Enrich()+".new", old, 0o750))
+	must(t, scratch.WriteProgram(s.Enrich()+".new", old, 0o750))
 	must(t, os.Rename(s.Enrich()+".new", s.Enrich()))
 	playIncident(t, s).wantAll(t, "testdata/0.1.0", "run ")
 }

@@ -21,6 +21,7 @@ import (
 
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/testbed/pki"
+	"custom-vault/lab/testbed/scratch"
 )
 
 // backlogConfig has the defaults but for paths. The cluster has no token, so the records alone say who acted.
@@ -97,7 +98,7 @@ func serveBacklog(b *testing.B, program []byte, n int) (cost served) {
 	for name, text := range map[string][]byte{
 		"enrich": program, "ca.pem": ca.PEM(), "config.yml": fmt.Appendf(nil, backlogConfig, home), "logs/alerts/alerts.json": nil,
 	} {
-		must(b, os.WriteFile(filepath.Join(home, name), text, 0o700))
+		must(b, scratch.WriteProgram(filepath.Join(home, name), text, 0o700))
 	}
 	analysisd, err := net.ListenPacket("unixgram", filepath.Join(home, "queue/sockets/queue"))
 	must(b, err)

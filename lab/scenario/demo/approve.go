@@ -65,7 +65,7 @@ func (s *stage) approve(ctx context.Context, tell *teller, watch *watcher) (proc
 	}
 	program, err := os.ReadFile(s.Enrich())
 	if err == nil {
-		err = os.WriteFile(s.hall.program(), program, 0o755)
+		err = scratch.WriteProgram(s.hall.program(), program, 0o755)
 	}
 	if err != nil {
 		return false, err

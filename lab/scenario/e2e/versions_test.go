@@ -6,11 +6,12 @@ import (
 
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/scratch"
 )
 
 func replaceProgram(t *testing.T, path string, program []byte) {
 	t.Helper()
-	must(t, os.WriteFile(path+".new", program, 0o750))
+	must(t, scratch.WriteProgram(path+".new", program, 0o750))
 	must(t, os.Rename(path+".new", path))
 }
 

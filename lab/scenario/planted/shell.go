@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"custom-vault/lab/testbed/scratch"
 )
 
 // shell has the commands of a manager that the lab's processes cannot have, such as systemctl: each is a program that
@@ -43,7 +45,7 @@ cat <&3
 exit "$code"
 `, port)
 	for _, name := range []string{"systemctl", "vault", "edit", "ssh", "wazuh-analysisd"} {
-		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), []byte(script), 0o755))
+		err = errors.Join(err, scratch.WriteProgram(filepath.Join(dir, name), []byte(script), 0o755))
 	}
 	s.serving.Go(s.serve)
 	return s, err

@@ -20,6 +20,7 @@ import (
 
 	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/testbed/scratch"
 	"custom-vault/lab/wazuh/manager"
 	"custom-vault/lab/wazuh/serverapi"
 )
@@ -108,7 +109,7 @@ func Start(ctx context.Context, dir, repository string) (_ *Stage, err error) {
 	if s.shell, err = newShell(s.bin, s.obey); err == nil {
 		// On a manager enrich finds its configuration by itself.
 		script := fmt.Sprintf("#!/bin/sh\nexec '%s' \"$@\" --config '%s'\n", s.Enrich(), s.Path("config.yml"))
-		err = errors.Join(os.WriteFile(filepath.Join(s.bin, "enrich"), []byte(script), 0o755), os.Symlink(s.bin, filepath.Join(s.ManagerHome(), "bin")))
+		err = errors.Join(scratch.WriteProgram(filepath.Join(s.bin, "enrich"), []byte(script), 0o755), os.Symlink(s.bin, filepath.Join(s.ManagerHome(), "bin")))
 	}
 	if err == nil {
 		err = errors.Join(s.markRunning(), s.giveAll(ctx), s.addSecondDevice(ctx), s.Daemon.Start(ctx), s.save())

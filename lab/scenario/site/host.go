@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"custom-vault/lab/scenario/story"
+	"custom-vault/lab/testbed/scratch"
 	"custom-vault/lab/vault"
 )
 
@@ -91,6 +92,6 @@ func (s *Site) configureSeal(h *host) error {
 		os.WriteFile(h.etc("vault-seal.yml"), []byte(text), 0o600),
 		os.MkdirAll(filepath.Dir(keys), 0o770),
 		os.WriteFile(keys, []byte(strings.Join([]string{h.agent, h.name, "any", "0123456789abcdef\n"}, " ")), 0o640),
-		os.WriteFile(filepath.Join(bin, "vault-seal"), []byte(script), 0o750),
+		scratch.WriteProgram(filepath.Join(bin, "vault-seal"), []byte(script), 0o750),
 	)
 }
