@@ -42,6 +42,7 @@ else
   fi
   if [ -d /run/systemd/system ]; then
     systemctl disable --now vault-seal-renew.timer 2>/dev/null || true
+    systemctl disable --now vault-seal.service 2>/dev/null || true
   fi
   [ ! -d /etc/custom-vault ] || exit 0 # on a manager the blocks belong to the other package
 fi

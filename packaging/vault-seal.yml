@@ -62,3 +62,10 @@ token_file: /etc/vault-seal/token
 # The cluster of these nodes, as the manager's configuration names it. vault-seal refuses signed orders for another
 # cluster. Without this key it compares only the id of the agent.
 # cluster: production
+
+# For "vault-seal serve" (vault-seal.service), which takes signed orders straight from the managers, without Wazuh. It needs
+# cluster and order.pub. The certificate can be Vault's own. On the manager, name the port in clusters[].nodes[].direct.
+# serve:
+#   listen: ":8210"
+#   cert_file: /opt/vault/tls/tls.crt
+#   key_file: /opt/vault/tls/tls.key

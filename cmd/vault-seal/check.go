@@ -17,13 +17,13 @@ import (
 var marks = map[sealer.Verdict]string{sealer.Good: "ok   ", sealer.Doubtful: "look ", sealer.Bad: "FAULT"}
 
 // check tells a person whether an order would be carried out. It seals nothing, and reports nothing to the manager.
-func check(ctx context.Context, configFile string, stdout, stderr io.Writer) int {
-	cfg, err := sealer.LoadConfig(configFile)
+func check(ctx context.Context, from source, stdout, stderr io.Writer) int {
+	cfg, err := from.load()
 	if err != nil {
 		fmt.Fprintf(stderr, "vault-seal: %v\n", err)
 		return exit.Usage
 	}
-	found := findings(ctx, cfg)
+	found := slices.Concat(sealer.CheckServe(cfg, time.Now()), findings(ctx, cfg, !cfg.Agentless()))
 	for _, f := range found {
 		place := "this host"
 		if f.Node != "" {
@@ -43,7 +43,7 @@ const drillTime = 4 * time.Second
 func (h *host) drill(ctx context.Context) int {
 	cfg := h.cfg
 	cfg.Timeout = min(cfg.Timeout, drillTime)
-	found := findings(ctx, cfg)
+	found := findings(ctx, cfg, !h.direct)
 	for _, f := range found {
 		h.accessor = cmp.Or(f.Accessor, h.accessor)
 	}
@@ -54,8 +54,8 @@ func (h *host) drill(ctx context.Context) int {
 	return codeOf(countReady(cfg, found), len(cfg.Nodes))
 }
 
-func findings(ctx context.Context, cfg sealer.Config) []sealer.Finding {
-	return slices.Concat(sealer.CheckHost(cfg), sealer.CheckNodes(ctx, cfg), sealer.CheckPeers(ctx, cfg))
+func findings(ctx context.Context, cfg sealer.Config, viaAgent bool) []sealer.Finding {
+	return slices.Concat(sealer.CheckHost(cfg, viaAgent), sealer.CheckNodes(ctx, cfg), sealer.CheckPeers(ctx, cfg))
 }
 
 func countReady(cfg sealer.Config, found []sealer.Finding) (ready int) {

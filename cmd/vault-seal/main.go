@@ -1,6 +1,7 @@
 // Command vault-seal is the agent's active response: wazuh-execd starts it as root in the agent's home, without
 // arguments and almost without an environment, and writes one line to its stdin; it seals the Vault nodes of this host
-// and appends one line per node to the agent's active-responses.log.
+// and appends one line per node to the agent's active-responses.log. As "vault-seal serve" it takes the orders straight from
+// the managers instead.
 //
 // Under execd it prints only the check_keys message on stdout, and only where a timeout is registered. A person gets
 // the report on stderr, too, and with -h what there is to know.
@@ -42,6 +43,7 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 	flags := flag.NewFlagSet("vault-seal", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	named := flags.String("config", "", "")
+	node := flags.String("node", "", "")
 	printVersion := flags.Bool("version", false, "")
 	command := ""
 	err := flags.Parse(args)
@@ -65,7 +67,9 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 		return exit.Done
 	case (command == "" || command == "drill") && isTerminal(stdin):
 		err = errors.New("an order is read from stdin, where wazuh-execd writes it: did you mean vault-seal check?")
-	case command == "", command == "drill", command == "check", command == "renew", command == carryOn:
+	case *node != "" && (command == "" || command == "drill" || command == carryOn):
+		err = errors.New("-node goes with serve, check and renew")
+	case command == "", command == "drill", command == "check", command == "renew", command == "serve", command == carryOn:
 		config, former, err := atHome(*named)
 		if err != nil {
 			fmt.Fprintf(stderr, "vault-seal: %v\n", err)
@@ -73,9 +77,11 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 		}
 		switch command {
 		case "check":
-			return check(ctx, config, stdout, stderr)
+			return check(ctx, source{config, *node}, stdout, stderr)
 		case "renew":
-			return renew(ctx, config, stderr)
+			return renew(ctx, source{config, *node}, stderr)
+		case "serve":
+			return serve(ctx, source{config, *node}, stderr)
 		case carryOn:
 			return goOn(ctx, config, stdin, stderr)
 		}
@@ -85,6 +91,17 @@ func run(ctx context.Context, args []string, stdin *os.File, stdout, stderr io.W
 	}
 	fmt.Fprintf(stderr, "vault-seal: %v\n\n%s", err, sealer.Usage)
 	return exit.Usage
+}
+
+// source is a configuration file, and the node that -node picks from it.
+type source struct{ file, node string }
+
+func (s source) load() (sealer.Config, error) {
+	cfg, err := sealer.LoadConfig(s.file)
+	if err != nil {
+		return cfg, err
+	}
+	return cfg.For(s.node)
 }
 
 // atHome finds the configuration, and goes to the agent's home, to which paths in it are relative: execd starts this

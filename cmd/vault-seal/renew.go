@@ -15,9 +15,9 @@ import (
 
 // renew makes the token last longer, and reports how long that is: the manager shows a fault for as long as the last
 // report is a bad one. A Vault that does not answer is no matter of the token, until that has little time left.
-func renew(ctx context.Context, configFile string, stderr io.Writer) int {
+func renew(ctx context.Context, from source, stderr io.Writer) int {
 	r := newReporter(stderr)
-	cfg, err := sealer.LoadConfig(configFile)
+	cfg, err := from.load()
 	if err != nil {
 		r.report(sealer.Expiring, sealer.NoNode, "the token was not renewed: "+err.Error())
 		return exit.Usage

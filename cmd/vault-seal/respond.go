@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"custom-vault/internal/platform/exit"
+	signing "custom-vault/internal/respond/order"
 	"custom-vault/internal/respond/sealer"
 )
 
@@ -17,8 +18,9 @@ const inputTime = 5 * time.Second
 
 // reporter says how it went.
 type reporter struct {
-	file     string
-	name     string // of this machine
+	file     string            // empty: there is none
+	also     func(sealer.Line) // can be nil
+	name     string            // of this machine
 	plan     string
 	accessor string // of our token, once Vault has told it
 	started  time.Time
@@ -40,6 +42,12 @@ func (r *reporter) report(level sealer.Level, node, text string) {
 		At: now, Host: r.name, Level: level, Text: text, Plan: r.plan, Node: node, Took: now.Sub(r.started), Accessor: r.accessor,
 	}
 	fmt.Fprintln(r.stderr, line) // a person reads it here; execd has led it to /dev/null
+	if r.also != nil {
+		r.also(line)
+	}
+	if r.file == "" {
+		return
+	}
 	if err := sealer.AppendReport(r.file, line); err != nil {
 		r.failed = true
 		fmt.Fprintf(r.stderr, "vault-seal: this line could not be reported: %v\n", err)
@@ -90,8 +98,9 @@ func handle(ctx context.Context, r *reporter, configFile string, drill bool, std
 	}
 	memory, memoryErr := sealer.OpenMemory(cfg.MemoryDir)
 	defer func() { _ = memory.Close() }() // nothing is written through it
-	h := &host{reporter: r, configFile: configFile, cfg: cfg, memory: memory}
-	return h.sealOnce(ctx, message, memoryErr)
+	h := &host{reporter: r, configFile: configFile, cfg: cfg, memory: memory, advance: memory.Advance}
+	last, err := memory.Marks()
+	return h.carryOut(ctx, message, sealer.Admit(cfg, message, last, time.Now()), errors.Join(memoryErr, err))
 }
 
 // host is what an order is carried out on.
@@ -99,20 +108,19 @@ type host struct {
 	*reporter
 	configFile string
 	cfg        sealer.Config
-	memory     *sealer.Memory // nil where it cannot be used
+	memory     *sealer.Memory           // nil where it cannot be used
+	advance    func(signing.Mark) error // notes how far the host has come on the order's way
+	direct     bool                     // the service has taken the order, and not execd
 }
 
-// sealOnce seals unless the order is refused, or its plan was obeyed before. A memory or a file of keys that fails must
+// carryOut seals unless the order is refused, or its plan was obeyed before. A memory or a file of keys that fails must
 // not keep Vault open: then it is sealed, maybe once more, and said.
-func (h *host) sealOnce(ctx context.Context, message sealer.Message, memoryErr error) int {
-	last, err := h.memory.Mark()
-	admission := sealer.Admit(h.cfg, message, last, time.Now())
+func (h *host) carryOut(ctx context.Context, message sealer.Message, admission sealer.Admission, memoryErr error) int {
 	h.plan = admission.Plan
-	memoryErr = errors.Join(memoryErr, err)
 	code := exit.Held
 	switch {
 	case admission.Refused != "":
-		h.report(sealer.Refused, sealer.NoNode, "the order does nothing: "+admission.Refused)
+		h.refuse(admission.Refused)
 	case admission.Drill:
 		code = max(h.drill(ctx), h.reportMemoryError(memoryErr))
 	default:
@@ -123,6 +131,10 @@ func (h *host) sealOnce(ctx context.Context, message sealer.Message, memoryErr e
 		code = max(code, exit.Failed)
 	}
 	return code
+}
+
+func (r *reporter) refuse(why string) {
+	r.report(sealer.Refused, sealer.NoNode, "the order does nothing: "+why)
 }
 
 // reportMemoryError says that an order may be obeyed twice.

@@ -41,27 +41,35 @@ type work struct {
 func (h *host) obey(ctx context.Context, message sealer.Message, admission sealer.Admission) int {
 	lock, lockErr := h.memory.Lock()
 	if errors.Is(lockErr, sealer.ErrBusy) {
-		h.report(sealer.Info, sealer.NoNode, "nothing to do: "+lockErr.Error())
-		return exit.Unproved
+		return max(exit.Unproved, h.skip(admission, lockErr.Error()))
 	}
 	w := &work{Plan: admission.Plan, Started: h.started, Ignored: message.Ignored, Targets: h.cfg.Targets(), lock: lock}
 	defer w.unlock()
 	at, obeyed, err := h.memory.Obeyed(admission.Plan)
 	if obeyed {
-		h.report(sealer.Info, sealer.NoNode, "nothing to do: this plan was obeyed before, at "+at.UTC().Format(time.RFC3339))
-		return exit.Done
+		return h.skip(admission, "this plan was obeyed before, at "+at.UTC().Format(time.RFC3339))
+	}
+	if admission.Overtaken {
+		h.refuse(signing.Overtaken)
+		return exit.Held
 	}
 	if admission.Unsigned != "" {
 		defer h.report(sealer.Unsigned, sealer.NoNode, "the order was obeyed although "+admission.Unsigned)
 	}
 	var code int
-	if startedByExecd() && h.cfg.Timeout > sealer.BeginTime {
+	if !h.direct && startedByExecd() && h.cfg.Timeout > sealer.BeginTime {
 		code, err = h.hurry(ctx, w, admission.Mark, err)
 	} else {
 		code, err = w.finish(ctx, h, err)
-		err = errors.Join(err, h.memory.Advance(admission.Mark))
+		err = errors.Join(err, h.advance(admission.Mark))
 	}
 	return max(code, h.reportMemoryError(errors.Join(lockErr, err)))
+}
+
+// skip records an order that has nothing to do, such as the slower of two carriers'. It is used up all the same.
+func (h *host) skip(admission sealer.Admission, why string) int {
+	h.report(sealer.Info, sealer.NoNode, "nothing to do: "+why)
+	return h.reportMemoryError(h.advance(admission.Mark))
 }
 
 // startedByExecd reports whether this process leads a session, as execd starts programs. People's shells do not.
@@ -75,7 +83,7 @@ func startedByExecd() bool {
 func (h *host) hurry(ctx context.Context, w *work, mark signing.Mark, err error) (int, error) {
 	w.Targets = sealer.Begin(ctx, h.cfg, w.reportTo(h.reporter))
 	// The mark is kept also where it failed: the manager's next order has another number.
-	err = errors.Join(err, h.memory.Advance(mark))
+	err = errors.Join(err, h.advance(mark))
 	code := exit.Unproved
 	if len(w.Targets) == 0 {
 		code, err = w.settle(h, err)

@@ -127,12 +127,7 @@ func (cfg *Config) problemsBeside(unread func(path string) bool) []Problem {
 	}
 	c.oneOf("$.log.level", cfg.Log.Level, "error", "warning", "info", "debug")
 	c.oneOf("$.log.format", cfg.Log.Format, "json", "text")
-	if cfg.Decide.Seal == ModeArmed && !cfg.Decide.ObserveOnly && len(cfg.Wazuh.API.Addresses) == 0 && !unread("$.wazuh.api.addresses") {
-		c.fail("$.decide.seal", "sealing is armed, but wazuh.api.addresses is empty: there is no way to tell an agent")
-	}
-	if cfg.Decide.Seal == ModeArmed && !cfg.Decide.ObserveOnly {
-		checkReachable(c, cfg.Clusters)
-	}
+	cfg.checkCarriers(c)
 	return c.found
 }
 
@@ -149,16 +144,6 @@ func (d *Decide) check(c *checker) {
 	c.within("$.decide.wait_after_change", d.WaitAfterChange, 0, 24*time.Hour)
 	c.within("$.decide.drilled_within", d.DrilledWithin, 0, 400*24*time.Hour)
 	c.within("$.decide.drill_every", d.DrillEvery, 0, 400*24*time.Hour)
-}
-
-// checkReachable refuses an armed seal that could reach nobody.
-func checkReachable(c *checker, clusters []Cluster) {
-	for i, cluster := range clusters {
-		at := fmt.Sprintf("$.clusters[%d].nodes", i)
-		if !c.unread(at) && !slices.ContainsFunc(cluster.Nodes, func(n Node) bool { return n.Agent != "" }) {
-			c.fail(at, "sealing is armed, but no node of cluster %q has an agent: nobody could be told", cluster.Name)
-		}
-	}
 }
 
 func (w *Wazuh) check(c *checker) {

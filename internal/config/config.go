@@ -36,7 +36,7 @@ type Config struct {
 type Wazuh struct {
 	Home    string   `yaml:"home" doc:"Home of the Wazuh manager; alerts.json, the journal and the queue socket are found below it."`
 	Version string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones."`
-	API     WazuhAPI `yaml:"api" doc:"The Wazuh server API, through which agents are told to seal. Without addresses no response can be sent."`
+	API     WazuhAPI `yaml:"api" doc:"The Wazuh server API, through which agents are told to seal. Without addresses, orders reach only nodes with direct."`
 }
 
 // WazuhAPI is the server API and the user that may command the Vault agents.
@@ -46,7 +46,7 @@ type WazuhAPI struct {
 	ServerName   string        `yaml:"server_name" doc:"Name to check the certificate for, where it is not the one in the address. Wazuh's own certificate is for localhost only."`
 	User         string        `yaml:"user" doc:"API user whose role allows active-response:command and agent:read on the Vault agents, and nothing else."`
 	PasswordFile string        `yaml:"password_file" doc:"File with the password, mode 0400 or 0600."`
-	OrderKeyFile string        `yaml:"order_key_file" doc:"File with the key that signs the orders to the agents, mode 0400 or 0600: enrich keys init makes it. Without this file orders are not signed."`
+	OrderKeyFile string        `yaml:"order_key_file" doc:"File with the key that signs orders, mode 0400 or 0600: enrich keys init makes it. Without this file orders to agents are not signed, and direct ones cannot be sent. It counts without addresses, too."`
 	Timeout      time.Duration `yaml:"timeout" doc:"Deadline of one call. The API gives up on its own work after 10 s."`
 	CheckEvery   time.Duration `yaml:"check_every" doc:"How often the daemon looks whether the API and the agents could carry out a seal, while sealing is armed."`
 	Command      string        `yaml:"command" doc:"Active response to run on the agents: !vault-seal needs no registration on the manager; vault-seal0 needs the <command> and <active-response> blocks."`
@@ -67,6 +67,7 @@ type Cluster struct {
 	HashIndex    HashIndex     `yaml:"hash_index" doc:"An index from hashed accessors to raw ones, for audit devices that hash them. It needs the policy wazuh-lookup-list, and each hash adds 2.7 kB to the audit log."`
 	Namespaces   []string      `yaml:"namespaces" doc:"Namespaces of Vault Enterprise or OpenBao, such as team1 and team1/dev, in which entities are looked up. Our own token belongs to the root namespace, and its policy has to allow the lookup in each of them."`
 	SecretMounts []string      `yaml:"secret_mounts" doc:"Secret engines, such as secret/, for which an identity says who reads, writes or deletes all of them."`
+	Kubernetes   Kubernetes    `yaml:"kubernetes" doc:"The StatefulSet that runs the cluster, so that a seal can scale it to zero."`
 }
 
 // AppRole is a login by role id and secret id.
@@ -87,7 +88,8 @@ type Node struct {
 	Name       string        `yaml:"name" doc:"Name of the node, as it appears in plans and reports." required:"true"`
 	Address    string        `yaml:"address" doc:"The node's own API address, such as https://vault-1.example.com:8200." required:"true"`
 	ServerName string        `yaml:"server_name" doc:"Name to check the certificate for, where it is not the one in the address."`
-	Agent      wazuh.AgentID `yaml:"agent" doc:"Id of the Wazuh agent on the node, such as 001. Without it the node cannot be told to seal."`
+	Agent      wazuh.AgentID `yaml:"agent" doc:"Id of the Wazuh agent on the node, such as 001. Without it and without direct, the node cannot be told to seal."`
+	Direct     string        `yaml:"direct" doc:"HOST:PORT at which vault-seal serve takes this node's orders without Wazuh, such as vault-1.example.com:8210. Its certificate is checked against the cluster's ca_file, for server_name or else for this host. With agent, each order goes both ways."`
 }
 
 // AuditDevice is an audit device of the cluster.

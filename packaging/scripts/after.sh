@@ -1,4 +1,4 @@
-# Runs after the files are there. Of all programs it restarts only the daemon, and only one that runs.
+# Runs after the files are there. Of all programs it restarts only our own services, and only those that run.
 if [ "$role" = manager ]; then
   /usr/bin/enrich ruleset install ||
     echo "custom-vault is installed, but the decoders and rules are those of before. Do what is said above, then run: enrich ruleset install" >&2
@@ -31,5 +31,6 @@ if [ -d /run/systemd/system ]; then
     systemctl try-restart custom-vault.service || echo "the new daemon does not start: journalctl -u custom-vault says why" >&2
   else
     systemctl enable --now vault-seal-renew.timer || echo "nothing renews the token of vault-seal, which ends after 30 days" >&2
+    systemctl try-restart vault-seal.service || echo "the new vault-seal serve does not start: journalctl -u vault-seal says why" >&2
   fi
 fi

@@ -1,5 +1,5 @@
 # Runs before the files are removed. Configuration, secrets, state, decoders and rules stay.
-case $role in manager) unit=custom-vault.service ;; *) unit=vault-seal-renew.timer ;; esac
+case $role in manager) units=custom-vault.service ;; *) units="vault-seal-renew.timer vault-seal.service" ;; esac
 if [ -d /run/systemd/system ]; then
-  systemctl disable --now $unit || true
+  for unit in $units; do systemctl disable --now "$unit" || true; done
 fi

@@ -22,12 +22,13 @@ const (
 	Drill = "drill"
 )
 
-// Order tells one agent to do one thing, for a short time.
+// Order tells one agent, or the service of one node, to do one thing, for a short time.
 type Order struct {
 	Plan    string
 	Step    int64 // counts the orders of the plan to this agent, from 1 on
 	Cluster string
-	Agent   wazuh.AgentID
+	Agent   wazuh.AgentID // empty in an order for a node
+	Node    string        // whose service takes it directly; empty in an order for an agent
 	Action  string
 	Expires time.Time // to the second
 	// Fence is the plan's fencing number. A later plan has a greater one, so that an order of an earlier plan, which
@@ -42,6 +43,8 @@ const RollCall = "roll-call"
 
 const (
 	version = "v1"
+	// versionForNode names a node in place of an agent. Releases that know only v1 never get one.
+	versionForNode = "v2"
 	// context keeps a signature of an order from being one of something else that the same key has signed.
 	context = "custom-vault order\n"
 	// maxLabel is the longest name in an order, in bytes, and maxText the longest order.
@@ -63,6 +66,7 @@ func IsPlain(r rune) bool {
 // Sign writes an order down, with its signature:
 //
 //	v1:PLAN:STEP:CLUSTER:AGENT:ACTION:EXPIRES:FENCE:SIGNATURE
+//	v2:PLAN:STEP:CLUSTER:NODE:ACTION:EXPIRES:FENCE:SIGNATURE
 func (o Order) Sign(key ed25519.PrivateKey) (string, error) {
 	text := o.text()
 	if again, err := parse(text); err != nil || again.text() != text {
@@ -76,8 +80,12 @@ func (o Order) Sign(key ed25519.PrivateKey) (string, error) {
 var signatures = base64.RawURLEncoding.Strict()
 
 func (o Order) text() string {
+	form, to := version, string(o.Agent)
+	if o.Node != "" {
+		form, to = versionForNode, o.Node
+	}
 	return strings.Join([]string{
-		version, o.Plan, strconv.FormatInt(o.Step, 10), o.Cluster, string(o.Agent), o.Action,
+		form, o.Plan, strconv.FormatInt(o.Step, 10), o.Cluster, to, o.Action,
 		strconv.FormatInt(o.Expires.Unix(), 10), strconv.FormatInt(o.Fence, 10),
 	}, ":")
 }
@@ -113,7 +121,7 @@ func IsDrill(text string) bool {
 // parse reads an order without its signature.
 func parse(text string) (Order, error) {
 	parts := strings.Split(text, ":")
-	if parts[0] != version || len(parts) != 8 {
+	if parts[0] != version && parts[0] != versionForNode || len(parts) != 8 {
 		return Order{}, errors.New("another release of custom-vault has written it: install the same one here")
 	}
 	o := Order{Plan: parts[1], Cluster: parts[3], Action: parts[5]}
@@ -131,6 +139,12 @@ func parse(text string) (Order, error) {
 		*number = n
 	}
 	o.Expires = time.Unix(expires, 0)
+	if parts[0] == versionForNode {
+		if o.Node = parts[4]; !IsLabel(o.Node) {
+			return Order{}, fmt.Errorf("it has %.80q where a name belongs", o.Node)
+		}
+		return o, nil
+	}
 	var err error
 	o.Agent, err = wazuh.ParseAgentID(parts[4])
 	return o, err

@@ -13,10 +13,20 @@ type Mark struct{ Fence, Step int64 }
 // Mark is how far a host has come that has had this order.
 func (o Order) Mark() Mark { return Mark{o.Fence, o.Step} }
 
-// Host is what a host knows when an order reaches it.
+// Later is the further of two marks.
+func Later(a, b Mark) Mark {
+	if a.Fence > b.Fence || a.Fence == b.Fence && a.Step > b.Step {
+		return a
+	}
+	return b
+}
+
+// Host is what a host knows when an order reaches it. It has an agent where execd brings the order, and a node where the
+// service takes it, so an order is good on one way only.
 type Host struct {
 	Cluster string // that its Vault nodes belong to; empty where nobody has said it
 	Agent   wazuh.AgentID
+	Node    string
 	Now     time.Time
 	Last    Mark
 }
@@ -27,13 +37,19 @@ const longestLife = 2 * time.Minute
 // Repeated is why a host refuses the second copy of an order. It may still be at work on the first.
 const Repeated = "this host has had it before: somebody has sent it again"
 
+// Overtaken is why a host refuses an order that is older than one that it has had.
+const Overtaken = "a later plan has reached this host before: it was held up, or somebody has sent it again"
+
+// Halted begins the refusal of a host whose operator does not want it sealed.
+const Halted = "somebody has halted this host"
+
 // Refusal says why a host does not obey an order with a good signature. It is empty where the host is to obey.
 func (o Order) Refusal(h Host) string {
 	switch {
 	case o.Action != Seal && o.Action != Drill:
 		return fmt.Sprintf("it is to %s, which this release cannot", o.Action)
-	case o.Agent != h.Agent:
-		return fmt.Sprintf("it is for agent %s, and this is agent %s", o.Agent, h.Agent)
+	case o.Agent != h.Agent || o.Node != h.Node:
+		return fmt.Sprintf("it is for %s, and this is %s", addressee(o.Agent, o.Node), addressee(h.Agent, h.Node))
 	case h.Cluster != "" && o.Cluster != h.Cluster:
 		return fmt.Sprintf("it is for cluster %s, and this host belongs to cluster %s", o.Cluster, h.Cluster)
 	case !h.Now.Before(o.Expires):
@@ -43,11 +59,18 @@ func (o Order) Refusal(h Host) string {
 		return fmt.Sprintf("the clock of this host is about %s behind the manager's, so it would obey orders that have expired: set it",
 			o.Expires.Sub(h.Now).Round(time.Minute))
 	case o.Fence < h.Last.Fence:
-		return "a later plan has reached this host before: it was held up, or somebody has sent it again"
+		return Overtaken
 	case o.Fence == h.Last.Fence && o.Step <= h.Last.Step:
 		return Repeated
 	}
 	return ""
+}
+
+func addressee(agent wazuh.AgentID, node string) string {
+	if node != "" {
+		return "the service of node " + node
+	}
+	return "agent " + string(agent)
 }
 
 // NextFence is the fencing number of a new plan: greater than the last one, and no less than the clock, so that it goes

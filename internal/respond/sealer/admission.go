@@ -29,16 +29,16 @@ type Admission struct {
 	Plan     string
 	Mark     order.Mark // how far this host has come when it has had the order; zero where nobody has signed it
 	Unsigned string     // it is obeyed although no signature was found good, because of this
-	Trouble  error      // with the files of this host; it keeps no Vault open
+	// Overtaken: a later order has come by the other carrier. This one may be its twin, and must not seal.
+	Overtaken bool
+	Trouble   error // with the files of this host; it keeps no Vault open
 }
 
-// Admit decides whether a message is obeyed, by its signature and by what this host has done before. last is how far
-// the host has come.
-func Admit(cfg Config, m Message, last order.Mark, now time.Time) Admission {
+// Admit decides whether a message of execd is obeyed, by its signature and by what this host has done before.
+func Admit(cfg Config, m Message, last Marks, now time.Time) Admission {
 	a := Admission{Plan: m.Plan, Drill: m.Drill || order.IsDrill(m.Signed)}
-	// Where it cannot be known whether the file is there, the order counts: it must not keep Vault open.
-	if halted, _ := halt.On(cfg.HaltFile); halted && !a.Drill {
-		a.Refused = "somebody has halted this host: " + cfg.HaltFile + " is there"
+	if why := cfg.halted(); why != "" && !a.Drill {
+		a.Refused = why
 		return a
 	}
 	keys, err := cfg.PublicKeys()
@@ -56,6 +56,41 @@ func Admit(cfg Config, m Message, last order.Mark, now time.Time) Admission {
 	}
 	a.Trouble = err
 	return a.unsigned(cfg.Unsigned, "nobody has signed it")
+}
+
+// AdmitDirect decides whether an order to the service is obeyed. Only a good signature admits it, whatever the policy for
+// unsigned orders, and whatever is wrong with the keys.
+func AdmitDirect(cfg Config, signed string, last Marks, now time.Time) Admission {
+	a := Admission{Plan: NoPlan, Drill: order.IsDrill(signed)}
+	var o order.Order
+	keys, err := cfg.PublicKeys()
+	if err == nil {
+		o, err = order.Verify(signed, keys)
+	}
+	if err != nil {
+		a.Refused = err.Error()
+		return a
+	}
+	a = a.judge(o, order.Host{Cluster: cfg.Cluster, Node: cfg.Nodes[0].Name, Now: now, Last: last.Direct}, last.Agent)
+	if a.Refused == "" && !a.Drill {
+		a.Refused = cfg.halted()
+	}
+	return a
+}
+
+// halted says why no order is obeyed. Where it cannot be known whether the file is there, orders count: it must not keep
+// Vault open.
+func (c Config) halted() string {
+	if halted, _ := halt.On(c.HaltFile); halted {
+		return order.Halted + ": " + c.HaltFile + " is there"
+	}
+	return ""
+}
+
+// judge decides about an order with a good signature. other is how far the host has come on the other way.
+func (a Admission) judge(o order.Order, host order.Host, other order.Mark) Admission {
+	a.Plan, a.Mark, a.Refused, a.Overtaken = o.Plan, o.Mark(), o.Refusal(host), o.Fence < other.Fence
+	return a
 }
 
 // PublicKeys reads the keys of those who sign orders. The error is fs.ErrNotExist where orders are not signed.
@@ -82,7 +117,7 @@ func (a Admission) unsigned(policy Policy, why string) Admission {
 	return a
 }
 
-func (a Admission) signed(cfg Config, m Message, keys []ed25519.PublicKey, last order.Mark, now time.Time) Admission {
+func (a Admission) signed(cfg Config, m Message, keys []ed25519.PublicKey, last Marks, now time.Time) Admission {
 	o, err := order.Verify(m.Signed, keys)
 	if err != nil {
 		a.Plan, a.Refused = NoPlan, err.Error() // which plan it names means nothing
@@ -94,9 +129,7 @@ func (a Admission) signed(cfg Config, m Message, keys []ed25519.PublicKey, last 
 		a.Refused = err.Error()
 		return a
 	}
-	a.Refused = o.Refusal(order.Host{Cluster: cfg.Cluster, Agent: agent, Now: now, Last: last})
-	a.Mark = o.Mark()
-	return a
+	return a.judge(o, order.Host{Cluster: cfg.Cluster, Agent: agent, Now: now, Last: last.Agent}, last.Direct)
 }
 
 // OwnAgent reads the id of this host's agent. The errors do not tell what the file holds.

@@ -54,6 +54,7 @@ type Config struct {
 	Unsigned   Policy        `yaml:"unsigned" doc:"What becomes of an order without a signature where there are public keys: accept, warn (obey it, and report that) or refuse."`
 	HaltFile   string        `yaml:"halt_file" doc:"While this file exists, no order is obeyed."`
 	Cluster    string        `yaml:"cluster" doc:"The cluster of these servers, as the manager's configuration names it. Signed orders for another one are refused."`
+	Serve      *Serve        `yaml:"serve" doc:"For vault-seal serve, which takes signed orders straight from the managers. It needs cluster and order_keys, and never takes an unsigned order."`
 }
 
 // AppRole is a login by role id and secret id.
@@ -192,6 +193,9 @@ func (c Config) check() error {
 		if !strings.HasPrefix(peer.Address, "https://") {
 			return fmt.Errorf("peers[%d].address: https://HOST:PORT is wanted; tokens do not travel in clear", i)
 		}
+	}
+	if c.Serve != nil {
+		return c.Serve.check(c.Cluster)
 	}
 	return nil
 }

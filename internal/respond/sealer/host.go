@@ -9,30 +9,30 @@ import (
 
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/secret"
-	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/respond/order"
 	"custom-vault/internal/vault/vaultclient"
 )
 
 // CheckHost looks at what all nodes of this host need: how orders are told from forged ones, where reports go, and
-// where obeyed orders are noted. The last two keep no Vault open.
-func CheckHost(cfg Config) []Finding {
-	found := []Finding{orders(cfg)}
-	if halted, _ := halt.On(cfg.HaltFile); halted {
-		found = append(found, Finding{About: "halt", Verdict: Bad, Found: "somebody has halted this host", Remedy: "remove " + cfg.HaltFile})
+// where obeyed orders are noted. The last two keep no Vault open. Without viaAgent it leaves out what only execd's way needs.
+func CheckHost(cfg Config, viaAgent bool) (found []Finding) {
+	if viaAgent {
+		found = append(found, orders(cfg))
 	}
-	for _, f := range []struct {
-		about, good, remedy string
-		err                 error
-	}{
-		{"report", "the report file can be written", "the manager does not hear what became of an order", CheckReport(cfg.ReportFile)},
-		{"memory", "the orders that were obeyed are remembered", "an order that comes twice is obeyed twice", checkMemoryDir(cfg.MemoryDir)},
-	} {
-		if f.err != nil {
-			found = append(found, Finding{About: f.about, Verdict: Doubtful, Found: f.err.Error(), Remedy: f.remedy})
-			continue
+	if cfg.halted() != "" {
+		found = append(found, Finding{About: "halt", Verdict: Bad, Found: order.Halted, Remedy: "remove " + cfg.HaltFile})
+	}
+	judge := func(about, good, remedy string, err error) {
+		if err != nil {
+			found = append(found, Finding{About: about, Verdict: Doubtful, Found: err.Error(), Remedy: remedy})
+			return
 		}
-		found = append(found, Finding{About: f.about, Verdict: Good, Found: f.good})
+		found = append(found, Finding{About: about, Verdict: Good, Found: good})
 	}
+	if cfg.ReportFile != "" {
+		judge("report", "the report file can be written", "the manager does not hear what became of an order", CheckReport(cfg.ReportFile))
+	}
+	judge("memory", "the orders that were obeyed are remembered", "an order that comes twice is obeyed twice", checkMemoryDir(cfg.MemoryDir))
 	return append(found, queues(".")...) // vault-seal works in the agent's home
 }
 
@@ -98,6 +98,6 @@ func checkMemoryDir(dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = memory.Mark()
+	_, err = memory.Marks()
 	return errors.Join(err, memory.Check(), memory.Close())
 }

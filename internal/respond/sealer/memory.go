@@ -182,11 +182,23 @@ func (m *Memory) forget() error {
 	return errors.Join(errs...)
 }
 
-// markFile says how far this host has come with signed orders.
-const markFile = "newest-order"
+// These files say how far this host has come with signed orders. Each has one writer: execd's program, or the service.
+const (
+	agentMark  = "newest-order"
+	directMark = "newest-direct-order"
+)
 
-// Mark is how far this host has come with signed orders: the zero mark where it has had none.
-func (m *Memory) Mark() (mark order.Mark, err error) {
+// Marks are how far this host has come with signed orders on each way: the zero mark where it has had none.
+type Marks struct{ Agent, Direct order.Mark }
+
+// Marks gives the zero mark for one that cannot be read.
+func (m *Memory) Marks() (Marks, error) {
+	agent, err := m.mark(agentMark)
+	direct, directErr := m.mark(directMark)
+	return Marks{agent, direct}, errors.Join(err, directErr)
+}
+
+func (m *Memory) mark(markFile string) (mark order.Mark, err error) {
 	if m == nil {
 		return order.Mark{}, nil
 	}
@@ -205,7 +217,12 @@ func (m *Memory) Mark() (mark order.Mark, err error) {
 
 // Advance notes how far this host has come, on the disk when it returns nil. A crash leaves the old mark or the new
 // one. The zero mark, that of an order without a signature, changes nothing.
-func (m *Memory) Advance(to order.Mark) error {
+func (m *Memory) Advance(to order.Mark) error { return m.advance(agentMark, to) }
+
+// AdvanceDirect is Advance for the orders to the service.
+func (m *Memory) AdvanceDirect(to order.Mark) error { return m.advance(directMark, to) }
+
+func (m *Memory) advance(markFile string, to order.Mark) error {
 	if to == (order.Mark{}) || m == nil {
 		return nil
 	}

@@ -65,8 +65,11 @@ func (l Line) String() string {
 		accessor = " accessor=" + l.Accessor
 	}
 	return fmt.Sprintf("%s %s vault-seal: %s - %s plan=%s node=%s%s ms=%d",
-		l.At.Format(time.Stamp), hostname(l.Host), l.Level, visible(l.Text), l.Plan, l.Node, accessor, l.Took.Milliseconds())
+		l.At.Format(time.Stamp), hostname(l.Host), l.Level, l.Said(), l.Plan, l.Node, accessor, l.Took.Milliseconds())
 }
+
+// Said is the line's text as it is written.
+func (l Line) Said() string { return visible(l.Text) }
 
 // Report turns an outcome into a line's level and text.
 func (o Outcome) Report() (Level, string) {

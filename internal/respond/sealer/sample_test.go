@@ -34,6 +34,9 @@ func TestEachSettingOfTheSampleIsOne(t *testing.T) {
 			at++
 			changed[at] = strings.TrimPrefix(lines[at], "# ")
 		}
+		if first[2] == "serve:" {
+			changed = append(changed, "cluster: production")
+		}
 		if _, err := ParseConfig([]byte(strings.Join(changed, "\n"))); err != nil {
 			t.Errorf("with %q: %v", strings.TrimSpace(first[2]), err)
 		}
