@@ -89,6 +89,9 @@ func (p *Pipeline) encodeRows(j *job) {
 func (d *Decided) row(rules string) (store.Alert, error) {
 	row := d.Accepted.row("decided")
 	row.Subject, row.Incident = d.Seen.Subject, d.incidentID()
+	if record := d.Alert.Record; record != nil && row.Incident != "" {
+		row.Address = record.From()
+	}
 	decision, notDecision := json.Marshal(&d.Decision)
 	who, notWho := json.Marshal(&d.Identity)
 	wentBy, notGrounds := grounds.Write(&d.Input, rules)

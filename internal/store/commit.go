@@ -34,6 +34,7 @@ type Alert struct {
 	Incident string
 	Decision string
 	Identity string
+	Address  string // that its request came from; only kept for finding incidents
 	Grounds  []byte // of the decision, as package grounds writes them; nil for alerts of earlier releases
 }
 
@@ -108,7 +109,7 @@ func (s *Store) Commit(ctx context.Context, c Commit) error {
 		if err := w.late(c.Late); err != nil {
 			return err
 		}
-		if err := cmp.Or(w.incidents(c.Incidents), w.leadUps(c.LeadUps)); err != nil {
+		if err := cmp.Or(w.incidents(c.Incidents), w.places(c.Alerts), w.leadUps(c.LeadUps)); err != nil {
 			return err
 		}
 		if err := w.events(c.Events, c.At); err != nil {

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -51,7 +52,7 @@ func (w *transaction) recordOne(e *ledger.Entry) error {
 	if err != nil {
 		return err
 	}
-	return w.exec(insertEntry, seq, string(e.Kind), e.ID, e.Incident, text, hashes)
+	return cmp.Or(w.exec(insertEntry, seq, string(e.Kind), e.ID, e.Incident, text, hashes), w.derive(e))
 }
 
 // hashesOf reads what is kept with entries.

@@ -39,7 +39,9 @@ func steps() ([]string, error) {
 }
 
 // fillers do what portable SQL cannot, after the step of their version.
-var fillers = map[int]func(*transaction) error{summed: (*transaction).sum, deduped: (*transaction).takeKept}
+var fillers = map[int]func(*transaction) error{
+	summed: (*transaction).sum, deduped: (*transaction).takeKept, tallied: (*transaction).deriveAll,
+}
 
 // migrate brings the database to the newest schema. Each step is one transaction, which also says that it was done:
 // after a crash the rest follows at the next start.

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"time"
 
+	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
@@ -52,6 +53,13 @@ func fill(ctx context.Context, s *store.Store) error {
 			return s.SaveGoals(ctx, response.Change{At: now, Holds: []response.Hold{hold}})
 		},
 		func() error {
+			return s.Record(ctx, ledger.Entry{Kind: ledger.Decided, At: now, By: "rule r", Action: "seal", Incident: "inc-ended", Text: "decided"})
+		},
+		func() error {
+			token := access.Credential{V: access.CredentialVersion, ID: "c-1", Kind: access.Token, Created: now}
+			return s.ChangeCredentials(ctx, nil, []access.Credential{token}, ledger.Entry{Kind: ledger.Credentialed, At: now, Text: "issued"})
+		},
+		func() error {
 			return s.KeepSeals(ctx, sealwatch.Seal{Cluster: "prod", Witness: sealwatch.Nodes, At: now})
 		},
 	} {
@@ -71,7 +79,7 @@ var bookmarks = map[string]string{
 func commitOf(id string) store.Commit {
 	return store.Commit{
 		At:        now,
-		Alerts:    []store.Alert{{Key: sha256.Sum256([]byte(id)), AlertID: id, At: now, Source: "alerts", Outcome: "decided", Incident: "inc-" + id}},
+		Alerts:    []store.Alert{{Key: sha256.Sum256([]byte(id)), AlertID: id, At: now, Source: "alerts", Outcome: "decided", Incident: "inc-" + id, Address: "192.0.2.1"}},
 		Routine:   []store.Routine{{Key: sha256.Sum256([]byte("routine-" + id)), At: now, Subject: "entity:other", Brief: []byte{3}}},
 		Incidents: []incident.Incident{{ID: "inc-" + id, Cluster: "prod", Subject: "entity:" + id, Opened: now, Last: now, Alerts: 1, Highest: escalation.Watch}},
 		Events:    []event.Message{{Destination: event.Analysisd, EventID: "event-" + id, Body: []byte(`{"id":"` + id + `"}`)}},

@@ -6,12 +6,12 @@ import (
 	"custom-vault/internal/domain/escalation"
 )
 
-// Account is somebody who has logged in to the console.
+// Account is somebody who logs in to the console, or a program with a token.
 type Account struct {
-	Method Method   // ByPasskey or ByOIDC
-	ID     string   // the name that was invited, or the provider's subject
-	Name   string   // as people know them
-	Groups []string // at the provider
+	Method Method   `json:"method"`
+	ID     string   `json:"id"`   // the name that was invited, the provider's subject, or the name of a token
+	Name   string   `json:"name"` // as people know them
+	Groups []string `json:"-"`    // at the provider, when they logged in
 }
 
 // Key names the account in approvals and in the store.

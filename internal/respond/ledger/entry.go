@@ -40,6 +40,9 @@ const (
 	Silenced   Kind = "silenced"   // alerts are not told for a while
 	Taught     Kind = "taught"     // a person has reset a baseline, or handed some over
 	Closed     Kind = "closed"     // a person has judged an incident
+
+	Credentialed Kind = "credentialed" // a passkey, an invitation or a token of the console was added or removed
+	Asserted     Kind = "asserted"     // a person has signed for an act with a passkey
 )
 
 // Entry is one thing that happened. Only Kind, At and Text are always there. What is left empty takes no room.
@@ -72,6 +75,8 @@ type Entry struct {
 	Sums map[string]string `json:"sums,omitempty"`
 	// Key is the public key that the heads are signed with from now on.
 	Key string `json:"key,omitempty"`
+	// Assertion is the proof of the person. It is kept whole.
+	Assertion *Assertion `json:"assertion,omitempty"`
 }
 
 // Bounds on the texts of an entry, in bytes, and on its lists.

@@ -68,6 +68,9 @@ func Run(t *testing.T, open Open) {
 		testAnIncidentTakesTheTrailOfItsActorAlong,
 		testRoutineIsForgottenAfterAnHourAndDedupedForTwoDays,
 		testOnlySpareRowsMakeRoom,
+		testAnInvitationIsUsedOnceAndInTime,
+		testPagesOfIncidentsMissNoneAndRepeatNone,
+		testTalliesFollowTheLedger,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {
 			t.Parallel()
