@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -97,7 +98,7 @@ func (cfg *Config) problemsBeside(unread func(path string) bool) []Problem {
 	c := &checker{unread: unread}
 	cfg.Wazuh.check(c)
 	checkClusters(c, cfg.Clusters)
-	checkSources(c, cfg.Clusters)
+	checkSources(c, cfg.Clusters, cfg.Wazuh.API)
 	checkDeclared(c, &cfg.Declared)
 	c.within("$.lookup.timeout", cfg.Lookup.Timeout, 50*time.Millisecond, 30*time.Second)
 	c.within("$.lookup.cache", cfg.Lookup.Cache, 0, time.Hour)
@@ -259,8 +260,10 @@ func checkNodes(c *checker, at string, cluster Cluster, agents map[wazuh.AgentID
 // AlertsFile is where analysisd writes its alerts.
 func (w *Wazuh) AlertsFile() string { return filepath.Join(w.Home, "logs/alerts/alerts.json") }
 
-// JournalDir is where the hook leaves them.
-func (w *Wazuh) JournalDir() string { return filepath.Join(w.Home, "queue/custom-vault/journal") }
+// JournalDir is where the hook leaves them, and the daemon what has to outlast its database.
+func (w *Wazuh) JournalDir() string {
+	return cmp.Or(w.Journal, filepath.Join(w.Home, "queue/custom-vault/journal"))
+}
 
 // QueueSocket is where analysisd takes events.
 func (w *Wazuh) QueueSocket() string { return filepath.Join(w.Home, "queue/sockets/queue") }

@@ -28,8 +28,9 @@ type Config struct {
 	Console  Console           `yaml:"console" doc:"The web console and its JSON API (docs/console.md). Off by default."`
 	Log      Log               `yaml:"log" doc:"The daemon's log."`
 
-	Changed time.Time `yaml:"-"` // when the file was changed last; zero: it was not read from a file
-	Sum     string    `yaml:"-"` // SHA-256 of the file, as sha256sum prints it
+	Changed time.Time     `yaml:"-"` // when the file was changed last; zero: it was not read from a file
+	Sum     string        `yaml:"-"` // SHA-256 of the file, as sha256sum prints it
+	Groups  GroupResolver `yaml:"-"` // nil: no agent is in any group
 }
 
 // Wazuh says where the manager's files and its API are.
@@ -37,6 +38,8 @@ type Wazuh struct {
 	Home    string   `yaml:"home" doc:"Home of the Wazuh manager; alerts.json, the journal and the queue socket are found below it."`
 	Version string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones."`
 	API     WazuhAPI `yaml:"api" doc:"The Wazuh server API, through which agents are told to seal. Without addresses, orders reach only nodes with direct."`
+	Sidecar bool     `yaml:"sidecar" doc:"true: the daemon runs in a container beside the manager's, and sees only its logs and its queue. It needs no hook, makes store.dir itself, and logs to stderr alone. enrich check skips what a container cannot have."`
+	Journal string   `yaml:"-"` // in place of the folder below Home, where a sidecar may not write
 }
 
 // WazuhAPI is the server API and the user that may command the Vault agents.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -89,6 +90,12 @@ func parse(text []byte, inspect func(Config) []Problem) (Config, error) {
 	document, err := strictyaml.ReadExtra(text, &cfg, extraKeys(), "yaml")
 	if document == nil { // it is no YAML
 		return cfg, err
+	}
+	if cfg.Wazuh.Sidecar {
+		cfg.Wazuh.Journal = filepath.Join(cfg.Store.Dir, "journal")
+		if cfg.Log.File == Default().Log.File {
+			cfg.Log.File = ""
+		}
 	}
 	reported := make(map[string]bool)
 	for _, p := range cfg.problemsBeside(document.Unread) {

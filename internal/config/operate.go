@@ -20,7 +20,8 @@ const maxSocketPath = 107
 
 // Metrics says where the daemon's numbers can be read.
 type Metrics struct {
-	Listen string `yaml:"listen" doc:"Where Prometheus reads the metrics: unix:/run/custom-vault/metrics.sock (mode 0660) or a loopback address such as 127.0.0.1:9464; empty for nowhere. Other addresses are refused."`
+	Listen string `yaml:"listen" doc:"Where the daemon serves /metrics, /healthz and /readyz: unix:/run/custom-vault/metrics.sock (mode 0660) or a loopback address such as 127.0.0.1:9464; empty for nowhere. Other addresses need metrics.expose."`
+	Expose bool   `yaml:"expose" doc:"true: metrics.listen may be any address, such as :9464 for all of a pod's. There is no TLS and no login, and the metrics tell whether sealing is armed."`
 }
 
 // Control says where commands reach the daemon.
@@ -73,7 +74,7 @@ func (cfg *Config) checkOperation(c *checker) {
 	case network == "unix":
 		c.socket("$.metrics.listen", address)
 	default:
-		if err := checkLoopback(address); err != nil {
+		if err := checkListen(address, cfg.Metrics.Expose); err != nil {
 			c.fail("$.metrics.listen", "%v", err)
 		}
 	}
@@ -86,14 +87,17 @@ func (c *checker) socket(path, value string) {
 	}
 }
 
-// checkLoopback takes addresses and no names: what a name stands for may change.
-func checkLoopback(address string) error {
+// checkListen takes addresses and no names: what a name stands for may change.
+func checkListen(address string, exposed bool) error {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return fmt.Errorf("%q is neither unix:/path nor an address with a port, such as 127.0.0.1:9464", address)
 	}
-	if ip := net.ParseIP(host); ip == nil || !ip.IsLoopback() {
-		return fmt.Errorf("%q is not a loopback address, such as 127.0.0.1 or [::1]: metrics are not for the network", host)
+	switch ip := net.ParseIP(host); {
+	case !exposed && !ip.IsLoopback():
+		return fmt.Errorf("%q is not a loopback address, such as 127.0.0.1 or [::1]: metrics are not for the network, unless metrics.expose is true", host)
+	case ip == nil && host != "":
+		return fmt.Errorf("%q is no IP address", host)
 	}
 	if !IsPort(port) {
 		return fmt.Errorf("%q is not a port: they go from 1 to 65535", port)

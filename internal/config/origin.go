@@ -2,8 +2,8 @@ package config
 
 import (
 	"slices"
-	"strings"
 
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/wazuh"
 )
 
@@ -28,15 +28,15 @@ const (
 )
 
 // OriginOf finds out whose line it is. An empty kind is any: a rule of the operator's own took the line.
-func (cfg *Config) OriginOf(agent wazuh.AgentID, location string, kind SourceKind) Origin {
+func (cfg *Config) OriginOf(agent alert.Agent, location string, kind SourceKind) Origin {
 	for _, cluster := range cfg.Clusters {
 		for _, source := range cluster.Sources {
-			if source.Agent == agent && (kind == "" || source.Kind == kind) && source.at(location) {
+			if (kind == "" || source.Kind == kind) && source.at(location) && cfg.Collects(source, agent) {
 				return Origin{Cluster: cluster.Name, Trust: Declared}
 			}
 		}
 	}
-	cluster, known := cfg.ClusterOf(agent)
+	cluster, known := cfg.ClusterOf(agent.ID)
 	if known && len(cluster.Sources) == 0 || !slices.ContainsFunc(cfg.Clusters, func(c Cluster) bool { return len(c.Sources) > 0 }) {
 		return Origin{Cluster: cluster.Name, Trust: Undeclared}
 	}
@@ -56,9 +56,7 @@ func (cfg *Config) ReportOrigin(agent wazuh.AgentID, location string) Origin {
 	return Origin{Cluster: cluster.Name, Trust: Elsewhere}
 }
 
-func (s Source) at(location string) bool {
-	return s.Location == location || strings.Contains(s.Location, "*") && overlap(s.Location, location, false)
-}
+func (s Source) at(location string) bool { return matches(s.Location, location) }
 
 // ClusterOf returns the cluster that has an agent on one of its nodes.
 func (cfg *Config) ClusterOf(agent wazuh.AgentID) (Cluster, bool) {

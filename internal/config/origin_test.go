@@ -3,6 +3,7 @@ package config
 import (
 	"testing"
 
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/wazuh"
 )
 
@@ -46,12 +47,12 @@ func TestWhoseLineItIs(t *testing.T) {
 		{"005", audit, SourceAudit, Origin{"", Elsewhere}},
 		{"", audit, SourceAudit, Origin{"", Elsewhere}},
 	} {
-		if got := two.OriginOf(c.agent, c.location, c.kind); got != c.want {
+		if got := two.OriginOf(alert.Agent{ID: c.agent}, c.location, c.kind); got != c.want {
 			t.Errorf("agent %q, %q, %q: %+v, want %+v", c.agent, c.location, c.kind, got, c.want)
 		}
 	}
 	for name, cfg := range map[string]*Config{"without clusters": {}, "before there were sources": {Clusters: []Cluster{{Name: "prod", Nodes: []Node{{Agent: "001"}}}}}} {
-		if got := cfg.OriginOf("002", audit, SourceAudit); got != (Origin{"", Undeclared}) {
+		if got := cfg.OriginOf(alert.Agent{ID: "002"}, audit, SourceAudit); got != (Origin{"", Undeclared}) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -54,7 +54,7 @@ func (cfg *Config) ProposeSources(cluster Cluster, seen []Seen) string {
 	out.WriteString("    sources:\n")
 	shown := make(map[Source]bool)
 	add := func(agent wazuh.AgentID, location string, kind SourceKind) {
-		if source := (Source{agent, location, kind}); !shown[source] {
+		if source := (Source{Agent: agent, Location: location, Kind: kind}); !shown[source] {
 			shown[source] = true
 			fmt.Fprintf(&out, "      - {agent: %q, location: %s, kind: %s}\n", agent, location, kind)
 		}
@@ -72,7 +72,7 @@ func (cfg *Config) ProposeSources(cluster Cluster, seen []Seen) string {
 	}
 	left := slices.DeleteFunc(slices.Clone(seen), func(s Seen) bool {
 		owner, known := cfg.ClusterOf(s.Agent)
-		return shown[Source{s.Agent, s.Location, s.Kind}] || known && owner.Name != cluster.Name
+		return shown[Source{Agent: s.Agent, Location: s.Location, Kind: s.Kind}] || known && owner.Name != cluster.Name
 	})
 	slices.SortStableFunc(left, func(a, b Seen) int { return cmp.Compare(b.Lines, a.Lines) })
 	if len(left) > 0 {

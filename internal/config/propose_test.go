@@ -26,8 +26,8 @@ func TestTheProposalIsReadyToPasteAndTrustsNobody(t *testing.T) {
 		t.Fatalf("%v\n%s", err, proposal)
 	}
 	want := []Source{
-		{"001", "/var/log/vault_audit.log", SourceAudit}, {"001", "/var/log/vault/vault.log", SourceServer},
-		{"003", "/var/log/vault_audit.log", SourceAudit}, // nothing has come from it yet
+		{Agent: "001", Location: "/var/log/vault_audit.log", Kind: SourceAudit}, {Agent: "001", Location: "/var/log/vault/vault.log", Kind: SourceServer},
+		{Agent: "003", Location: "/var/log/vault_audit.log", Kind: SourceAudit}, // nothing has come from it yet
 	}
 	if diff := cmp.Diff(want, got.Clusters[0].Sources); diff != "" {
 		t.Errorf("%s\n%s", diff, proposal)

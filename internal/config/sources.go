@@ -20,9 +20,11 @@ const (
 
 // Source is a place from which the cluster's lines come. Whoever can write there can name any actor.
 type Source struct {
-	Agent    wazuh.AgentID `yaml:"agent" doc:"Id of the Wazuh agent that collects the lines, such as 001; 000 is the manager itself." required:"true"`
-	Location string        `yaml:"location" doc:"Where the agent reads them, exactly as alerts say it in their field location: the path of a file, or journald. A * stands for any characters but / and \\." required:"true"`
-	Kind     SourceKind    `yaml:"kind" doc:"audit for the file of an audit device, server for the server's own log. A place that holds both is written twice." required:"true"`
+	Agent      wazuh.AgentID `yaml:"agent" doc:"Id of the Wazuh agent that collects the lines, such as 001; 000 is the manager itself. A source has one of agent, agent_name and agent_group."`
+	AgentName  string        `yaml:"agent_name" doc:"Name of that agent, for one whose id changes, as in a pod. A * stands for any characters. Whoever may enrol an agent can choose its name."`
+	AgentGroup string        `yaml:"agent_group" doc:"A group of agents. The daemon asks the Wazuh API who is in it. Whoever may enrol an agent can choose its group."`
+	Location   string        `yaml:"location" doc:"Where the agent reads them, exactly as alerts say it in their field location: the path of a file, or journald. A * stands for any characters but / and \\." required:"true"`
+	Kind       SourceKind    `yaml:"kind" doc:"audit for the file of an audit device, server for the server's own log. A place that holds both is written twice." required:"true"`
 }
 
 // Peer is the token of another manager's enrich.
@@ -34,17 +36,17 @@ type Peer struct {
 const maxLocation = 1023 // analysisd cuts a location there (format/json_extended.c)
 
 // checkSources keeps a line from belonging to two clusters.
-func checkSources(c *checker, clusters []Cluster) {
+func checkSources(c *checker, clusters []Cluster, api WazuhAPI) {
 	for i, cluster := range clusters {
 		for j, source := range cluster.Sources {
 			at := fmt.Sprintf("$.clusters[%d].sources[%d]", i, j)
-			c.agent(at+".agent", source.Agent)
+			source.checkAgent(c, at, api)
 			c.oneOf(at+".kind", string(source.Kind), string(SourceAudit), string(SourceServer))
 			checkLocation(c, at+".location", source.Location)
 			for _, other := range clusters[:i] {
 				for _, taken := range other.Sources {
-					if taken.Agent == source.Agent && overlap(taken.Location, source.Location, true) {
-						c.fail(at+".location", "agent %s's %s is already a source of cluster %q: whose lines they are could not be told", source.Agent, taken.Location, other.Name)
+					if taken.sharesAgents(source) && overlap(taken.Location, source.Location, true) {
+						c.fail(at+".location", "%s's %s is already a source of cluster %q: whose lines they are could not be told", source.collector(), taken.Location, other.Name)
 					}
 				}
 			}
@@ -74,8 +76,8 @@ func (cfg *Config) Doubts() []string {
 	for i, cluster := range cfg.Clusters {
 		for j, source := range cluster.Sources {
 			if place := slices.IndexFunc(sharedLogs, source.at); source.Kind == SourceAudit && place >= 0 {
-				doubts = append(doubts, fmt.Sprintf("clusters[%d].sources[%d]: every local user of agent %s's host can write to %s, and so accuse anybody and have Vault sealed. Let an audit device of type file write a file of its own",
-					i, j, source.Agent, sharedLogs[place]))
+				doubts = append(doubts, fmt.Sprintf("clusters[%d].sources[%d]: every local user of %s's host can write to %s, and so accuse anybody and have Vault sealed. Let an audit device of type file write a file of its own",
+					i, j, source.collector(), sharedLogs[place]))
 			} else if place < 0 && strings.HasPrefix(source.Location, "/") && !strings.Contains(source.Location, "*") && !namesVault.MatchString(source.Location) {
 				doubts = append(doubts, fmt.Sprintf("clusters[%d].sources[%d]: the path %s has neither vault nor openbao nor bao as a word, so lines in it that are not understood raise no alert. Copy the rule with <location> from vault_rules_unread.xml to local_rules.xml, with an id of your own and this path",
 					i, j, source.Location))
@@ -112,7 +114,7 @@ func missingSources(i int, cluster Cluster) []string {
 	if isAudit := func(s Source) bool { return s.Kind == SourceAudit }; len(cluster.Sources) > 0 && !slices.ContainsFunc(cluster.Sources, isAudit) {
 		return []string{fmt.Sprintf("clusters[%d].sources: there is none of kind audit, so all audit records count as foreign, and nothing acts for cluster %s", i, cluster.Name)}
 	}
-	if !slices.ContainsFunc(cluster.Nodes, sends) {
+	if !slices.ContainsFunc(cluster.Nodes, sends) || slices.ContainsFunc(cluster.Sources, func(s Source) bool { return s.Agent == "" }) {
 		return nil
 	}
 	var doubts []string

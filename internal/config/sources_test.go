@@ -8,7 +8,7 @@ import (
 func TestAuditRecordsFromEverybodysPlacesAreDoubtful(t *testing.T) {
 	t.Parallel()
 	cfg := Config{Clusters: []Cluster{{Sources: []Source{
-		{"001", "/var/log/vault_audit.log", SourceAudit}, {"001", "journald", SourceServer}, {"001", "journald", SourceAudit}, {"002", "/var/log/syslog", SourceAudit},
+		{Agent: "001", Location: "/var/log/vault_audit.log", Kind: SourceAudit}, {Agent: "001", Location: "journald", Kind: SourceServer}, {Agent: "001", Location: "journald", Kind: SourceAudit}, {Agent: "002", Location: "/var/log/syslog", Kind: SourceAudit},
 	}}}}
 	if doubts := cfg.Doubts(); len(doubts) != 2 || !strings.HasPrefix(doubts[0], "clusters[0].sources[2]: ") || !strings.HasPrefix(doubts[1], "clusters[0].sources[3]: ") {
 		t.Errorf("%q", doubts)
@@ -22,7 +22,7 @@ func TestAStarThatTakesInEverybodysPlacesIsDoubtful(t *testing.T) {
 		"/var/log/*": "/var/log/syslog", "/var/log/*.log": "/var/log/auth.log", "journal*": "journald", "/var/*/syslog*": "/var/log/syslog",
 		"/var/log/vault*": "", "/var/log/vault/*": "", "/var/log/*audit*.log": "",
 	} {
-		cfg := Config{Clusters: []Cluster{{Sources: []Source{{"001", location, SourceAudit}}}}}
+		cfg := Config{Clusters: []Cluster{{Sources: []Source{{Agent: "001", Location: location, Kind: SourceAudit}}}}}
 		doubts := strings.Join(cfg.Doubts(), "\n")
 		if (doubts == "") != (place == "") || !strings.Contains(doubts, "can write to "+place) && place != "" {
 			t.Errorf("%s: %q", location, doubts)
@@ -37,7 +37,7 @@ func TestALogWithoutVaultsNameIsDoubtful(t *testing.T) {
 		"/data/audit.log": true, "/var/log/vaultwarden.log": true, "/var/log/vault_audit.log": false, "/var/log/OpenBao/audit.log": false, "/srv/bao-1.log": false,
 		"/data/*.log": false, "10.0.0.1": false,
 	} {
-		cfg := Config{Clusters: []Cluster{{Sources: []Source{{"001", location, SourceAudit}}}}}
+		cfg := Config{Clusters: []Cluster{{Sources: []Source{{Agent: "001", Location: location, Kind: SourceAudit}}}}}
 		if doubts := strings.Join(cfg.Doubts(), "\n"); strings.Contains(doubts, "as a word") != doubtful {
 			t.Errorf("%s: %q", location, doubts)
 		}
@@ -51,11 +51,11 @@ func TestANodeThatWasForgottenIsDoubtful(t *testing.T) {
 		sources []Source
 		want    string // empty: no doubt
 	}{
-		"one of two":            {[]Source{{"001", "/a/vault", SourceAudit}, {"002", "/s/vault", SourceServer}}, "agent 002 of node b"},
-		"both":                  {[]Source{{"001", "/a/vault", SourceAudit}, {"002", "/a/vault", SourceAudit}}, ""},
-		"collected by a third":  {[]Source{{"010", "/a/vault", SourceAudit}}, ""},
+		"one of two":            {[]Source{{Agent: "001", Location: "/a/vault", Kind: SourceAudit}, {Agent: "002", Location: "/s/vault", Kind: SourceServer}}, "agent 002 of node b"},
+		"both":                  {[]Source{{Agent: "001", Location: "/a/vault", Kind: SourceAudit}, {Agent: "002", Location: "/a/vault", Kind: SourceAudit}}, ""},
+		"collected by a third":  {[]Source{{Agent: "010", Location: "/a/vault", Kind: SourceAudit}}, ""},
 		"nothing was said yet":  {nil, ""},
-		"only their server log": {[]Source{{"001", "/s/vault", SourceServer}}, "none of kind audit"},
+		"only their server log": {[]Source{{Agent: "001", Location: "/s/vault", Kind: SourceServer}}, "none of kind audit"},
 	} {
 		cfg := Config{Clusters: []Cluster{{Nodes: nodes, Sources: c.sources}}}
 		if doubts := strings.Join(cfg.Doubts(), "\n"); (doubts == "") != (c.want == "") || !strings.Contains(doubts, c.want) || strings.Contains(doubts, "\n") {

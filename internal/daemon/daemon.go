@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/daemon/listen"
 	"custom-vault/internal/daemon/logs"
 	"custom-vault/internal/daemon/preflight"
+	"custom-vault/internal/daemon/sidecar"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
@@ -84,6 +85,9 @@ type Daemon struct {
 // An error is a *ConfigError where the configuration is wrong, or a file that it names.
 func New(ctx context.Context, o Options) (*Daemon, error) {
 	cfg, err := o.Load()
+	if err == nil && o.scratch == "" {
+		err = sidecar.Prepare(cfg)
+	}
 	if err != nil {
 		return nil, &ConfigError{err}
 	}
@@ -100,6 +104,7 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	d.endpoints = listen.New(cfg, listen.Handlers{
 		Control: api.Handler(d.service, d.auth.Authenticate), Known: d.auth.Knows,
 		Metrics: d.monitor.Handler(), OnError: d.monitor.setEndpointError,
+		Alive: sidecar.Alive(d.monitor.watchdog.Workers), Ready: sidecar.Ready(func() bool { return d.monitor.current() != nil }),
 	}, d.log)
 	if d.first, err = newInstance(d.sharedState, cfg, cas, d.log); err != nil {
 		return nil, errors.Join(err, d.Close())

@@ -122,7 +122,7 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 				"event will report it")
 			continue
 		}
-		origin := cfg.OriginOf(a.Agent.ID, a.Location, config.SourceAudit)
+		origin := cfg.OriginOf(a.Agent, a.Location, config.SourceAudit)
 		waiting = append(waiting, screen.PendingSuspect{Alert: a, Cluster: origin.Cluster, Until: k.Until})
 	}
 	s.screen.Restore(waiting, now)

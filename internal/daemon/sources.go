@@ -15,7 +15,7 @@ import (
 // newSources lists where alerts come from, the complete source first. It opens none.
 func (inst *instance) newSources() []source.Source {
 	sources := inst.files.Sources(source.Config{
-		AlertsFile: inst.cfg.Wazuh.AlertsFile(), JournalDir: inst.cfg.Wazuh.JournalDir(),
+		AlertsFile: inst.cfg.Wazuh.AlertsFile(), JournalDir: inst.cfg.Wazuh.JournalDir(), NoHook: inst.cfg.Wazuh.Sidecar,
 		Committed: inst.cursorOf, OnStatus: inst.monitor.sources.Set, Report: inst.report,
 	})
 	if inst.seams.Sources != nil {

@@ -68,12 +68,12 @@ func (p *Pipeline) originOf(a *alert.Alert) config.Origin {
 	case alert.KindReport:
 		return p.cfg.ReportOrigin(a.Agent.ID, a.Location)
 	case alert.KindAudit:
-		return p.cfg.OriginOf(a.Agent.ID, a.Location, config.SourceAudit)
+		return p.cfg.OriginOf(a.Agent, a.Location, config.SourceAudit)
 	case alert.KindOperational:
-		return p.cfg.OriginOf(a.Agent.ID, a.Location, config.SourceServer)
+		return p.cfg.OriginOf(a.Agent, a.Location, config.SourceServer)
 	case alert.KindUnread, alert.KindOther:
 	}
-	return p.cfg.OriginOf(a.Agent.ID, a.Location, "")
+	return p.cfg.OriginOf(a.Agent, a.Location, "")
 }
 
 // arrivedAt is when an alert could first be read. analysisd writes an alert when it is dated; one that is older than

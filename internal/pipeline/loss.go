@@ -21,8 +21,11 @@ func (p *Pipeline) trackLosses(batch []Accepted) {
 
 // trackBuffer hands on what an agent reports of its buffer, if it sends audit records of a cluster.
 func (p *Pipeline) trackBuffer(b alert.Buffer) {
+	sends := func(s config.Source) bool {
+		return s.Kind == config.SourceAudit && p.cfg.Collects(s, alert.Agent{ID: b.Agent, Name: b.Name})
+	}
 	for _, cluster := range p.cfg.Clusters {
-		if slices.ContainsFunc(cluster.Sources, func(s config.Source) bool { return s.Agent == b.Agent && s.Kind == config.SourceAudit }) {
+		if slices.ContainsFunc(cluster.Sources, sends) {
 			p.Losses.Buffer(cluster.Name, b)
 		}
 	}

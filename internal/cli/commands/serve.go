@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/groups"
 	"custom-vault/internal/platform/process"
 )
 
@@ -37,5 +38,9 @@ func newServe(opts *cli.Options) *cobra.Command {
 }
 
 func daemonOptions(opts *cli.Options, stderr io.Writer) daemon.Options {
-	return daemon.Options{Load: func() (config.Config, error) { return config.Load(opts.Config) }, ConfigPath: opts.Config, Version: opts.Version, Stderr: stderr}
+	load := func() (config.Config, error) {
+		cfg, err := config.Load(opts.Config)
+		return groups.Resolving(cfg), err
+	}
+	return daemon.Options{Load: load, ConfigPath: opts.Config, Version: opts.Version, Stderr: stderr}
 }

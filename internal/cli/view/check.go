@@ -28,6 +28,9 @@ func (r Check) Write(w io.Writer) error {
 	for _, u := range r.Unseen {
 		out.lines("not seen  ", "          ", u.Thing+": "+u.Why)
 	}
+	for _, s := range r.Skipped {
+		out.lines("skipped   ", "          ", s.Thing+": "+s.Why)
+	}
 	for _, trip := range r.Trips {
 		text := fmt.Sprintf("a request to Vault cluster %s was in alerts.json after %.1f s", trip.Cluster, float64(trip.RequestMS)/1000)
 		if trip.EventMS > 0 {

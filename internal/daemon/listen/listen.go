@@ -44,17 +44,18 @@ type Set struct {
 
 // Handlers are what the endpoints serve.
 type Handlers struct {
-	Control http.Handler
-	Known   func(unixhttp.Peer) bool // whose connections to the control socket strangers cannot crowd out
-	Metrics http.Handler
-	OnError func(endpoint string, err error) // an endpoint cannot listen; with nil: that is over
+	Control      http.Handler
+	Known        func(unixhttp.Peer) bool // whose connections to the control socket strangers cannot crowd out
+	Metrics      http.Handler
+	Alive, Ready http.Handler                     // beside the metrics
+	OnError      func(endpoint string, err error) // an endpoint cannot listen; with nil: that is over
 }
 
 // New returns the endpoints of a configuration. Nothing listens before Open.
 func New(cfg config.Config, h Handlers, log logrus.FieldLogger) *Set {
 	all := []*endpoint{
 		{name: "control socket", place: controlPlace, listen: listenControl, handler: h.Control, known: h.Known},
-		{name: "metrics", place: metricsPlace, listen: listenMetrics, handler: metricsOnly(h.Metrics)},
+		{name: "metrics", place: metricsPlace, listen: listenMetrics, handler: monitoring(h)},
 	}
 	for _, e := range all {
 		e.wanted = e.place(cfg)
@@ -157,7 +158,7 @@ func metricsPlace(cfg config.Config) place {
 	return place{network, address}
 }
 
-// listenMetrics listens where the configuration says; that it is this machine alone was checked there.
+// listenMetrics listens where the configuration says; who may reach that was checked there.
 func listenMetrics(ctx context.Context, cfg config.Config) (net.Listener, error) {
 	if at := metricsPlace(cfg); at.network != "unix" {
 		return new(net.ListenConfig).Listen(ctx, at.network, at.address)
@@ -165,8 +166,10 @@ func listenMetrics(ctx context.Context, cfg config.Config) (net.Listener, error)
 	return unixhttp.Listen(metricsPlace(cfg).address, 0o660)
 }
 
-func metricsOnly(handler http.Handler) http.Handler {
+func monitoring(h Handlers) http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", handler)
+	mux.Handle("GET /metrics", h.Metrics)
+	mux.Handle("GET /healthz", h.Alive)
+	mux.Handle("GET /readyz", h.Ready)
 	return mux
 }

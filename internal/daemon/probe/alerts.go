@@ -131,7 +131,7 @@ func (i *Installation) judgeAlerts(tail []byte) (found []catalog.Finding) {
 		if a == nil {
 			continue
 		}
-		switch origin := i.Config.OriginOf(a.Agent.ID, a.Location, ""); {
+		switch origin := i.Config.OriginOf(a.Agent, a.Location, ""); {
 		case origin.Foreign():
 		case a.Operational != nil:
 			if text := a.Operational.Message; strings.HasPrefix(text, "enable audit mount failed") || strings.HasPrefix(text, "enabled audit backend") {

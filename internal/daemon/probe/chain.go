@@ -89,7 +89,7 @@ func (v *vault) testChain(ctx context.Context) (trip canary.Trip, elsewhere []ca
 	var reading sync.WaitGroup
 	reading.Go(func() {
 		readOn(ctx, file, func(a *alert.Alert) {
-			origin := v.Config.OriginOf(a.Agent.ID, a.Location, config.SourceAudit)
+			origin := v.Config.OriginOf(a.Agent, a.Location, config.SourceAudit)
 			switch {
 			case a.Own != nil:
 				test.Came(a.Own.EventID)

@@ -35,9 +35,10 @@ type Report struct {
 	Healthy bool           `json:"healthy"` // neither an error nor a warning
 	Things  int            `json:"things"`  // that were looked at
 	TookMS  int64          `json:"took_ms"`
-	Faults  []health.Chain `json:"faults"` // each with those that follow from it
-	Unseen  []Unseen       `json:"unseen"` // what could not be looked at
-	Trips   []Trip         `json:"trips"`  // the tests of the alarm chain that came back
+	Faults  []health.Chain `json:"faults"`            // each with those that follow from it
+	Unseen  []Unseen       `json:"unseen"`            // what could not be looked at
+	Skipped []Unseen       `json:"skipped,omitempty"` // what is not there to be looked at, in a sidecar
+	Trips   []Trip         `json:"trips"`             // the tests of the alarm chain that came back
 }
 
 // Unseen is something that could not be looked at, and why.
@@ -75,8 +76,12 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 	if health.Healthy(faults) { // nobody is to load a configuration with faults
 		faults = append(faults, health.FaultsOf(began, i.notLoaded())...)
 	}
+	var skipped []Unseen
+	if i.Config.Wazuh.Sidecar {
+		skipped = notInSidecar()
+	}
 	return Report{
-		Healthy: health.Healthy(faults), Things: len(probes) + len(trips), TookMS: time.Since(began).Milliseconds(),
+		Skipped: skipped, Healthy: health.Healthy(faults), Things: len(probes) + len(trips), TookMS: time.Since(began).Milliseconds(),
 		Faults: append([]health.Chain{}, health.Chains(faults)...), Unseen: append(append([]Unseen{}, unseen...), unread...), Trips: append([]Trip{}, trips...),
 	}
 }
@@ -85,7 +90,7 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 // ossec.conf: a daemon in a container of its own sees only the manager's logs and its queue.
 func Manager(ctx context.Context, cfg config.Config) []catalog.Finding {
 	i := &Installation{Config: cfg, daemon: thisProcess()}
-	if _, err := os.Stat(i.home("etc", "ossec.conf")); errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(i.home("etc", "ossec.conf")); cfg.Wazuh.Sidecar || errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	i.readManager()

@@ -267,10 +267,10 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// badAccess reports whether a file has another owner or mode than a secret needs.
+// badAccess reports whether a file has another owner or mode than a secret needs. No chmod mends a mounted one.
 func badAccess(path string) bool {
 	info, err := os.Lstat(path)
-	return err == nil && info.Mode().IsRegular() && (info.Mode().Perm()&^0o200 != 0o400 || accountOf(info).uid != os.Geteuid())
+	return err == nil && info.Mode().IsRegular() && !smallfile.Mounted(path) && (info.Mode().Perm()&^0o200 != 0o400 || accountOf(info).uid != os.Geteuid())
 }
 
 func (i *Installation) secret(s secretFile) []catalog.Finding {

@@ -16,6 +16,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/groups"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/process"
@@ -59,6 +60,7 @@ func Open(ctx context.Context, configPath, version string, readSetup SetupReader
 	text, err := smallfile.Read(configPath, smallfile.Want{What: "configuration", Most: maxConfig})
 	if err == nil {
 		i.Config, _ = config.File{Name: configPath, Text: text}.Check(nil) // what is wrong with it is a fault of its own
+		i.Config = groups.Resolving(i.Config)
 	}
 	i.setup = readSetup(ctx, configPath, i.Config)
 	if err := i.becomeDaemon(errors.Is(err, fs.ErrPermission)); err != nil {
@@ -119,18 +121,17 @@ func lookUp(name string) (account, bool) {
 
 // probes look at everything but Vault.
 func (i *Installation) probes() []probe {
+	place := i.hostProbes()
+	if i.Config.Wazuh.Sidecar {
+		place = i.sidecarProbes()
+	}
 	return slices.Concat(i.files(), []probe{
 		{i.Config.Wazuh.QueueSocket(), i.queue},
-		{"the groups of the daemon's user", i.inGroup},
 		{"the daemon", i.daemonRuns},
-		{"systemd", i.atBoot},
-		{"what the package has installed", i.packaged},
-		{"what enrich setup has made", i.setUp},
 		{"the Wazuh indexer", i.indexTemplate},
-		{"the mounts", i.mounts},
 		{i.Config.Wazuh.API.OrderKeyFile, i.orderKey},
 		{"the responses", i.responding},
-	}, i.managerProbes(), []probe{{"the Wazuh API", i.api}})
+	}, place, []probe{{"the Wazuh API", i.api}})
 }
 
 // maxConfig is the largest configuration that is read, in bytes.

@@ -235,7 +235,7 @@ func judgeAddresses(cluster config.Cluster) (found []catalog.Finding) {
 		}
 	}
 	for _, source := range cluster.Sources {
-		if !slices.ContainsFunc(cluster.Nodes, func(n config.Node) bool { return n.Agent == source.Agent }) {
+		if source.Agent != "" && !slices.ContainsFunc(cluster.Nodes, func(n config.Node) bool { return n.Agent == source.Agent }) {
 			found = append(found, fault(catalog.SourceWithoutNode, cluster.Name, nil, "lines of cluster %s come from agent %s, which is on none of its nodes", cluster.Name, source.Agent)...)
 			break
 		}

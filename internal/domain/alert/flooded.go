@@ -9,6 +9,7 @@ import (
 // Buffer is what an agent reports of its event buffer. Parse returns it as an error, which wraps ErrNotVault.
 type Buffer struct {
 	Agent wazuh.AgentID
+	Name  string // of the agent
 	At    time.Time
 	Full  bool // lines are dropped (rules 203 and 204); else the buffer is normal again (205)
 }
@@ -24,5 +25,5 @@ func (a *Alert) notVault(data value) error {
 	if a.Location != "wazuh-agent" || level != "full" && level != "flooded" && level != "normal" {
 		return ErrNotVault
 	}
-	return Buffer{Agent: a.Agent.ID, At: a.Timestamp, Full: level != "normal"}
+	return Buffer{Agent: a.Agent.ID, Name: a.Agent.Name, At: a.Timestamp, Full: level != "normal"}
 }

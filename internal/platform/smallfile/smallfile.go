@@ -21,6 +21,8 @@ type Want struct {
 	Guard
 	// Verbatim: what stands in the file is not for people to edit, and is read as it is, a byte order mark included.
 	Verbatim bool
+
+	mounted bool // the file is Private and Mounted
 }
 
 // Guard says whom a file must be closed to.
@@ -32,7 +34,8 @@ const (
 	// Protected from change: nobody but its owner may write it, and its owner is root or the user of this process.
 	Protected
 	// Private is Protected, and nobody but its owner may read it. It is no symbolic link, which somebody else may be
-	// able to turn elsewhere.
+	// able to turn elsewhere. A file that is Mounted may be a link within its folder, and readable by a group of this
+	// process.
 	Private
 	// State is what Replace writes: nobody but its owner may read or write it, and it is no link. Whose it is does not
 	// matter: root reads what the daemon has written.
@@ -52,10 +55,15 @@ func ReadInfo(path string, want Want) ([]byte, fs.FileInfo, error) { return read
 func read(path string, want Want) (content []byte, info fs.FileInfo, err error) {
 	// O_NONBLOCK: to open a FIFO that nobody writes to would wait for ever.
 	flags := os.O_RDONLY | syscall.O_NONBLOCK | syscall.O_NOCTTY
-	if want.Guard >= Private {
-		flags |= syscall.O_NOFOLLOW
+	var file *os.File
+	switch want.mounted = want.Guard == Private && Mounted(path); {
+	case want.mounted:
+		file, err = openMounted(path, flags)
+	case want.Guard >= Private:
+		file, err = os.OpenFile(path, flags|syscall.O_NOFOLLOW, 0)
+	default:
+		file, err = os.OpenFile(path, flags, 0)
 	}
-	file, err := os.OpenFile(path, flags, 0)
 	if err != nil {
 		return nil, nil, notOpened(path, want, err)
 	}
@@ -108,7 +116,11 @@ func check(path string, want Want, info fs.FileInfo, euid int) error {
 	if !info.Mode().IsRegular() {
 		return fmt.Errorf("%s %s is not a regular file but %s", want.What, path, kind(info.Mode()))
 	}
-	if err := checkMode(path, want, info.Mode()); err != nil || want.Guard == Open || want.Guard == State {
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok && want.mounted {
+		if err := checkMountedMode(path, want, info.Mode(), int(stat.Gid), ownGroups()); err != nil {
+			return err
+		}
+	} else if err := checkMode(path, want, info.Mode()); err != nil || want.Guard == Open || want.Guard == State {
 		return err
 	}
 	owner, err := ownerOf(path, want, info)

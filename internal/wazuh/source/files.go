@@ -31,6 +31,7 @@ type Files struct {
 // Config says where the files are. Both functions are called from Open and Next, and must be set.
 type Config struct {
 	AlertsFile, JournalDir string
+	NoHook                 bool // nobody writes the journal
 	// Committed returns a source's stored cursor. Hours of the journal before it are deleted.
 	Committed func(ctx context.Context, source string) (Cursor, error)
 	// OnStatus is told why a source cannot be read, and nil when it can again.
@@ -41,10 +42,11 @@ type Config struct {
 // Sources returns alerts.json, which is complete, and then the journal, which is quicker. Their cursors are the stored
 // form of follow.Bookmark.
 func (f *Files) Sources(cfg Config) []Source {
-	return []Source{
-		&file{Files: f, cfg: cfg, name: Alerts, path: cfg.AlertsFile, open: follow.OpenAlerts, unread: follow.UnreadAlerts},
-		&file{Files: f, cfg: cfg, name: Journal, path: cfg.JournalDir, open: follow.OpenJournal, unread: follow.UnreadJournal},
+	alerts := &file{Files: f, cfg: cfg, name: Alerts, path: cfg.AlertsFile, open: follow.OpenAlerts, unread: follow.UnreadAlerts}
+	if cfg.NoHook {
+		return []Source{alerts}
 	}
+	return []Source{alerts, &file{Files: f, cfg: cfg, name: Journal, path: cfg.JournalDir, open: follow.OpenJournal, unread: follow.UnreadJournal}}
 }
 
 // file is a follow.Follower as a Source.
