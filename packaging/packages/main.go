@@ -1,7 +1,7 @@
-// Command packages builds what people install: packages for Debian and for RPM, archives for everything else,
-// checksums, a list of the libraries in them (SBOM) and an unsigned statement of their origin. The same commit gives
-// the same bytes, wherever it is built. It is a module of its own, because the product must not depend on its
-// libraries.
+// Command packages builds what people install: packages for Debian and for RPM, archives for everything else, an
+// image for containers, checksums, a list of the libraries in them (SBOM) and an unsigned statement of their origin.
+// The same commit gives the same bytes, wherever it is built. It is a module of its own, because the product must not
+// depend on its libraries.
 package main
 
 import (
@@ -45,6 +45,7 @@ func run(ctx context.Context) error {
 	version := flag.String("version", "", "`version` of the packages")
 	arches := flag.String("arch", "amd64,arm64", "`architectures`, as Go names them")
 	programs := flag.String("programs", "", "take the built programs from this `folder`, for one architecture")
+	onlyImage := flag.Bool("image", false, "make the image alone")
 	flag.Parse()
 	r := release{repo: *repo, out: *out, version: *version}
 	if err := r.describe(ctx); err != nil {
@@ -66,6 +67,11 @@ func run(ctx context.Context) error {
 			}
 		}
 		built[arch] = bin
+	}
+	if *onlyImage {
+		name, err := r.image(built)
+		fmt.Println(filepath.Join(r.out, name))
+		return err
 	}
 	if r.host = built[runtime.GOARCH]; r.host == "" {
 		return fmt.Errorf("the programs have to print their manual pages: build those for %s, too", runtime.GOARCH)

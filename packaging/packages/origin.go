@@ -36,6 +36,9 @@ func (r *release) packageAll(ctx context.Context, programs map[string]string) ([
 			return nil, err
 		}
 	}
+	if err := add(r.image(programs)); err != nil {
+		return nil, err
+	}
 	if err := add(r.libraries(programs)); err != nil {
 		return nil, err
 	}

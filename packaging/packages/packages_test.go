@@ -56,7 +56,7 @@ func TestTheSameCommitGivesTheSameBytes(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	other, _ := build(t)
-	if len(names) != 8 {
+	if len(names) != 9 {
 		t.Errorf("made %q", names)
 	}
 	for _, name := range names {
