@@ -55,6 +55,8 @@ linters:
           msg: "only package setup has an administrator's token"
         - pattern: ^wazuhapi\.Order$
           msg: "only package activeresponse orders an agent, and only what package response has decided"
+        - pattern: ^direct\.Client\.Order$
+          msg: "only package directcarrier orders a node's service, and only what package response has decided"
         - pattern: ^os\.Exit$
           msg: "only main may end the process: return an exit code"
   exclusions:
@@ -64,6 +66,7 @@ linters:
       - {path: 'internal/daemon/vaults/', text: 'only package vaults makes', linters: [forbidigo]}
       - {path: 'internal/cli/setup/', text: 'only package setup has', linters: [forbidigo]}
       - {path: 'internal/(respond/activeresponse|wazuhapi)/', text: 'only package activeresponse', linters: [forbidigo]}
+      - {path: 'internal/respond/directcarrier/', text: 'only package directcarrier', linters: [forbidigo]}
       # The hook is told errno values by the kernel itself, which nothing wraps, and is without package errors to be quick.
       - {path: 'internal/wazuh/journal/', linters: [errorlint]}
       # The store keeps its statements prepared until it is closed.

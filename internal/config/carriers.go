@@ -29,6 +29,14 @@ func (k Kubernetes) Complete() Kubernetes {
 	return k
 }
 
+// Scaled names the StatefulSet as NAMESPACE/NAME if a seal may scale it; else it is empty.
+func (k Kubernetes) Scaled() string {
+	if !k.ScaleToZero {
+		return ""
+	}
+	return k.Namespace + "/" + k.StatefulSet
+}
+
 // HasAPI reports whether orders can go through the Wazuh API.
 func (cfg *Config) HasAPI() bool { return len(cfg.Wazuh.API.Addresses) > 0 }
 
@@ -37,8 +45,11 @@ func (c Cluster) HasDirect() bool {
 	return slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Direct != "" })
 }
 
+// ClosesWithoutAgent reports whether a node of the cluster needs no agent to be closed.
+func (c Cluster) ClosesWithoutAgent(n Node) bool { return n.Direct != "" || c.Kubernetes.ScaleToZero }
+
 // sealsWithoutWazuh reports whether the cluster can be closed while the Wazuh API is down.
-func (c Cluster) sealsWithoutWazuh() bool { return c.HasDirect() || c.Kubernetes.ScaleToZero }
+func (c Cluster) sealsWithoutWazuh() bool { return slices.ContainsFunc(c.Nodes, c.ClosesWithoutAgent) }
 
 // SendsOrders reports whether there is a carrier, and so a use for the key that signs orders.
 func (cfg *Config) SendsOrders() bool {

@@ -268,6 +268,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	inst.monitor.setCurrent(inst)
 	d.logNotify(d.options.Manager.Ready("following alerts; sealing is " + inst.cfg.Decide.SealText()))
 	running, ctx := errgroup.WithContext(ctx)
+	running.Go(func() error { inst.carriers.Run(ctx); return nil })
 	running.Go(func() error { inst.agents.Run(ctx); return nil }) // status waits for it, so it does not wait for Vault
 	inst.firstLogin(ctx)
 	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(),

@@ -9,6 +9,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/carriers"
 	"custom-vault/internal/daemon/drill"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/preflight"
@@ -59,6 +60,7 @@ type instance struct {
 	closers    []func() error
 	inspection probe.Inspection
 	agents     *watch.Agents
+	carriers   *carriers.Watch
 	canaries   watch.Canaries
 
 	ruleHash string
@@ -169,6 +171,11 @@ func (inst *instance) workers() error {
 	if inst.api, err = newAPI(inst.cfg, inst.cas); err != nil {
 		return &ConfigError{err}
 	}
+	ways, err := carriers.New(inst.cfg)
+	if err != nil {
+		return &ConfigError{err}
+	}
+	inst.carriers = &carriers.Watch{Set: ways, Token: inst.vaults.NoteService}
 	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.api}
 	failed := slices.ContainsFunc(inst.monitor.faults.Faults(), func(f health.Fault) bool { return f.Code.OfCanary() })
 	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.api, inst.progress.alertsReadUntil, failed)
@@ -186,6 +193,7 @@ func (inst *instance) workers() error {
 	})
 	inst.drills = &drill.Drills{
 		Config: inst.cfg, Store: inst.store, Responder: inst.responder, Seals: inst.seals, API: inst.api, Report: inst.report,
+		Carriers: ways,
 	}
 	inst.service = service.New(inst.serviceDeps())
 	return nil

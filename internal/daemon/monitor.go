@@ -120,6 +120,7 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	watch.ReportArming(r, cfg)
 	watch.ReportOrderKey(r, cfg)
 	inst.agents.Report(r)
+	inst.carriers.Report(r)
 	m.sealers.Report(r, cfg)
 	inst.trial.Report(r, cfg.Decide)
 	inst.responder.ReportFaults(r)

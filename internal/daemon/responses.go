@@ -9,6 +9,8 @@ import (
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/respond/activeresponse"
+	"custom-vault/internal/respond/direct"
+	"custom-vault/internal/respond/directcarrier"
 	"custom-vault/internal/respond/order"
 	"custom-vault/internal/respond/orderkey"
 	"custom-vault/internal/respond/responder"
@@ -25,12 +27,25 @@ func (inst *instance) newCarrier() response.Carrier {
 	})
 }
 
-// forNodeClock moves an order's expiry by the clock offset that the agent's nodes have last reported.
+// newDirectCarrier returns the way to the services of nodes.
+func (inst *instance) newDirectCarrier() response.Carrier {
+	carrier := directcarrier.New(directcarrier.Config{
+		Services: inst.carriers.Services, Adjust: inst.forNodeClock,
+		Hear: func(from directcarrier.Node, plan string, said direct.Report) {
+			inst.vaults.NoteService(from.Cluster, from.Name, said.Accessor)
+			inst.responder.Hear(response.Report{Plan: plan, Node: from.Name, Level: said.Level, Text: said.Text})
+		},
+	})
+	inst.closers = append(inst.closers, func() error { carrier.Close(); inst.carriers.Close(); return nil })
+	return carrier
+}
+
+// forNodeClock moves an order's expiry by the clock offset that its nodes have last reported.
 func (inst *instance) forNodeClock(o order.Order) order.Order {
 	var nodes []string
 	for _, cluster := range inst.cfg.Clusters {
 		for _, node := range cluster.Nodes {
-			if cluster.Name == o.Cluster && node.Agent == o.Agent {
+			if cluster.Name == o.Cluster && (node.Name == o.Node || o.Node == "" && node.Agent == o.Agent) {
 				nodes = append(nodes, node.Name)
 			}
 		}
@@ -63,7 +78,7 @@ func (inst *instance) newResponder() *responder.Responder {
 	cfg := responder.Config{
 		Site: response.Site{
 			Targets: pipeline.TargetsOf(inst.cfg), Budgets: pipeline.Budgets(decide), StaleAfter: decide.StaleAfter,
-			NoCarrier: inst.api == nil, ObserveOnly: decide.ObserveOnly,
+			NoCarrier: !inst.cfg.CanSeal(), ObserveOnly: decide.ObserveOnly,
 		},
 		Store: inst.store, Memory: &inst.goals, Prober: inst.seals, Unlisted: inst.members.Unlisted, Vault: inst.revoker.Do,
 		Guards: func(ctx context.Context, cluster string, evidence *alert.Alert) (escalation.State, error) {
@@ -72,6 +87,7 @@ func (inst *instance) newResponder() *responder.Responder {
 			}
 			return inst.pipeline.State(ctx, evidence)
 		},
+		Direct: inst.newDirectCarrier(), Kubernetes: inst.carriers.Scaled,
 		Spool:         filepath.Join(inst.cfg.Wazuh.JournalDir(), "unstored.json"),
 		PredatesReset: inst.history.PredatesReset, Took: inst.revocations.Add, Stored: inst.stepWritten, Report: inst.report,
 	}

@@ -16,7 +16,9 @@ func TargetsOf(cfg config.Config) []response.Target {
 	for _, cluster := range cfg.Clusters {
 		target := response.Target{Name: cluster.Name}
 		for _, node := range cluster.Nodes {
-			target.Nodes = append(target.Nodes, response.TargetNode{Name: node.Name, Agent: node.Agent})
+			target.Nodes = append(target.Nodes, response.TargetNode{
+				Name: node.Name, Agent: cfg.OrderedAgent(node), Direct: node.Direct != "", StatefulSet: cluster.Kubernetes.Scaled(),
+			})
 		}
 		targets = append(targets, target)
 	}

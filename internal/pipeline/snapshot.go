@@ -143,7 +143,7 @@ func (p *Pipeline) settings(origin config.Origin) escalation.State {
 	state := escalation.State{
 		Cluster: origin.Cluster, NoSources: p.noSources[origin.Cluster], ForeignSource: origin.Foreign(),
 		ArmedNode: decide.ArmedNode, Armed: p.armed, Approve: p.approve,
-		NoCarrier:   len(p.cfg.Wazuh.API.Addresses) == 0,
+		NoCarrier:   !p.cfg.CanSeal(),
 		NoResponder: p.deps.Unable(origin.Cluster),
 		ObserveOnly: decide.ObserveOnly, StaleAfter: decide.StaleAfter, Changed: p.cfg.Changed, ChangeWait: decide.WaitAfterChange,
 		DrillWithin: decide.DrilledWithin,

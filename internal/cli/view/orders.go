@@ -21,10 +21,10 @@ func (p Preview) Write(w io.Writer, _ time.Time) error {
 	var s display.Sheet
 	s.Say("would", fmt.Sprintf("%s Vault cluster %s", p.Action, p.Cluster))
 	for _, node := range p.Nodes {
-		if node.Agent == "" {
+		if node.Ways() == "" {
 			s.Say("", node.Name+": no agent, so nobody could be told")
 		} else {
-			s.Say("", fmt.Sprintf("%s: by agent %s", node.Name, node.Agent))
+			s.Say("", fmt.Sprintf("%s: by %s", node.Name, node.Ways()))
 		}
 	}
 	if p.Held != "" {

@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/carriers"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/daemon/watch"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/respond/activeresponse"
 	"custom-vault/internal/respond/orderkey"
 )
@@ -22,7 +24,7 @@ const conditionsTimeout = 8 * time.Second
 // Conditions implements service.Readiness.
 func (d *Drills) Conditions(ctx context.Context, name string) []service.Condition {
 	i := slices.IndexFunc(d.Config.Clusters, func(known config.Cluster) bool { return known.Name == name })
-	if i < 0 || d.API == nil {
+	if i < 0 || !d.Config.CanSeal() {
 		return nil // the preview says so
 	}
 	ctx, cancel := context.WithTimeout(ctx, conditionsTimeout)
@@ -36,9 +38,35 @@ func (d *Drills) Conditions(ctx context.Context, name string) []service.Conditio
 			nodes[i] = answers(node.Name, status.Sealed, err)
 		})
 	}
-	found := watch.CheckReadiness(ctx, d.API, activeresponse.NewLookout(d.API, time.Now), []config.Cluster{cluster})
+	var ways []carriers.Checked
+	looking.Go(func() { ways = d.Carriers.Check(ctx, []config.Cluster{cluster}) })
+	var viaWazuh []service.Condition
+	if d.API != nil {
+		found := watch.CheckReadiness(ctx, d.API, activeresponse.NewLookout(d.API, time.Now), []config.Cluster{cluster})
+		viaWazuh = append([]service.Condition{apiCondition(found)}, agentConditions(found, cluster)...)
+	}
 	looking.Wait()
-	return slices.Concat([]service.Condition{d.orderKey(), apiCondition(found)}, agentConditions(found, cluster), nodes)
+	return slices.Concat([]service.Condition{d.orderKey()}, viaWazuh, wayConditions(ways, cluster), nodes)
+}
+
+// wayConditions are whether each service would take an order, and Kubernetes a scale.
+func wayConditions(ways []carriers.Checked, cluster config.Cluster) (all []service.Condition) {
+	for _, way := range ways {
+		c := service.Condition{About: way.Node, Met: true, Found: "its vault-seal service takes this manager's orders"}
+		if way.Node == "" {
+			if !cluster.Kubernetes.ScaleToZero {
+				continue
+			}
+			c.About, c.Found = "Kubernetes", "it would scale StatefulSet "+cluster.Kubernetes.Scaled()+" to zero"
+		}
+		for _, f := range way.Faults {
+			if slices.Contains([]catalog.Code{catalog.DirectAway, catalog.DirectRefuses, catalog.ScaleImpossible}, f.Code) {
+				c.Met, c.Found = false, f.Text
+			}
+		}
+		all = append(all, c)
+	}
+	return all
 }
 
 // answers is whether a node can prove that it is sealed.
@@ -83,6 +111,7 @@ func agentConditions(r watch.Readiness, cluster config.Cluster) (all []service.C
 	for _, node := range cluster.Nodes {
 		i := slices.IndexFunc(r.Unready, func(u watch.Unready) bool { return u.Node == node.Name })
 		switch {
+		case node.Agent == "" && cluster.ClosesWithoutAgent(node):
 		case node.Agent == "":
 			all = append(all, service.Condition{About: node.Name, Found: "it has no agent in the configuration"})
 		case i >= 0:

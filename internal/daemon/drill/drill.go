@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/carriers"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/wait"
@@ -34,6 +35,7 @@ type Drills struct {
 	Responder *responder.Responder
 	Seals     *sealwatch.Watch
 	API       *wazuhapi.Client // nil: none is configured
+	Carriers  *carriers.Set
 	Report    report.Func
 }
 
@@ -44,7 +46,7 @@ const pollEvery = time.Minute
 // program that is gone, a key or a token that does not fit.
 func (d *Drills) Run(ctx context.Context) {
 	state := d.Config.Decide.SealState()
-	if d.Config.Decide.DrillEvery <= 0 || d.API == nil || state != "armed" && state != "approve" {
+	if d.Config.Decide.DrillEvery <= 0 || !d.Config.CanSeal() || state != "armed" && state != "approve" {
 		return
 	}
 	var clusters sync.WaitGroup
@@ -133,7 +135,7 @@ func (d *Drills) Drilled(ctx context.Context, cluster string) (time.Time, error)
 	}
 	agents := response.AgentsOf(last)
 	for _, node := range d.Config.Clusters[i].Nodes {
-		if !slices.Contains(agents, node.Agent) {
+		if !slices.Contains(agents, d.Config.OrderedAgent(node)) {
 			return time.Time{}, nil
 		}
 	}

@@ -70,7 +70,7 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 	}
 	watch.CheckJobList(cfg, warn)
 	_, found := ReadAuthorities(cfg, warn)
-	if cfg.Decide.Seal == config.ModeApprove && len(cfg.Wazuh.API.Addresses) == 0 {
+	if cfg.Decide.Seal == config.ModeApprove && !cfg.CanSeal() {
 		warn("decide.seal is approve, but nobody is asked and nothing is sealed: wazuh.api.addresses is empty, so no agent can be told")
 	}
 	_, unknown := cfg.Permissions()
@@ -113,6 +113,9 @@ func ReadAuthorities(cfg config.Config, warn func(string)) (Authorities, []confi
 	}
 	for i, cluster := range cfg.Clusters {
 		cas.Vaults[cluster.Name] = read(fmt.Sprintf("$.clusters[%d].ca_file", i), cluster.CAFile)
+		if cluster.Kubernetes.StatefulSet != "" {
+			read(fmt.Sprintf("$.clusters[%d].kubernetes.ca_file", i), cluster.Kubernetes.Complete().CAFile)
+		}
 	}
 	if len(cfg.Wazuh.API.Addresses) > 0 {
 		cas.API = read("$.wazuh.api.ca_file", cfg.Wazuh.API.CAFile)

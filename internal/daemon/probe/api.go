@@ -106,7 +106,7 @@ func (i *Installation) judgeAPI(clock, now time.Time) (found []catalog.Finding) 
 func (i *Installation) responding(context.Context) ([]catalog.Finding, error) {
 	r := catalog.Report{Now: time.Now()}
 	watch.ReportArming(&r, i.Config)
-	if len(i.Config.Wazuh.API.Addresses) > 0 {
+	if i.Config.SendsOrders() {
 		watch.ReportOrderKey(&r, i.Config)
 	}
 	return r.Found, nil

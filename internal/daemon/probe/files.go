@@ -253,7 +253,7 @@ func (i *Installation) secrets() (all []secretFile) {
 			all = append(all, secretFile{to.Name + "/" + key, files[key], fits[key]})
 		}
 	}
-	if path := i.Config.Wazuh.API.OrderKeyFile; exists(path) && len(i.Config.Wazuh.API.Addresses) > 0 && badAccess(path) {
+	if path := i.Config.Wazuh.API.OrderKeyFile; exists(path) && i.Config.SendsOrders() && badAccess(path) {
 		all = append(all, secretFile{"order-key", path, func(secret.Text) error { return nil }})
 	}
 	if api := i.Config.Wazuh.API; len(api.Addresses) > 0 {

@@ -30,7 +30,7 @@ var quotaRights = []right{{quotaConfig, "read"}, {rateLimits, "list"}, {rateLimi
 
 // responsePaths are the paths that the responses of a configuration need at a cluster. One that ends in a slash has an id behind it.
 func responsePaths(cfg config.Config, cluster config.Cluster) (paths []string) {
-	if len(cfg.Wazuh.API.Addresses) > 0 {
+	if cfg.SendsOrders() {
 		paths = append(paths, "sys/seal")
 	}
 	if _, err := os.Stat(cfg.ResponderToken(cluster)); !errors.Is(err, fs.ErrNotExist) {

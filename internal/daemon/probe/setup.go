@@ -80,7 +80,7 @@ func (i *Installation) orderKey(context.Context) ([]catalog.Finding, error) {
 	key := i.Config.Wazuh.API.OrderKeyFile
 	public := orderkey.Beside(key).Public()
 	text, err := smallfile.Read(public, smallfile.Want{What: "public keys", Most: 64 << 10})
-	if err != nil || badAccess(key) || len(i.Config.Wazuh.API.Addresses) == 0 {
+	if err != nil || badAccess(key) || !i.Config.SendsOrders() {
 		return nil, nil
 	}
 	switch known, err := orderkey.Among(key, text); {

@@ -96,7 +96,7 @@ func (v *vault) withToken(ctx context.Context, s *session, self vaultcluster.Fie
 	if !status.OpenBao && !versions.Before(status.Version, "2.0.0") && !allows(rights, rekeyStatus, "read") && s.nodes.Knock(ctx, rekeyStatus) == vaultclient.None {
 		found = append(found, fault(catalog.RekeyOpen, cluster.Name, health.OfNode(s.active), "cluster %s serves %s without checking the token", cluster.Name, rekeyStatus)...)
 	}
-	if len(v.Config.Wazuh.API.Addresses) > 0 && allows(rights, sealPolicy, "read") {
+	if v.Config.SendsOrders() && allows(rights, sealPolicy, "read") {
 		policy, failure := s.nodes.Read(ctx, sealPolicy)
 		text, _ := policy["policy"].(string) // Text would shorten it
 		if failure == vaultclient.NotFound || failure == vaultclient.None && !maySeal(text) {

@@ -230,9 +230,12 @@ func judgeAddresses(cluster config.Cluster) (found []catalog.Finding) {
 			found = append(found, fault(catalog.OneAddress, cluster.Name, nil, "nodes %s and %s of cluster %s are both at %s", other, node.Name, cluster.Name, address.Host)...)
 		}
 		at[address.Host] = node.Name
-		if node.Agent == "" {
+		if node.Agent == "" && !cluster.ClosesWithoutAgent(node) {
 			found = append(found, fault(catalog.NodeWithoutAgent, cluster.Name+"/"+node.Name, nil, "node %s of cluster %s has no agent", node.Name, cluster.Name)...)
 		}
+	}
+	if slices.ContainsFunc(cluster.Nodes, func(n config.Node) bool { return n.Agent == "" && cluster.ClosesWithoutAgent(n) }) {
+		return found // any agent may collect that node's lines
 	}
 	for _, source := range cluster.Sources {
 		if source.Agent != "" && !slices.ContainsFunc(cluster.Nodes, func(n config.Node) bool { return n.Agent == source.Agent }) {

@@ -29,12 +29,14 @@ var reportedAccessor = regexp.MustCompile(` accessor=([\w.-]{1,64}) ms=\d+$`)
 
 // NoteSealer records which tokens are vault-seal's, by a line from a declared source. An agent reports its own. One of 0.1.0
 // does not: its token is the one with vault-seal's policy that looks itself up from a node's address, until it does anything
-// that vault-seal does not. It is for one goroutine at a time.
+// that vault-seal does not.
 func (s *Set) NoteSealer(a *alert.Alert, from config.Origin) {
 	v, ok := s.Clusters[from.Cluster]
 	if !ok || from.Trust != config.Declared {
 		return
 	}
+	s.sealers.Lock()
+	defer s.sealers.Unlock()
 	before := s.own.Memory.Sealers(from.Cluster)
 	tokens := before
 	switch {
@@ -54,13 +56,23 @@ func (s *Set) NoteSealer(a *alert.Alert, from config.Origin) {
 	}
 }
 
+// NoteService records the token that the service of a node has reported. An empty accessor changes nothing.
+func (s *Set) NoteService(cluster, node, accessor string) {
+	s.sealers.Lock()
+	defer s.sealers.Unlock()
+	tokens := s.own.Memory.Sealers(cluster)
+	if accessor != "" && !slices.ContainsFunc(tokens, func(t conn.SealerToken) bool { return t.Node == node && t.Accessor == accessor }) {
+		s.own.Memory.SetSealers(cluster, withReported(tokens, conn.SealerToken{Accessor: accessor, Node: node, Seen: time.Now()}))
+	}
+}
+
 // sealerPaths are all that vault-seal asks with its token.
 var sealerPaths = []string{"auth/token/lookup-self", "auth/token/renew-self", "sys/capabilities-self", "sys/seal"}
 
-// withReported replaces the token of an agent, unless the report is older than the last one. Like the functions below, it
+// withReported replaces the token of an agent or a service, unless the report is older than the last one. Like the functions below, it
 // leaves the given list as it is.
 func withReported(tokens []conn.SealerToken, reported conn.SealerToken) []conn.SealerToken {
-	at := slices.IndexFunc(tokens, func(t conn.SealerToken) bool { return t.Agent == reported.Agent })
+	at := slices.IndexFunc(tokens, func(t conn.SealerToken) bool { return t.Agent == reported.Agent && t.Node == reported.Node })
 	switch {
 	case at < 0:
 		return append(slices.Clip(tokens), reported)
@@ -73,7 +85,7 @@ func withReported(tokens []conn.SealerToken, reported conn.SealerToken) []conn.S
 // withSeen adds a token that the audit log shows. The newest of those stay, as many as there is room for.
 func withSeen(tokens []conn.SealerToken, seen conn.SealerToken, room int) []conn.SealerToken {
 	if room == 0 || slices.ContainsFunc(tokens, func(t conn.SealerToken) bool {
-		return t.Accessor == seen.Accessor && (t.Agent != "" || t.Misused || seen.Seen.Sub(t.Seen) < sealerSeenEvery)
+		return t.Accessor == seen.Accessor && (!inferred(t) || seen.Seen.Sub(t.Seen) < sealerSeenEvery)
 	}) {
 		return tokens
 	}
@@ -95,7 +107,7 @@ func withMisused(tokens []conn.SealerToken, accessor string) []conn.SealerToken 
 	return keepNewest(tokens, maxMisused, func(t conn.SealerToken) bool { return t.Misused })
 }
 
-func inferred(t conn.SealerToken) bool { return t.Agent == "" && !t.Misused }
+func inferred(t conn.SealerToken) bool { return t.Agent == "" && t.Node == "" && !t.Misused }
 
 // keepNewest deletes the tokens of a kind but for the last ones, in place.
 func keepNewest(tokens []conn.SealerToken, most int, ofKind func(conn.SealerToken) bool) []conn.SealerToken {
@@ -113,7 +125,8 @@ func keepNewest(tokens []conn.SealerToken, most int, ofKind func(conn.SealerToke
 // sealerAccessors are the recorded accessors that count under the present configuration.
 func (v *Cluster) sealerAccessors(tokens []conn.SealerToken) (accessors []string) {
 	for _, t := range keepNewest(slices.Clone(tokens), v.silentAgents(tokens), inferred) {
-		if !inferred(t) && !v.hasAgent(t.Agent) {
+		served := slices.ContainsFunc(v.cfg.Nodes, func(n config.Node) bool { return n.Name == t.Node && n.Direct != "" })
+		if !inferred(t) && !v.hasAgent(t.Agent) && !served {
 			continue
 		}
 		accessors = append(accessors, t.Accessor)
@@ -132,7 +145,9 @@ func (v *Cluster) hasAgent(agent wazuh.AgentID) bool {
 func (v *Cluster) silentAgents(tokens []conn.SealerToken) int {
 	silent := make(map[wazuh.AgentID]bool)
 	for _, node := range v.cfg.Nodes {
-		silent[node.Agent] = true
+		if !slices.ContainsFunc(tokens, func(t conn.SealerToken) bool { return t.Node == node.Name }) {
+			silent[node.Agent] = true
+		}
 	}
 	delete(silent, "")
 	for _, t := range tokens {

@@ -30,6 +30,8 @@ type Set struct {
 	own    conn.Own
 	record *vaultlookup.Resolver // knows no Vault: identities come from the record
 	peers  map[string][]string   // by cluster: accessors and entities of other managers' tokens
+
+	sealers sync.Mutex // held while the tokens of vault-seal are read and written back
 }
 
 // New connects to no cluster yet. cas are the certificates of each cluster's ca_file.

@@ -35,7 +35,7 @@ func ReportArming(r *catalog.Report, cfg config.Config) {
 
 // ReportOrderKey adds a missing or unusable key for orders, where this manager may seal.
 func ReportOrderKey(r *catalog.Report, cfg config.Config) {
-	if cfg.Decide.MaySeal() && !armedElsewhere(r) {
+	if cfg.Decide.MaySeal() && !armedElsewhere(r) && (cfg.SendsOrders() || !cfg.CanSeal()) {
 		if err := orderkey.Check(cfg.Wazuh.API.OrderKeyFile); errors.Is(err, fs.ErrNotExist) {
 			r.Add(catalog.OrdersUnsigned, "", "there is no key that signs the orders to the agents")
 		} else if err != nil {
@@ -73,7 +73,7 @@ func ReportPlans(ctx context.Context, r *catalog.Report, cfg config.Config, plan
 	for _, plan := range last {
 		o, cluster := response.OutcomeOf(plan), seals.Status(plan.Cluster)
 		o.Closed = o.Closed || !o.Unlisted && cluster.Closed.After(o.Ended) // people may have done what the plan left
-		if o.Closed && o.Reopened.IsZero() && cluster.Open {
+		if o.Closed && o.Reopened.IsZero() && cluster.Open && servesSince(seals.Words(plan.Cluster), o.Ended) {
 			o.Reopened = r.Now
 			err = errors.Join(err, plans.Reopened(ctx, plan.ID, r.Now))
 		}
@@ -96,6 +96,17 @@ func ReportPlans(ctx context.Context, r *catalog.Report, cfg config.Config, plan
 		}
 	}
 	return err
+}
+
+// servesSince reports whether a node has said after a time that it is not sealed. The last word of one that was stopped
+// still says so, from before.
+func servesSince(words map[string]sealwatch.Word, since time.Time) bool {
+	for _, word := range words {
+		if !word.Sealed && !word.Asked.Before(since) {
+			return true
+		}
+	}
+	return false
 }
 
 func reportDrills(ctx context.Context, r *catalog.Report, cfg config.Config, plans Plans) error {

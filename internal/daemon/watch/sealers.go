@@ -62,7 +62,7 @@ func (s *Sealers) Report(r *catalog.Report, cfg config.Config) {
 	seen := map[wazuh.AgentID]bool{"": true}
 	for _, cluster := range cfg.Clusters {
 		for _, node := range cluster.Nodes {
-			if seen[node.Agent] {
+			if seen[node.Agent] || node.Direct != "" { // its service renews the token, and is asked about it
 				continue
 			}
 			seen[node.Agent] = true

@@ -62,7 +62,7 @@ var (
 	AgentMute = orders.fault(Fault{
 		Code: "agent-mute", Severity: Error, OwnEvent: true,
 		What: "the Wazuh API accepts orders for an agent, and vault-seal does not answer them",
-		Why:  "this node would stay open in an attack",
+		Why:  "this node would stay open in an attack, unless it has a second way",
 		Do: "if somebody restarted wazuh-execd alone, wazuh-agentd needs SIGUSR1 to connect to it again; if the drill still fails, " +
 			"install the package custom-vault-agent of this release on the node (older ones lack vault-seal-drill), and let the " +
 			"agent read its active-responses.log",

@@ -242,10 +242,10 @@ func (a Approval) Event(instead string) (event.Message, error) {
 	return event.MessageFor(event.Analysisd, event.Asked(q))
 }
 
-// NodeText names a node and the agent that would be told.
+// NodeText names a node and how it would be closed.
 func NodeText(node response.ProposedNode) string {
-	if node.Agent == "" {
+	if node.Ways() == "" {
 		return node.Name + ": has no agent"
 	}
-	return node.Name + ": agent " + string(node.Agent)
+	return node.Name + ": " + node.Ways()
 }

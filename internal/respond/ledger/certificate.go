@@ -24,8 +24,9 @@ type Certificate struct {
 	PlanSum   string           `json:"plan_sha256"`            // of the plan with all that it rests on, as the store keeps it
 	Began     time.Time        `json:"began"`
 	Closed    time.Time        `json:"closed"` // when the last node was known to be closed
-	Orders    []CertifiedOrder `json:"orders"` // the last one to each agent
+	Orders    []CertifiedOrder `json:"orders"` // the last one to each agent and service
 	Nodes     []CertifiedNode  `json:"nodes"`
+	Scale     CertifiedScale   `json:"scale_to_zero,omitzero"`
 	// LastRead is the last read of a secret that the daemon had seen in the audit log when it signed.
 	LastRead CertifiedRead `json:"last_read,omitzero"`
 	// Incomplete lists known losses of audit records in the hour before the seal. LastRead may then be too early.
@@ -40,11 +41,19 @@ type CertifiedRead struct {
 	Alert string    `json:"alert_sha256"`
 }
 
-// CertifiedOrder is one to an agent.
+// CertifiedOrder is one to an agent, or straight to the service of a node.
 type CertifiedOrder struct {
-	Agent  wazuh.AgentID `json:"agent"`
+	Agent  wazuh.AgentID `json:"agent,omitempty"`
+	Node   string        `json:"node,omitempty"`
 	At     time.Time     `json:"at"`
-	Answer string        `json:"answer"` // of the Wazuh API
+	Answer string        `json:"answer"` // of the Wazuh API, or of the service
+}
+
+// CertifiedScale is the StatefulSet that was to go to zero, or was found there.
+type CertifiedScale struct {
+	StatefulSet string    `json:"statefulset"`
+	At          time.Time `json:"at,omitzero"` // of the last order; zero: none was needed
+	Answer      string    `json:"answer,omitempty"`
 }
 
 // CertifiedNode is what is known of a node, and by whom.
@@ -52,7 +61,10 @@ type CertifiedNode struct {
 	Name  string        `json:"name"`
 	State string        `json:"state"` // sealed or stopped
 	At    time.Time     `json:"at"`
-	Agent wazuh.AgentID `json:"agent,omitempty"` // whose vault-seal has looked; empty: the node has told the manager itself
+	Agent wazuh.AgentID `json:"agent,omitempty"` // whose vault-seal has looked; empty: see Witness
+	// Witness is "service" for vault-seal serve, and "kubernetes" for a pod that is gone. Without it and an agent, the node
+	// has told the manager itself.
+	Witness string `json:"witness,omitempty"`
 }
 
 // title tells a certificate from all else that the key of a ledger signs.
@@ -107,8 +119,13 @@ func (c Certificate) Write(w io.Writer, _ time.Time) error {
 	s.Say("closed", fmt.Sprintf("Vault cluster %s, at %s, %s after the plan began", c.Cluster, certificateTime(c.Closed), c.Closed.Sub(c.Began).Round(time.Millisecond)))
 	for _, n := range c.Nodes {
 		by := "its own seal-status"
-		if n.Agent != "" {
+		switch {
+		case n.Agent != "":
 			by = "vault-seal on agent " + string(n.Agent)
+		case n.Witness == "service":
+			by = "its vault-seal service"
+		case n.Witness == "kubernetes":
+			by = "Kubernetes: its pod is gone, and StatefulSet " + c.Scale.StatefulSet + " is at zero"
 		}
 		s.Say("", fmt.Sprintf("%s: %s at %s, by %s", n.Name, n.State, certificateTime(n.At), by))
 	}
@@ -120,7 +137,14 @@ func (c Certificate) Write(w io.Writer, _ time.Time) error {
 	}
 	s.Say("ordered by", c.OrderedBy)
 	for _, o := range c.Orders {
-		s.Say("", fmt.Sprintf("agent %s was told at %s (%s)", o.Agent, certificateTime(o.At), o.Answer))
+		to := "agent " + string(o.Agent)
+		if o.Node != "" {
+			to = "node " + o.Node
+		}
+		s.Say("", fmt.Sprintf("%s was told at %s (%s)", to, certificateTime(o.At), o.Answer))
+	}
+	if k := c.Scale; !k.At.IsZero() {
+		s.Say("", fmt.Sprintf("Kubernetes was told to scale StatefulSet %s to zero at %s (%s)", k.StatefulSet, certificateTime(k.At), k.Answer))
 	}
 	if c.Alert != "" {
 		s.Say("because of", fmt.Sprintf("alert %s, SHA-256 %s", c.AlertID, c.Alert))

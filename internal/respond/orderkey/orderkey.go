@@ -56,6 +56,9 @@ type Signer struct {
 	Report report.Func
 }
 
+// Key is the key that is in the file now.
+func (s Signer) Key() (ed25519.PrivateKey, error) { return read(s.File) }
+
 // Sign gives the order with its signature. It is empty where there is no key, or none that can be used: an order
 // without a signature is better than none.
 func (s Signer) Sign(o order.Order) string {

@@ -40,12 +40,21 @@ type Prober interface {
 	Words(cluster string) map[string]sealwatch.Word
 }
 
+// Kubernetes acts on the StatefulSets of clusters.
+type Kubernetes interface {
+	// Scale returns soon when ctx ends. The error says more than the receipt, for the log.
+	Scale(context.Context, response.ScaleToZero) (response.Receipt, error)
+	Inspect(context.Context, response.InspectPods) response.PodsSeen
+}
+
 // Config is what the responder works with under one configuration.
 type Config struct {
-	Site    response.Site
-	Store   Store
-	Carrier response.Carrier // nil where Site says that there is none
-	Prober  Prober
+	Site  response.Site
+	Store Store
+	// Carrier takes orders to agents, and Direct to the services of nodes. Each may be nil where no node has that way.
+	Carrier, Direct response.Carrier
+	Kubernetes      Kubernetes // may be nil where no StatefulSet may be scaled
+	Prober          Prober
 	// Unlisted names the nodes that a cluster has beyond its target, each once. It returns within seconds. nil: none.
 	Unlisted func(ctx context.Context, cluster string) []string
 	// Vault answers the tasks about tokens, leases and entities.
@@ -272,7 +281,8 @@ func (r *Responder) LastActive() (at time.Time, ok bool) {
 // maxReports bounds the reports that wait for the core, and the agents that are known to have reported.
 const maxReports = 1024
 
-// Hear takes what vault-seal has reported on an agent. The caller has checked that it comes from the agent's own file.
+// Hear takes what vault-seal has reported. The caller has checked that it comes from the agent's own file, or from the
+// node's service.
 func (r *Responder) Hear(said response.Report) {
 	m := r.Memory
 	m.mu.Lock()

@@ -50,6 +50,12 @@ func (r *Responder) do(ctx context.Context, task response.Task) response.Fact {
 		return found
 	case response.Order:
 		return response.Delivered{Order: task, Receipt: r.carry(ctx, task)}
+	case response.ScaleToZero:
+		receipt, err := r.Kubernetes.Scale(ctx, task)
+		r.Report(response.Carried{Plan: task.About().Plan, To: task.About().ID, Receipt: receipt, Err: err})
+		return response.Scaled{Ref: task.About(), Receipt: receipt}
+	case response.InspectPods:
+		return r.Kubernetes.Inspect(ctx, task)
 	}
 	return r.Vault(ctx, task)
 }
@@ -72,11 +78,15 @@ func (r *Responder) carry(ctx context.Context, order response.Order) response.Re
 	ctx, cancel := context.WithTimeout(ctx, carryTime)
 	defer cancel()
 	plan, agent := order.Content().Plan, order.Content().Agent
-	receipt, err := r.Carrier.Carry(ctx, order)
+	carrier := r.Carrier
+	if agent == "" {
+		carrier = r.Direct
+	}
+	receipt, err := carrier.Carry(ctx, order)
 	if ctx.Err() != nil {
 		err = nil
 	}
-	r.Report(response.Carried{Plan: plan, Agent: agent, Receipt: receipt, Err: err})
+	r.Report(response.Carried{Plan: plan, Agent: agent, To: order.Content().Node, Receipt: receipt, Err: err})
 	if len(receipt.Unasked) > 0 {
 		r.Report(report.Failure("response: the Wazuh API sent the order to agents that it was not meant for", nil,
 			report.Fields{"plan": plan, "agent": agent, "agents": receipt.Unasked}))

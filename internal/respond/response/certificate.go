@@ -19,11 +19,20 @@ func Certificate(kept Plan, head ledger.Signed) (ledger.Certificate, error) {
 		PlanSum: kept.Sum, Began: kept.Started.UTC(), Closed: kept.Ended.UTC(), Orders: []ledger.CertifiedOrder{}, Ledger: head,
 	}
 	for _, n := range plan.Work.Nodes {
-		c.Nodes = append(c.Nodes, ledger.CertifiedNode{Name: n.Name, State: string(n.State), At: n.Proved.UTC(), Agent: n.By})
-		listed := slices.ContainsFunc(c.Orders, func(o ledger.CertifiedOrder) bool { return o.Agent == n.Agent })
-		if !n.OrderedAt.IsZero() && !listed {
-			c.Orders = append(c.Orders, ledger.CertifiedOrder{Agent: n.Agent, At: n.OrderedAt.UTC(), Answer: cmp.Or(n.Reason, string(n.Delivery), "none yet")})
+		c.Nodes = append(c.Nodes, ledger.CertifiedNode{Name: n.Name, State: string(n.State), At: n.Proved.UTC(), Agent: n.By, Witness: string(n.Witness)})
+		for _, r := range n.routes() {
+			listed := slices.ContainsFunc(c.Orders, func(o ledger.CertifiedOrder) bool { return o.Agent == r.to.agent && o.Node == r.to.node })
+			if !r.OrderedAt.IsZero() && !listed {
+				c.Orders = append(c.Orders, ledger.CertifiedOrder{Agent: r.to.agent, Node: r.to.node, At: r.OrderedAt.UTC(), Answer: r.answer()})
+			}
+		}
+	}
+	if scale := plan.Work.Scale; !scale.OrderedAt.IsZero() || plan.anyNode(func(n *Node) bool { return n.Witness == ByKubernetes }) {
+		if c.Scale.StatefulSet = scale.StatefulSet; !scale.OrderedAt.IsZero() {
+			c.Scale.At, c.Scale.Answer = scale.OrderedAt.UTC(), scale.answer()
 		}
 	}
 	return c, nil
 }
+
+func (o *Orders) answer() string { return cmp.Or(o.Reason, string(o.Delivery), "none yet") }

@@ -14,6 +14,9 @@
 //	                      ▼   │   └─ a guard, a person's later ────▶ withdrawn    ▼ that a key service unseals
 //	                   look ▶ act    act, or nothing left to try               another Intent
 //
+// A node has up to two ways, through its agent and to its service: each order goes both, and the first to arrive acts.
+// Where sealing is not enough and the configuration allows it, the goal scales the cluster's StatefulSet to zero (scale.go).
+//
 // Goals about one entity share its record. Each leaves a Hold on it, and the last hold to end enables it:
 //
 //	unconfirmed ─▶ holding ─┬─ its time is over, or an undo ─▶ enabling ─▶ enabled

@@ -56,6 +56,19 @@ type (
 		Order   Order
 		Receipt Receipt
 	}
+	// Scaled answers ScaleToZero. It proves nothing.
+	Scaled struct {
+		Ref
+		Receipt Receipt
+	}
+	// PodsSeen answers InspectPods.
+	PodsSeen struct {
+		Ref
+		Asked           time.Time
+		Wanted, Running int      // replicas of the StatefulSet: in its spec, and in its status
+		Pods            []string // the nodes whose pod exists, also while it ends
+		Problem         Problem
+	}
 	// OffspringListed answers ListOffspring.
 	OffspringListed struct {
 		Ref

@@ -25,12 +25,15 @@ func (o Outcome) Report(r *catalog.Report) {
 // ReportDrill adds the failure of a cluster's last drill. While nothing is armed nobody repeats a drill, so its failure
 // counts for a day.
 func (o Outcome) ReportDrill(r *catalog.Report, armed bool) {
-	if o.Closed || !armed && !r.Recent(o.Ended) {
+	if !armed && !r.Recent(o.Ended) {
 		return
 	}
 	for _, node := range o.Mute {
 		r.Add(catalog.AgentMute, o.Cluster+"/"+node,
 			"in the last drill the Wazuh API took the order for node %s of cluster %s, and vault-seal did not answer", node, o.Cluster).Since = o.Ended
+	}
+	if o.Closed {
+		return
 	}
 	r.Add(catalog.DrillFailed, o.Cluster, "in the last drill at Vault cluster %s not every node would have sealed: %s (plan %s)",
 		o.Cluster, o.Remaining, o.Plan).Since = o.Ended

@@ -35,7 +35,8 @@ type Work struct {
 	Held           bool      `json:"held,omitempty"`      // a guard has stopped it
 	Overruled      bool      `json:"overruled,omitempty"` // a person has undone it, or unsealed a node since: it is not repeated
 	StuckPublished bool      `json:"trouble,omitempty"`   // people know that it does not go as it should
-	Acted          *Progress `json:"acted,omitempty"`     // nil: the goal is about nodes
+	Scale          Scale     `json:"scale,omitzero"`
+	Acted          *Progress `json:"acted,omitempty"` // nil: the goal is about nodes
 }
 
 const workVersion = 1

@@ -19,7 +19,7 @@ type NodeState string
 // The states of a node. Nobody gets a secret from one that is sealed or stopped; all others leave something to do.
 const (
 	NodeSealed   NodeState = "sealed"
-	NodeStopped  NodeState = "stopped"   // its agent says that no Vault runs there
+	NodeStopped  NodeState = "stopped"   // vault-seal says that no Vault runs there, or Kubernetes that its pod is gone
 	NodeNoQuorum NodeState = "no quorum" // not sealed, and too few nodes of its raft cluster are open for any of them to lead
 	NodeServing  NodeState = "serving"   // its own seal-status says that it is not sealed
 	NodeUnknown  NodeState = "unknown"   // nobody could ask it
@@ -37,8 +37,9 @@ type Node struct {
 	Since        time.Time     `json:"since,omitzero"`   // when its state was first known
 	Detail       string        `json:"detail,omitempty"` // why the state is not known
 	Proved       time.Time     `json:"proved,omitzero"`  // when it was last known to be sealed or stopped
-	By           wazuh.AgentID `json:"by,omitempty"`     // who says so; empty: the node itself, to the manager
-	Served       time.Time     `json:"served,omitzero"`  // when it was last asked, and said that it is not sealed
+	By           wazuh.AgentID `json:"by,omitempty"`     // who says so; empty: the witness, or the node itself
+	Witness      Witness       `json:"witness,omitempty"`
+	Served       time.Time     `json:"served,omitzero"` // when it was last asked, and said that it is not sealed
 	Raft         bool          `json:"raft,omitempty"`
 	StandbyReads bool          `json:"standby_reads,omitempty"` // it may serve reads without quorum
 	Leads        bool          `json:"leads,omitempty"`         // or nobody has asked whether it does
@@ -49,36 +50,31 @@ type Node struct {
 	SeenClosing bool      `json:"seen_closing,omitempty"` // it has said that it serves, and then that it is sealed
 	Reopened    bool      `json:"reopened,omitempty"`     // it has served again after the goal was met
 
-	Orders
-	Said *Report `json:"said,omitempty"` // what its agent last reported about the plan
+	Way             // through Wazuh, to its agent
+	HasService bool `json:"service,omitempty"` // vault-seal serve takes its orders directly
+	Direct     Way  `json:"direct,omitzero"`
 
 	probing, looked bool // a question is under way; one has ended
-}
-
-// Orders is what became of the orders to a node's agent.
-type Orders struct {
-	Delivery  Delivery  `json:"delivery,omitempty"` // of the last one; empty: it is not known
-	Reason    string    `json:"reason,omitempty"`   // why it did not go out
-	Retry     bool      `json:"retry,omitempty"`
-	Reached   bool      `json:"reached,omitempty"` // some order may have arrived
-	Sending   bool      `json:"sending,omitempty"` // one is on its way
-	OrderedAt time.Time `json:"told,omitzero"`     // when the agent last had one
-}
-
-func (o *Orders) delivered(r Receipt) {
-	o.Delivery, o.Reason, o.Retry, o.Sending, o.Reached = r.Delivery, r.Reason, r.Retry, false, o.Reached || r.Delivery != Refused
+	silent          bool // the last one had no answer
 }
 
 // Report is what vault-seal has reported about a plan.
 type Report struct {
 	Plan  string        `json:"-"`
-	Node  string        `json:"-"` // empty: it is about all nodes of the agent
-	Agent wazuh.AgentID `json:"-"`
+	Node  string        `json:"-"`     // empty: it is about all nodes of the agent
+	Agent wazuh.AgentID `json:"-"`     // empty: the node's service says it
 	Level string        `json:"level"` // one of package alert
 	Text  string        `json:"text"`
 	At    time.Time     `json:"at"` // when it was heard
 	// Doubted: a refusal does not end the plan. Anybody who may use the Wazuh API can send a bad order in its name.
 	Doubted bool `json:"doubted,omitempty"`
+}
+
+func (r *Report) from() addressee {
+	if r.Agent == "" {
+		return addressee{node: r.Node}
+	}
+	return addressee{agent: r.Agent}
 }
 
 // failed reports whether the agent could not do what it was told.
@@ -97,16 +93,20 @@ func (r *Report) isOutcome() bool {
 // closed reports whether nobody gets a secret from the node.
 func (n *Node) closed() bool { return n.State == NodeSealed || n.State == NodeStopped }
 
+// vouchedFor reports whether somebody else than the node has proved its state.
+func (n *Node) vouchedFor() bool { return n.By != "" || n.Witness != "" }
+
 // answered enters a node's own word. A sealed node that cannot be asked any more counts as sealed, since only somebody
 // with the keys can change that. With auto-unseal it may be starting again, and is unknown.
 func (n *Node) answered(seen NodeSeen) {
+	n.silent = seen.Problem.Text != ""
 	switch status := seen.Status; {
-	case seen.Problem.Text != "" && n.closed() && (!n.KeyServer || n.By != ""):
+	case seen.Problem.Text != "" && n.closed() && (!n.KeyServer || n.vouchedFor()):
 	case seen.Problem.Text != "":
 		n.State, n.Detail = NodeUnknown, seen.Problem.Text
 		n.believeAgent()
 	default:
-		n.Raft, n.KeyServer, n.Leads, n.Detail, n.By = status.Raft, status.AutoUnseal, !seen.Follows, "", ""
+		n.Raft, n.KeyServer, n.Leads, n.Detail, n.By, n.Witness = status.Raft, status.AutoUnseal, !seen.Follows, "", "", ""
 		n.StandbyReads, n.SeenClosing = status.StandbyReads, status.Sealed && (n.SeenClosing || !n.Served.IsZero())
 		if status.Sealed {
 			n.State, n.Proved = NodeSealed, seen.Asked
@@ -120,8 +120,10 @@ func (n *Node) answered(seen NodeSeen) {
 // all that is heard next.
 func (n *Node) rewind(now time.Time) {
 	times := []*time.Time{&n.Served, &n.Proved}
-	if n.Said != nil {
-		times = append(times, &n.Said.At)
+	for _, said := range []*Report{n.Said, n.Direct.Said} {
+		if said != nil {
+			times = append(times, &said.At)
+		}
 	}
 	ahead := slices.MaxFunc(times, func(a, b *time.Time) int { return a.Compare(*b) }).Sub(now)
 	for _, t := range times {
@@ -154,39 +156,62 @@ func (n *Node) unsealedByKeyService(now sealwatch.NodeStatus, began time.Time) b
 	return now.AutoUnseal && (n.State == NodeStopped || now.Restarted.After(n.Restarted))
 }
 
-// reported enters what the node's agent says.
-func (n *Node) reported(r Report) {
-	if !r.isOutcome() || r.Doubted && n.Said != nil {
+// reported enters what vault-seal says on one of the node's ways.
+func (n *Node) reported(w *Way, r Report) {
+	if !r.isOutcome() || r.Doubted && w.Said != nil {
 		return
 	}
-	n.Said = &r
+	w.Said = &r
 	switch {
 	case r.Level == alert.ReportDrill:
-		n.State, n.Proved, n.By = NodeReady, r.At, r.Agent
+		n.State, n.Proved = NodeReady, r.At
+		n.believe(w)
 	case r.Level == alert.ReportUnready:
-		n.State = NodeUnready
+		n.judgeUnready()
 	case n.State == NodeUnknown:
 		n.believeAgent()
-	case r.Level == alert.ReportError && n.closed() && n.By != "": // nothing but its earlier word had closed the node
-		n.State, n.By = NodeUnknown, ""
+	case r.Level == alert.ReportError && n.closed() && (n.By != "" || n.Witness == ByService): // only its earlier word had closed it
+		n.State, n.By, n.Witness = NodeUnknown, "", ""
 	}
 }
 
-// believeAgent takes the agent's word for a node that the manager cannot ask, unless the node has said something else
+// judgeUnready fails a node in a drill once no way is left that could seal it.
+func (n *Node) judgeUnready() {
+	says := func(level string) func(*Way) bool {
+		return func(w *Way) bool { return w.Said != nil && w.Said.Level == level }
+	}
+	if n.anyWay(says(alert.ReportUnready)) && !n.anyWay(says(alert.ReportDrill)) && !n.anyWay((*Way).awaited) {
+		n.State = NodeUnready
+	}
+}
+
+// believe names the end of a way as the one who has proved the node's state.
+func (n *Node) believe(w *Way) {
+	if n.By, n.Witness = n.Agent, ""; w == &n.Direct {
+		n.By, n.Witness = "", ByService
+	}
+}
+
+// believeAgent takes vault-seal's word for a node that the manager cannot ask, unless the node has said something else
 // since.
 func (n *Node) believeAgent() {
-	if n.Said == nil || !n.Said.At.After(n.Served) || !n.Said.At.After(n.Proved) {
+	said, w := n.lastSaid(), &n.Way
+	if said == nil || !said.At.After(n.Served) || !said.At.After(n.Proved) {
 		return
 	}
 	switch {
-	case n.Said.Level == alert.ReportSuccess, strings.HasPrefix(n.Said.Text, sealedBefore):
+	case said.Level == alert.ReportSuccess, strings.HasPrefix(said.Text, sealedBefore):
 		n.State = NodeSealed
-	case n.Said.Level == alert.ReportStopped:
+	case said.Level == alert.ReportStopped:
 		n.State = NodeStopped
 	default:
 		return
 	}
-	n.Detail, n.Proved, n.By = "", n.Said.At, n.Said.Agent
+	if said == n.Direct.Said {
+		w = &n.Direct
+	}
+	n.Detail, n.Proved = "", said.At
+	n.believe(w)
 }
 
 // sealedBefore is how vault-seal begins to say, for information, that somebody else was faster.
@@ -195,47 +220,70 @@ const sealedBefore = "already sealed"
 // needsQuorum reports whether the node serves nothing without a leader. OpenBao does serve, unless it has refused its
 // agent's seal as a standby: it refuses only with disable_standby_reads, and vault-seal then reports "no quorum".
 func (n *Node) needsQuorum() bool {
-	return n.Raft && (!n.StandbyReads || n.Said.failed() && strings.Contains(n.Said.Text, "no quorum: "))
+	said := n.lastSaid()
+	return n.Raft && (!n.StandbyReads || said.failed() && strings.Contains(said.Text, "no quorum: "))
 }
 
-// unclosable reports whether no order can ever close the node.
+// unclosable reports whether no order can ever close the node. Both ways end at one program, so one's word counts for both.
 func (n *Node) unclosable() bool {
-	return n.Agent == "" || n.Said.failed() && !n.Said.Doubted && (n.State == NodeNoQuorum || n.State == NodeUnready)
+	return len(n.routes()) == 0 || (n.State == NodeNoQuorum || n.State == NodeUnready) &&
+		n.anyWay(func(w *Way) bool { return w.Said.failed() && !w.Said.Doubted })
 }
 
 // needsPerson reports whether no order closes the node until somebody has mended something.
-func (n *Node) needsPerson() bool {
-	return n.unclosable() || n.Delivery == Refused && !n.Retry || n.Said.failed() && !n.Said.Doubted && n.Said.Level == alert.ReportRefused
+func (n *Node) needsPerson() bool { return n.unclosable() || n.everyWay((*Way).blocked) }
+
+// resists reports whether the orders so far have failed.
+func (n *Node) resists() bool {
+	return n.needsPerson() || n.lastSaid().failed() || n.everyWay(func(w *Way) bool { return w.Delivery == Refused })
 }
 
 // inTrouble reports whether a person should know of the node before the plan's time is over.
-func (n *Node) inTrouble() bool {
-	return n.needsPerson() || n.Said.failed() || n.Delivery == Refused || n.State == NodeUnknown
-}
+func (n *Node) inTrouble() bool { return n.resists() || n.State == NodeUnknown }
 
 // maxReported is how much of an agent's report is shown, in bytes.
 const maxReported = 300
 
-// detail says who has proved that a node is closed, or why it is not, as far as that is known.
-func (n *Node) detail() string {
+// detail says who has proved that a node is closed, or why it is not, as far as that is known. In a drill it also names a
+// way that has failed beside one that works.
+func (n *Node) detail(scale *Scale) string {
 	var why []string
 	add := func(format string, args ...any) { why = append(why, fmt.Sprintf(format, args...)) }
-	if n.closed() || n.State == NodeReady {
-		if n.By != "" && n.State != NodeReady {
+	if n.closed() {
+		switch {
+		case n.Witness == ByKubernetes:
+			add("its pod is gone, and StatefulSet %s is at zero", scale.StatefulSet)
+		case n.Witness == ByService:
+			add("says its vault-seal service")
+		case n.By != "":
 			add("says agent %s", n.By)
 		}
 		if n.KeyServer {
 			add("a key service unseals it when it is started again")
 		}
-		return strings.Join(why, ", ")
+	} else {
+		why = n.obstacles(scale)
 	}
+	if trouble := scale.trouble(); trouble != "" && !n.Unlisted && n.Witness != ByKubernetes {
+		add("%s", trouble)
+	}
+	return strings.Join(why, ", ")
+}
+
+func (n *Node) obstacles(scale *Scale) (why []string) {
+	add := func(format string, args ...any) { why = append(why, fmt.Sprintf(format, args...)) }
 	switch {
+	case n.Witness == ByKubernetes:
+		add("by scaling StatefulSet %s to zero", scale.StatefulSet)
 	case n.Unlisted:
 		add("belongs to the cluster and is missing in clusters[].nodes")
-	case n.Agent == "":
+	case len(n.routes()) == 0 && scale.StatefulSet == "":
 		add("has no agent")
-	case n.Delivery != "" && n.Delivery != Sent:
-		add("order to agent %s %s (%s)", n.Agent, n.Delivery, n.Reason)
+	}
+	for _, r := range n.routes() {
+		if r.Delivery != "" && r.Delivery != Sent && (n.State != NodeReady || r.Said == nil) {
+			add("order to %s %s (%s)", r.who(), r.Delivery, r.Reason)
+		}
 	}
 	if n.State == NodeNoQuorum {
 		add("serves nobody until another node is unsealed, so restart or stop it")
@@ -243,8 +291,10 @@ func (n *Node) detail() string {
 	if n.Detail != "" {
 		add("%s", n.Detail)
 	}
-	if n.Said.failed() && n.State != NodeNoQuorum { // which is what it says
-		add("agent %s reports: %s", n.Agent, display.Line(n.Said.Text, maxReported))
+	for _, r := range n.routes() {
+		if r.Said.failed() && n.State != NodeNoQuorum { // which is what it says
+			add("%s reports: %s", r.who(), display.Line(r.Said.Text, maxReported))
+		}
 	}
-	return strings.Join(why, ", ")
+	return why
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/domain/wazuh"
 )
 
 // setNodes makes the goal one for the nodes that the cluster has now. What became of an order stays with its agent.
@@ -24,12 +23,15 @@ func (g *Goal) setNodes(target Target) {
 		if at := slices.IndexFunc(before, func(old Node) bool { return old.Agent == now.Agent }); at >= 0 {
 			node.Orders = before[at].Orders
 		}
-		if node.Sending || node.Delivery == "" && !node.OrderedAt.IsZero() { // nobody knows how it ended
-			node.delivered(Receipt{})
+		if node.HasService = now.Direct; !now.Direct {
+			node.Direct = Way{}
 		}
+		node.Orders.resume()
+		node.Direct.resume()
 		node.probing, node.looked, node.Unlisted = false, g.Action == escalation.Drill, false
 		g.Work.Nodes[i] = node
 	}
+	g.setScale(target)
 	listed := len(slices.DeleteFunc(slices.Clone(before), func(n Node) bool { return n.Unlisted }))
 	for _, old := range before {
 		switch {
@@ -56,12 +58,13 @@ func (g *Goal) inheritNodes(repeated *Goal) {
 	}
 }
 
-func (g *Goal) eachNodeOf(agent wazuh.AgentID, change func(*Node)) {
+func (g *Goal) anyNode(fits func(*Node) bool) bool {
 	for i := range g.Work.Nodes {
-		if g.Work.Nodes[i].Agent == agent {
-			change(&g.Work.Nodes[i])
+		if fits(&g.Work.Nodes[i]) {
+			return true
 		}
 	}
+	return false
 }
 
 // done reports whether a node is as the goal wants it.
@@ -86,7 +89,8 @@ func (g *Goal) closed() bool { return len(g.Work.Nodes) > 0 && len(g.openNodes()
 
 // reached reports whether an order may have arrived.
 func (g *Goal) reached() bool {
-	return g.Work.Reached || slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return n.Reached || n.Sending })
+	return g.Work.Reached || g.Work.Scale.mayHaveArrived() ||
+		g.anyNode(func(n *Node) bool { return n.mayHaveArrived() || n.Direct.mayHaveArrived() })
 }
 
 // servesNobody reports whether all nodes that are open are without quorum.
@@ -109,15 +113,15 @@ func (g *Goal) quorumLost() bool {
 func (g *Goal) finishNodes() {
 	for i := range g.Work.Nodes {
 		n := &g.Work.Nodes[i]
-		if n.Sending {
-			n.delivered(Receipt{Delivery: Unknown, Reason: Unanswered, Retry: true})
-		}
+		n.Orders.finish()
+		n.Direct.finish()
 		if g.Action == escalation.Drill && g.Work.Ending == Expired && n.Delivery == Sent && n.Said == nil {
 			n.Detail = fmt.Sprintf("agent %s took the order and reported nothing: is active-response/bin/vault-seal there, "+
 				"with vault-seal-drill of the same release, does the agent read logs/active-responses.log, "+
 				"and does vault-seal.yml call the node %s?", n.Agent, n.Name)
 		}
 	}
+	g.finishScale()
 }
 
 // nodeStates describes each node, or what else is acted on, in a line.
@@ -138,7 +142,8 @@ func (g *Goal) nodes() []NodeStanding {
 	}
 	all := make([]NodeStanding, len(g.Work.Nodes))
 	for i, n := range g.Work.Nodes {
-		all[i] = NodeStanding{Name: n.Name, State: n.State, Detail: n.detail(), Proved: n.Proved, By: n.By, Since: n.Since}
+		all[i] = NodeStanding{Name: n.Name, State: n.State, Detail: n.detail(&g.Work.Scale), Proved: n.Proved, By: n.By, Since: n.Since}
+		all[i].Witness = n.Witness
 	}
 	return all
 }

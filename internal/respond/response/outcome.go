@@ -1,6 +1,10 @@
 package response
 
-import "time"
+import (
+	"time"
+
+	"custom-vault/internal/domain/escalation"
+)
 
 // Outcome is how a plan ended, for whoever looks at it later.
 type Outcome struct {
@@ -31,11 +35,11 @@ func OutcomeOf(kept Plan) Outcome {
 	}
 	if !o.Closed {
 		o.Remaining = remaining(plan)
-		for _, node := range plan.Work.Nodes {
-			o.Unlisted = o.Unlisted || node.Unlisted
-			if node.Reached && node.Said == nil {
-				o.Mute = append(o.Mute, node.Name)
-			}
+	}
+	for _, node := range plan.Work.Nodes {
+		o.Unlisted = o.Unlisted || node.Unlisted
+		if node.Reached && node.Said == nil && (!o.Closed || kept.Action == escalation.Drill) { // which may pass by the other way
+			o.Mute = append(o.Mute, node.Name)
 		}
 	}
 	return o

@@ -3,6 +3,7 @@ package response
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/wazuh"
@@ -27,10 +28,27 @@ type Proposal struct {
 	Incident string            `json:"incident,omitempty"`
 }
 
-// ProposedNode is a node, and the agent that would be told to act on it; without an agent nobody could.
+// ProposedNode is a node, and how it would be closed. See TargetNode.
 type ProposedNode struct {
-	Name  string        `json:"name"`
-	Agent wazuh.AgentID `json:"agent,omitempty"`
+	Name        string        `json:"name"`
+	Agent       wazuh.AgentID `json:"agent,omitempty"`
+	Direct      bool          `json:"direct,omitempty"`
+	StatefulSet string        `json:"scale_to_zero,omitempty"`
+}
+
+// Ways names them in words; empty: there is none.
+func (n ProposedNode) Ways() string {
+	var ways []string
+	if n.Agent != "" {
+		ways = append(ways, "agent "+string(n.Agent))
+	}
+	if n.Direct {
+		ways = append(ways, "its vault-seal service")
+	}
+	if n.StatefulSet != "" {
+		ways = append(ways, "scaling StatefulSet "+n.StatefulSet+" to zero if that is needed")
+	}
+	return strings.Join(ways, " and ")
 }
 
 // Propose says what the response to a trigger would do to a cluster as it is configured now.
@@ -72,7 +90,11 @@ func (p Proposal) Hash() string {
 func (p Proposal) nodes() []string {
 	var nodes []string
 	for _, node := range p.Nodes {
-		nodes = append(nodes, node.Name+" "+string(node.Agent)) // neither has a blank
+		text := node.Name + " " + string(node.Agent) // no part has a blank
+		if node.Direct || node.StatefulSet != "" {
+			text += fmt.Sprintf(" %t %s", node.Direct, node.StatefulSet)
+		}
+		nodes = append(nodes, text)
 	}
 	slices.Sort(nodes)
 	return nodes

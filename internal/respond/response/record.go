@@ -132,28 +132,44 @@ func (g *Goal) endedText() string {
 	return fmt.Sprintf("Not every node of Vault cluster %s has confirmed that it is sealed: %s", g.Cluster, cmp.Or(states, "no node has answered"))
 }
 
+// named says whom an order goes to.
+func (to addressee) named() string {
+	if to.node != "" {
+		return "node " + to.node
+	}
+	return "agent " + string(to.agent)
+}
+
 // agents names whom orders go to.
 func (g *Goal) agents() string {
 	var names []string
 	for _, n := range g.Work.Nodes {
-		if name := "agent " + string(n.Agent); n.Agent != "" && !slices.Contains(names, name) {
-			names = append(names, name)
+		for _, r := range n.routes() {
+			if !slices.Contains(names, r.to.named()) {
+				names = append(names, r.to.named())
+			}
 		}
+	}
+	if set := g.Work.Scale.StatefulSet; set != "" {
+		names = append(names, "Kubernetes, if StatefulSet "+set+" has to be scaled to zero")
 	}
 	return cmp.Or(strings.Join(names, ", "), "no agent")
 }
 
-// deliveries says what became of the last order to each agent.
+// deliveries says what became of the last order on each way.
 func (g *Goal) deliveries() string {
 	var lines []string
-	for _, n := range g.Work.Nodes {
-		if n.OrderedAt.IsZero() {
-			continue
-		}
-		line := fmt.Sprintf("agent %s at %s, %s", n.Agent, n.OrderedAt.UTC().Format(time.RFC3339Nano), cmp.Or(string(n.Delivery), "on its way"))
-		if !slices.Contains(lines, line) {
+	add := func(to string, o Orders) {
+		line := fmt.Sprintf("%s at %s, %s", to, o.OrderedAt.UTC().Format(time.RFC3339Nano), cmp.Or(string(o.Delivery), "on its way"))
+		if !o.OrderedAt.IsZero() && !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
 	}
+	for _, n := range g.Work.Nodes {
+		for _, r := range n.routes() {
+			add(r.to.named(), r.Orders)
+		}
+	}
+	add("StatefulSet "+g.Work.Scale.StatefulSet+" to zero", g.Work.Scale.Orders)
 	return strings.Join(lines, "; ")
 }

@@ -31,10 +31,11 @@ type (
 
 	// Enabled is how a hold has ended.
 	Enabled struct{ Plan, Cluster, Entity, How string }
-	// Carried is what became of an order to one agent. Err is nil where the daemon ends meanwhile.
+	// Carried is what became of an order to an agent, or else to a node's service or to a StatefulSet. Err is nil where the daemon ends meanwhile.
 	Carried struct {
 		Plan    string
 		Agent   wazuh.AgentID
+		To      string
 		Receipt Receipt
 		Err     error
 	}
@@ -84,6 +85,9 @@ func (e Ended) Entry() report.Entry {
 func (c Carried) Entry() report.Entry {
 	if c.Err == nil {
 		return report.Entry{}
+	}
+	if c.Agent == "" {
+		return report.Failure("response: an order failed", c.Err, report.Fields{"plan": c.Plan, "to": c.To})
 	}
 	return report.Failure("response: an order to an agent failed", c.Err, report.Fields{"plan": c.Plan, "agent": c.Agent})
 }

@@ -20,7 +20,7 @@ const (
 	surveyFirst = 250 * time.Millisecond
 	// revokeFirst is how long they wait for revocations: a sealed Vault revokes nothing.
 	revokeFirst = 200 * time.Millisecond
-	// OrdersAtOnce bounds a goal's orders on their way. The Wazuh API gives up on what has waited there for 10 s.
+	// OrdersAtOnce bounds a goal's orders on their way to agents. The Wazuh API gives up on what has waited there for 10 s.
 	OrdersAtOnce = 16
 	// orderTime is how long an order may be obeyed, so that one that was held up does nothing much later.
 	orderTime = time.Minute
@@ -39,6 +39,7 @@ type sealing struct {
 	probed     time.Time // when the nodes were last asked
 	surveying  bool
 	stuckSince time.Time // since when no order closes what is open; zero: one may
+	mayScale   bool      // the configuration allows scaling its StatefulSet to zero
 }
 
 // pursueNodes asks nodes and sends orders until all nodes are closed, or the goal is stopped.
@@ -49,6 +50,7 @@ func (s *State) pursueNodes(g *Goal) {
 	}
 	if g.Work.Ending == "" && g.Action != escalation.Follow && !s.ordersWait(g) {
 		s.sendOrders(g)
+		s.sendScale(g)
 	}
 	// Every node is looked at before the end: after a restart an order may have been obeyed already.
 	looked := !g.surveying && !slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return !n.looked })
@@ -56,18 +58,28 @@ func (s *State) pursueNodes(g *Goal) {
 	if looked && s.hopeless(g, open) {
 		g.stop(Withdrawn, "custom-vault can do nothing more")
 	}
-	if looked && (len(open) == 0 || g.Work.Ending != "") {
+	if looked && (len(open) == 0 && !s.lingers(g) || g.Work.Ending != "") {
 		g.finishNodes()
 		s.end(g)
 		return
 	}
 	tried := s.since(g.Started)
 	if g.Action == escalation.Seal && looked && slices.ContainsFunc(open, func(n *Node) bool {
-		return n.needsPerson() && tried >= troubleAfter || n.inTrouble() && tried >= 2*troubleAfter || tried >= 3*troubleAfter
+		return !s.podsEnding(g, n) &&
+			(n.needsPerson() && !g.scaleMayHelp() && tried >= troubleAfter || n.inTrouble() && tried >= 2*troubleAfter || tried >= 3*troubleAfter)
 	}) {
 		s.markStuck(g)
 	}
 	s.probeNodes(g, open)
+	s.inspectPods(g)
+}
+
+// lingers reports whether a goal has to go on although its nodes are done.
+func (s *State) lingers(g *Goal) bool { return g.triesSecondWay() || s.awaitsScale(g) }
+
+// triesSecondWay reports whether a drill still waits for a node's other carrier: it has to show that both work.
+func (g *Goal) triesSecondWay() bool {
+	return g.Action == escalation.Drill && g.anyNode(func(n *Node) bool { return n.State == NodeReady && n.anyWay((*Way).awaited) })
 }
 
 // markStuck tells people early, and once, what is left to do by hand, while the goal is still pursued.
@@ -84,7 +96,9 @@ func (s *State) probeNodes(g *Goal, open []*Node) {
 	switch {
 	case s.since(g.Started) > handTime:
 		pace = idlePace
-	case slices.ContainsFunc(open, func(n *Node) bool { return n.Delivery != Refused && s.since(n.OrderedAt) < obeyTime }),
+	case slices.ContainsFunc(open, func(n *Node) bool {
+		return n.anyWay(func(w *Way) bool { return w.Delivery != Refused && s.since(w.OrderedAt) < obeyTime })
+	}),
 		s.since(g.Started) < surveyFirst:
 		pace, s.out.Within = obeyPace, obeyPace
 	}
@@ -107,7 +121,10 @@ func (s *State) probeNodes(g *Goal, open []*Node) {
 // hopeless reports whether nothing has been left to try for a moment. A person who has given the order also gets at once
 // what another person would have to mend.
 func (s *State) hopeless(g *Goal, open []*Node) bool {
-	if slices.ContainsFunc(open, func(n *Node) bool { return n.Sending || !n.unclosable() && (!g.byHand() || !n.needsPerson()) }) ||
+	hope := func(n *Node) bool {
+		return n.Sending || n.Direct.Sending || !n.unclosable() && (!g.byHand() || !n.needsPerson())
+	}
+	if slices.ContainsFunc(open, hope) || g.scaleMayHelp() || g.triesSecondWay() ||
 		!g.byHand() && g.outcome() == PlanFailed { // or each further alert would begin another goal
 		g.stuckSince = time.Time{}
 		return false
@@ -138,28 +155,34 @@ func (s *State) youngerSeal(g *Goal, fits func(*Goal) bool) bool {
 	})
 }
 
-// sendOrders orders the agents of open nodes that had no order lately, and could obey.
+// sendOrders sends an order on each way to an open node that had none lately, and could bring one.
 func (s *State) sendOrders(g *Goal) {
-	var agents []wazuh.AgentID
+	var due, agents []addressee
 	sending := 0
 	for i := range g.Work.Nodes {
-		switch n := &g.Work.Nodes[i]; {
-		case n.Sending:
-			sending++
-		case g.done(n), !n.looked, n.unclosable(), g.byHand() && n.needsPerson(), slices.Contains(agents, n.Agent):
-		case s.since(n.OrderedAt) >= s.orderPause(g, n):
-			agents = append(agents, n.Agent)
+		n := &g.Work.Nodes[i]
+		for _, r := range n.routes() {
+			switch {
+			case r.Sending && r.to.agent != "":
+				sending++
+			case r.Sending, g.done(n), !n.looked, n.unclosable(), g.byHand() && r.blocked(), slices.Contains(agents, r.to):
+			case s.since(r.OrderedAt) < s.orderPause(g, &r.Orders):
+			case r.to.agent != "":
+				agents = append(agents, r.to)
+			default:
+				due = append(due, r.to)
+			}
 		}
 	}
-	if agents = agents[:max(0, min(len(agents), OrdersAtOnce-sending))]; len(agents) == 0 || !s.permits(g) {
+	if due = append(due, agents[:max(0, min(len(agents), OrdersAtOnce-sending))]...); len(due) == 0 || !s.permits(g) {
 		return
 	}
 	// Each round has its own number, since drills and roll calls move an agent's mark while a goal lasts.
 	s.fence = order.NextFence(s.fence, s.now)
 	s.out.Fence = s.fence
-	for _, agent := range agents {
-		g.eachNodeOf(agent, func(n *Node) { n.OrderedAt, n.Sending = s.now, true })
-		s.do(g.order(agent, s.now, s.fence))
+	for _, to := range due {
+		g.eachWayTo(to, func(_ *Node, w *Way) { w.OrderedAt, w.Sending = s.now, true })
+		s.do(g.order(to, s.now, s.fence))
 	}
 	s.markActing(g)
 	s.save(g) // whoever goes on after a crash has to know that these may have arrived
@@ -167,8 +190,8 @@ func (s *State) sendOrders(g *Goal) {
 
 // orderPause is how long after one order the next may follow: soon after one that did not leave, or whose end a crash
 // has hidden.
-func (s *State) orderPause(g *Goal, n *Node) time.Duration {
-	if n.Delivery == "" || n.Delivery == Refused && n.Retry {
+func (s *State) orderPause(g *Goal, o *Orders) time.Duration {
+	if o.Delivery == "" || o.Delivery == Refused && o.Retry {
 		return max(2*time.Second, s.backoff(g))
 	}
 	return repeatAfter
@@ -179,9 +202,10 @@ func (s *State) backoff(g *Goal) time.Duration {
 	return min(max(s.since(g.Started)/30, time.Second), 5*time.Second)
 }
 
-func (g *Goal) order(agent wazuh.AgentID, at time.Time, fence int64) Order {
+func (g *Goal) order(to addressee, at time.Time, fence int64) Order {
 	content := order.Order{
-		Plan: g.ID, Step: at.UnixMilli(), Cluster: g.Cluster, Agent: agent, Action: order.Drill, Expires: at.Add(orderTime), Fence: fence,
+		Plan: g.ID, Step: at.UnixMilli(), Cluster: g.Cluster, Agent: to.agent, Node: to.node, Action: order.Drill,
+		Expires: at.Add(orderTime), Fence: fence,
 	}
 	if g.Action == escalation.Seal {
 		content.Action = order.Seal
@@ -189,7 +213,7 @@ func (g *Goal) order(agent wazuh.AgentID, at time.Time, fence int64) Order {
 	if g.Deadline.Before(content.Expires) {
 		content.Expires = g.Deadline
 	}
-	return Order{act{g.ref(string(agent)), g.byHand()}, content}
+	return Order{act{g.ref(string(to.agent) + to.node), g.byHand()}, content}
 }
 
 // RollCall gives the orders that ask the agents of a drill that has ended whether vault-seal is still there. They are
@@ -206,7 +230,7 @@ func (s Site) RollCall(drill Plan, state escalation.State, now time.Time) (order
 	g.Deadline = now.Add(drillTime)
 	for _, node := range target.Nodes {
 		if node.Agent != "" && !slices.ContainsFunc(orders, func(o Order) bool { return o.content.Agent == node.Agent }) {
-			o := g.order(node.Agent, now, now.UnixMilli())
+			o := g.order(addressee{agent: node.Agent}, now, now.UnixMilli())
 			o.content.RollCall = true
 			orders = append(orders, o)
 		}
@@ -247,7 +271,7 @@ func (f NodeSeen) apply(s *State) {
 		if f.Problem.Text == "" && !f.Status.Sealed && n.SeenClosing && !n.unsealedByKeyService(f.Status, g.Started) {
 			s.yieldToKeys(g)
 		}
-		if f.Problem.Text == "" && !f.Status.Sealed && n.Said != nil && n.Said.At.After(n.Served) {
+		if f.Problem.Text == "" && !f.Status.Sealed && n.lastSaid() != nil && n.lastSaid().At.After(n.Served) {
 			s.save(g) // or the agent's word would count again after a crash
 		}
 		n.probing, n.looked = false, true
@@ -276,14 +300,14 @@ func (r Report) apply(s *State) {
 	if named == nil {
 		return
 	}
-	// A person gets the refusal of their own order at once, and can try again.
-	r.Doubted = r.Level == alert.ReportRefused && named.Action != escalation.Drill && (r.Doubted || !named.byHand())
+	// A person gets the refusal of their own order at once, and can try again. A service answers only our own orders.
+	r.Doubted = r.Level == alert.ReportRefused && r.Agent != "" && named.Action != escalation.Drill && (r.Doubted || !named.byHand())
 	shared := named.Action == escalation.Seal && r.Level != alert.ReportRefused
 	for _, g := range s.goals[:slices.Index(s.goals, named)+1] {
 		if g == named || shared && g.running() && g.Cluster == named.Cluster && g.Action == escalation.Seal {
 			s.observeNodes(g, r.At, func(n *Node) {
-				if n.Agent == r.Agent && (r.Node == "" || r.Node == n.Name) {
-					n.reported(r)
+				if w := n.way(r.from()); w != nil && (r.Node == "" || r.Node == n.Name) {
+					n.reported(w, r)
 				}
 			})
 			s.save(g) // an agent does not repeat its report after the daemon has crashed
@@ -295,7 +319,7 @@ func (r Report) apply(s *State) {
 func (s *State) lastOrdered(agent wazuh.AgentID) (last *Goal) {
 	var at time.Time
 	for _, g := range s.goals {
-		g.eachNodeOf(agent, func(n *Node) {
+		g.eachWayTo(addressee{agent: agent}, func(n *Node, _ *Way) {
 			if g.running() && n.OrderedAt.After(at) {
 				last, at = g, n.OrderedAt
 			}
@@ -322,7 +346,7 @@ func (s *State) observeNodes(g *Goal, at time.Time, enter func(*Node)) {
 			s.save(g)
 		}
 		// A node that is closed at the first look, and had no order, may have been so all along.
-		if n.closed() && before[i] != NodeSealed && before[i] != NodeStopped && (!n.Served.IsZero() || !n.OrderedAt.IsZero()) {
+		if n.closed() && before[i] != NodeSealed && before[i] != NodeStopped && (!n.Served.IsZero() || !n.lastOrder().IsZero()) {
 			s.creditSeal(g)
 		}
 	}
@@ -342,9 +366,10 @@ func (f Delivered) apply(s *State) {
 	}
 	s.save(g)
 	news := false
-	g.eachNodeOf(f.Order.content.Agent, func(n *Node) {
-		news = news || n.Delivery != f.Receipt.Delivery || n.Reason != f.Receipt.Reason
-		n.delivered(f.Receipt)
+	g.eachWayTo(addressee{f.Order.content.Agent, f.Order.content.Node}, func(n *Node, w *Way) {
+		news = news || w.Delivery != f.Receipt.Delivery || w.Reason != f.Receipt.Reason
+		w.delivered(f.Receipt)
+		n.judgeUnready()
 	})
 	if news {
 		s.note(NoteSent, g)

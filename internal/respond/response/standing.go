@@ -37,9 +37,10 @@ type NodeStanding struct {
 	State  NodeState `json:"state"`
 	Detail string    `json:"detail,omitempty"`
 
-	Proved time.Time     `json:"proved,omitzero"`     // when it was last known to be sealed or stopped
-	By     wazuh.AgentID `json:"proved_by,omitempty"` // the agent that says so; empty: the node itself
-	Since  time.Time     `json:"since,omitzero"`      // when its state was first known
+	Proved  time.Time     `json:"proved,omitzero"`     // when it was last known to be sealed or stopped
+	By      wazuh.AgentID `json:"proved_by,omitempty"` // the agent that says so; empty: the witness, or the node itself
+	Witness Witness       `json:"witness,omitempty"`
+	Since   time.Time     `json:"since,omitzero"` // when its state was first known
 }
 
 func (n NodeStanding) String() string {

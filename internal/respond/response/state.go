@@ -14,7 +14,7 @@ type Site struct {
 	Targets     []Target
 	Budgets     map[escalation.Action]escalation.Budget // for each cluster; an action that is missing has none
 	StaleAfter  time.Duration                           // how long evidence counts
-	NoCarrier   bool                                    // no order can reach an agent
+	NoCarrier   bool                                    // there is no way to close any node
 	ObserveOnly bool                                    // nothing may change in Vault, not even to give access back
 	// StandIn is for a process that runs one person's command in place of the daemon: it pursues no restored goal.
 	StandIn bool
@@ -26,10 +26,12 @@ type Target struct {
 	Nodes []TargetNode
 }
 
-// TargetNode is a node and the agent that runs on it.
+// TargetNode is a node, and the ways to close it.
 type TargetNode struct {
-	Name  string
-	Agent wazuh.AgentID
+	Name        string
+	Agent       wazuh.AgentID // that gets its orders through Wazuh
+	Direct      bool          // vault-seal serve takes them, too
+	StatefulSet string        // NAMESPACE/NAME, if a seal may scale it to zero; the same for all nodes of a cluster
 }
 
 // Target finds a cluster by its name.

@@ -29,6 +29,8 @@ type (
 	}
 	// Survey asks which nodes a cluster has beyond its configuration.
 	Survey struct{ Ref }
+	// InspectPods asks Kubernetes about a cluster's StatefulSet, and the pods of its nodes.
+	InspectPods struct{ Ref }
 	// ListOffspring asks the store what was made with some tokens or those of an entity, and what with that, and so on.
 	ListOffspring struct {
 		Ref
@@ -93,7 +95,21 @@ func (e SetEntity) Unsent(why string) Fact {
 	return EntitySet{e.ref, Problem{Text: why, NoEffect: true}}
 }
 
-// Order is what an agent is to do.
+// ScaleToZero takes all replicas from a cluster's StatefulSet.
+type ScaleToZero struct {
+	act
+	dryRun bool
+}
+
+// DryRun reports whether Kubernetes is only to say what it would do.
+func (s ScaleToZero) DryRun() bool { return s.dryRun }
+
+// Unsent implements Act.
+func (s ScaleToZero) Unsent(why string) Fact {
+	return Scaled{s.ref, Receipt{Delivery: Refused, Reason: why, Retry: true}}
+}
+
+// Order is what an agent, or the service of a node, is to do.
 type Order struct {
 	act
 	content order.Order

@@ -79,7 +79,8 @@ type Marks struct {
 // SealerToken is a token that is recorded as that of vault-seal.
 type SealerToken struct {
 	Accessor string        `json:"accessor"`        // raw or hashed
-	Agent    wazuh.AgentID `json:"agent,omitempty"` // that has reported it; empty: it was seen in the audit log
+	Agent    wazuh.AgentID `json:"agent,omitempty"` // that has reported it; empty: see Node
+	Node     string        `json:"node,omitempty"`  // whose service has reported it; without both it was seen in the audit log
 	Seen     time.Time     `json:"seen"`
 	Misused  bool          `json:"misused,omitempty"` // it did what vault-seal never does, and is not taken for its token again
 }
