@@ -23,7 +23,7 @@ type Access struct {
 type Person struct {
 	User    string         `yaml:"user" doc:"Name of a unix user, or his number where he is not in /etc/passwd, as with LDAP."`
 	Group   string         `yaml:"group" doc:"Or the name or number of a unix group: everybody whose login has it."`
-	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill."`
+	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill, and invite, which is for enrich console and can become anybody there."`
 	Approve string         `yaml:"approve" doc:"The highest response that they may approve or deny: revoke, disable or seal. Empty: none."`
 }
 

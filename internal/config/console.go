@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,8 +42,8 @@ type ConsolePerson struct {
 	Group   string         `yaml:"group" doc:"Or a group at the provider."`
 	Subject string         `yaml:"subject" doc:"Or one person at the provider, by the claim sub."`
 	User    string         `yaml:"user" doc:"With name or subject: the same person's unix user, by name or number. Only with it can one approval come from the console and another from enrich approve."`
-	May     []access.Right `yaml:"may" doc:"As access.people[].may."`
-	Approve string         `yaml:"approve" doc:"As access.people[].approve."`
+	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke."`
+	Approve string         `yaml:"approve" doc:"The highest response that they may approve or deny: revoke, disable or seal. Empty: none."`
 }
 
 // Origin is console.url as browsers name it: in lower case, without a slash at its end and without port 443.
@@ -125,6 +126,9 @@ func (p ConsolePerson) check(c *checker, at string, hasProvider bool) {
 		c.fail(at, "names somebody at a provider, but console.oidc.issuer is empty")
 	case p.Group != "" && p.User != "":
 		c.fail(at+".user", "is for one person, not for a group")
+	}
+	if slices.Contains(p.May, access.Invite) {
+		c.fail(at+".may", "invite is for the manager's own users: access.people")
 	}
 	checkGrant(c, at, p.May, p.Approve)
 }

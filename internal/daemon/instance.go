@@ -10,6 +10,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/carriers"
+	"custom-vault/internal/daemon/console"
 	"custom-vault/internal/daemon/drill"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/preflight"
@@ -55,6 +56,7 @@ type instance struct {
 	approvals  *approval.Desk
 	drills     *drill.Drills
 	service    *service.Service
+	console    *console.Console // nil: there is none
 	receivers  []*notify.Destination
 	revoker    *revoke.Driver
 	closers    []func() error
@@ -196,7 +198,8 @@ func (inst *instance) workers() error {
 		Carriers: ways,
 	}
 	inst.service = service.New(inst.serviceDeps())
-	return nil
+	inst.console, err = inst.newConsole()
+	return err
 }
 
 // newAPI makes the client of the Wazuh API; nil where none is configured.

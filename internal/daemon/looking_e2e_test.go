@@ -99,12 +99,13 @@ func looking(m *machine) [][]string {
 		{"ruleset", "list"}, {"ruleset", "write", "--home", m.path("ossec"), m.path("ruleset")}, {"texts"}, {"manual"},
 		{"ledger", "show"}, {"ledger", "show", "--json"}, {"ledger", "verify"}, {"ledger", "head"},
 		{"store", "verify"}, {"store", "backup", m.path("backup.db")},
-		{"keys", "show"}, {"status"}, {"status", "--json"}, {"check"}, {"check", "--json"}, {"support"}, {"approvals"}, {"silence", "list"}, {"notify", "list"}, {"tail", "--once", "--since", "1h"}, {"config", "check"}, {"config", "reference"}, {"version"},
+		{"console", "list"}, {"keys", "show"}, {"status"}, {"status", "--json"}, {"check"}, {"check", "--json"}, {"support"}, {"approvals"}, {"silence", "list"}, {"notify", "list"}, {"tail", "--once", "--since", "1h"}, {"config", "check"}, {"config", "reference"}, {"version"},
 	}
 }
 
 // acting are the commands that may change what the daemon does.
 var acting = []string{
+	"enrich console invite", "enrich console token", "enrich console remove",
 	"enrich setup", "enrich baseline reset", "enrich store restore", "enrich store move",
 	"enrich serve", "enrich halt", "enrich resume", "enrich approve", "enrich deny", "enrich keys init", "enrich keys rotate", "enrich incident close", "enrich incident test", "enrich silence add", "enrich silence remove", "enrich ruleset install", "enrich seal", "enrich drill", "enrich revoke", "enrich undo", "enrich release", "enrich incident rotate", "enrich notify test",
 }
@@ -152,7 +153,7 @@ func TestACommandThatLooksNeverActs(t *testing.T) {
 			name = args[1]
 		}
 		// Nobody knows how the seal ended, only a daemon makes the ledger's key, and nobody has made one for orders.
-		if want := map[string]int{"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable, "baseline": exit.Unreachable, "notify": exit.Unreachable, "verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed}[name]; code != want {
+		if want := map[string]int{"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable, "console": exit.Unreachable, "baseline": exit.Unreachable, "notify": exit.Unreachable, "verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed}[name]; code != want {
 			t.Errorf("enrich %q ends with %d: %s", args, code, said)
 		}
 		if d := cmp.Diff(before, filesOf(t, m.path("state"))); d != "" {

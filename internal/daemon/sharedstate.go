@@ -11,6 +11,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/console"
 	"custom-vault/internal/daemon/recorder"
 	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/daemon/watch"
@@ -46,6 +47,7 @@ type sharedState struct {
 	recorder      *recorder.Recorder // nil in a dry run
 	hosts         watch.Hosts
 	restarts      vaults.Restarts
+	consoleMemory console.Memory
 	rules         watch.InstalledRules
 
 	dir           string    // that of the store

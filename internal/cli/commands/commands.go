@@ -42,7 +42,7 @@ func NewRoot(version string) *cobra.Command {
 	cli.Section(root, "Try before you arm", newRules(), newReplay(opts), newAlert(opts), newDrill(opts))
 	cli.Section(root, "Prove what was done", newLedger(opts), newVerify(opts), newReport(opts))
 	cli.Section(root, "Install and run", newSetup(opts), newCheck(opts), newStatus(opts), newServe(opts), newConfig(opts),
-		newRuleset(opts), newStore(opts), newKeys(opts), newNotify(opts), newSupport(opts))
+		newRuleset(opts), newStore(opts), newKeys(opts), newNotify(opts), newConsole(opts), newSupport(opts))
 	root.AddCommand(newVersion(version), newManual(version))
 	root.Version = versionText(version)
 	root.SetVersionTemplate("{{.Version}}\n")

@@ -101,7 +101,7 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 			asked.ForS = int64(lasts.Seconds())
 			if dryRun {
 				found, err := api.Revocable.Call(ctx, daemon, asked)
-				return view.Said(found), err
+				return view.Said(found.Said), err
 			}
 			ordered, err := api.Revoke.Call(ctx, daemon, asked)
 			if err == nil {

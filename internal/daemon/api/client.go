@@ -60,7 +60,9 @@ func (r Route[Req, Resp]) Call(ctx context.Context, c *Client, req Req) (resp Re
 		path = strings.Replace(path, "{id}", strings.ReplaceAll(url.PathEscape(id), ".", "%2E"), 1) // or ".." would leave the route
 	}
 	var body []byte
-	if hasBody(req) {
+	if hasFields(r.request) && r.method == http.MethodGet {
+		path += "?" + EncodeQuery(req)
+	} else if hasFields(r.request) {
 		if why := field(&req, "Why"); why.IsValid() {
 			why.SetString(display.Clip(why.String(), maxWhy))
 		}

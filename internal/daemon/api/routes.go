@@ -14,33 +14,77 @@ import (
 // The routes. A change that an older client would misread gets a new version. Where the right is Look and the route
 // changes something, the act in the request decides which right the service asks for.
 var (
-	Status        = route("GET", "/v1/status", access.Look, noRequest((*service.Service).Status))
-	Approvals     = route("GET", "/v1/approvals", access.Look, noRequest((*service.Service).Approvals))
-	Answer        = route("POST", "/v1/approvals/{id}", access.Look, (*service.Service).Answer)
-	Halt          = route("POST", "/v1/halt", access.Halt, (*service.Service).Halt)
-	Resume        = route("POST", "/v1/resume", access.Resume, (*service.Service).Resume)
-	CloseIncident = route("POST", "/v1/incidents/{id}/close", access.Close, (*service.Service).CloseIncident)
-	Release       = route("POST", "/v1/incidents/{id}/release", access.Seal, (*service.Service).Release)
-	Rotate        = route("POST", "/v1/incidents/{id}/rotate", access.Close, (*service.Service).Rotate)
-	Silences      = route("GET", "/v1/silences", access.Look, noRequest((*service.Service).Silences))
-	Silence       = route("POST", "/v1/silences", access.Silence, (*service.Service).Silence)
-	EndSilence    = route("DELETE", "/v1/silences/{id}", access.Silence, (*service.Service).EndSilence)
-	Baseline      = route("GET", "/v1/baselines/{id}", access.Look, (*service.Service).Baseline)
-	ResetBaseline = route("POST", "/v1/baselines/{id}/reset", access.Silence, (*service.Service).ResetBaseline)
-	Learn         = route("POST", "/v1/baselines", access.Silence, (*service.Service).Learn)
-	Preview       = route("POST", "/v1/previews", access.Look, (*service.Service).Preview)
-	Conditions    = route("POST", "/v1/conditions", access.Look, (*service.Service).Conditions)
-	Order         = route("POST", "/v1/responses", access.Look, (*service.Service).Order)
-	Ordered       = route("GET", "/v1/responses/{id}", access.Look, (*service.Service).Ordered)
-	Revoke        = route("POST", "/v1/revocations", access.Revoke, (*service.Service).Revoke)
-	Revocable     = route("POST", "/v1/revocable", access.Revoke, (*service.Service).Revocable)
-	Undo          = route("POST", "/v1/undo", access.Revoke, (*service.Service).Undo)
-	Destinations  = route("GET", "/v1/notify", access.Look, noRequest((*service.Service).Destinations))
-	SendSample    = route("POST", "/v1/notify/{id}/test", access.Drill, (*service.Service).SendSample)
+	Status = route("GET", "/v1/status", access.Look, noRequest((*service.Service).Status),
+		"How the daemon stands")
+	Approvals = route("GET", "/v1/approvals", access.Look, noRequest((*service.Service).Approvals),
+		"The responses that wait for people")
+	Answer = route("POST", "/v1/approvals/{id}", access.Look, (*service.Service).Answer, socketOnly)
+	Halt   = route("POST", "/v1/halt", access.Halt, (*service.Service).Halt,
+		"Stop all responses")
+	Resume = route("POST", "/v1/resume", access.Resume, (*service.Service).Resume,
+		"Allow responses again")
+	CloseIncident = route("POST", "/v1/incidents/{id}/close", access.Close, (*service.Service).CloseIncident,
+		"Give an incident a verdict: true, false or benign")
+	Release = route("POST", "/v1/incidents/{id}/release", access.Seal, (*service.Service).Release,
+		"End the watch over a seal")
+	Rotate = route("POST", "/v1/incidents/{id}/rotate", access.Close, (*service.Service).Rotate,
+		"Tick items of an incident's checklist off")
+	Silences = route("GET", "/v1/silences", access.Look, noRequest((*service.Service).Silences),
+		"The silences that are not over")
+	Silence = route("POST", "/v1/silences", access.Silence, (*service.Service).Silence,
+		"Begin a silence")
+	EndSilence = route("DELETE", "/v1/silences/{id}", access.Silence, (*service.Service).EndSilence,
+		"End a silence")
+	Baseline = route("GET", "/v1/baselines/{id}", access.Look, (*service.Service).Baseline,
+		"What is usual for the identities of a name")
+	ResetBaseline = route("POST", "/v1/baselines/{id}/reset", access.Silence, (*service.Service).ResetBaseline,
+		"Forget what was learned of an identity")
+	Learn   = route("POST", "/v1/baselines", access.Silence, (*service.Service).Learn, socketOnly)
+	Preview = route("POST", "/v1/previews", access.Look, (*service.Service).Preview,
+		"What a seal or a drill would lead to; takes the right to order it")
+	Conditions = route("POST", "/v1/conditions", access.Look, (*service.Service).Conditions,
+		"Whether an order would reach the nodes; takes the right to order it")
+	Order = route("POST", "/v1/responses", access.Look, (*service.Service).Order,
+		"Begin a seal or a drill; takes the right seal or drill")
+	Ordered = route("GET", "/v1/responses/{id}", access.Look, (*service.Service).Ordered,
+		"How a response stands, by the id of its plan")
+	Revoke = route("POST", "/v1/revocations", access.Revoke, (*service.Service).Revoke,
+		"Begin to revoke a token or to disable an entity")
+	Revocable = route("POST", "/v1/revocable", access.Revoke, (*service.Service).Revocable,
+		"What a revocation would do")
+	Undo = route("POST", "/v1/undo", access.Revoke, (*service.Service).Undo,
+		"Enable entities again")
+	Destinations = route("GET", "/v1/notify", access.Look, noRequest((*service.Service).Destinations),
+		"How the destinations of messages stand")
+	SendSample = route("POST", "/v1/notify/{id}/test", access.Drill, (*service.Service).SendSample,
+		"Send a sample message to a destination")
+
+	Overview = route("GET", "/v1/overview", access.Read, noRequest((*service.Service).Overview),
+		"What waits for a person, what is in force, and how the clusters stand")
+	Browse = route("GET", "/v1/incidents", access.Read, (*service.Service).Browse,
+		"A page of incidents. before is the next of the page before")
+	Case = route("GET", "/v1/incidents/{id}", access.Read, (*service.Service).Case,
+		"An incident with all that is known of it")
+	Checklist = route("GET", "/v1/incidents/{id}/checklist", access.Read, (*service.Service).Checklist,
+		"What an incident leaves to revoke or replace; asks Vault")
+	Certificate = route("GET", "/v1/incidents/{id}/certificate", access.Read, (*service.Service).Certificate,
+		"The signed proof of an incident's last seal")
+	Profile = route("GET", "/v1/identity", access.Read, (*service.Service).Profile,
+		"An identity with its baseline and its last incidents")
+	Trust = route("GET", "/v1/trust", access.Read, noRequest((*service.Service).Trust),
+		"What the rules asked for in the last 30 days, with the verdicts")
+
+	Invite            = route("POST", "/v1/invitations", access.Invite, (*service.Service).Invite, socketOnly)
+	IssueToken        = route("POST", "/v1/tokens", access.Invite, (*service.Service).IssueToken, socketOnly)
+	Credentials       = route("GET", "/v1/credentials", access.Invite, noRequest((*service.Service).Credentials), socketOnly)
+	RemoveCredentials = route("DELETE", "/v1/credentials/{id}", access.Invite, (*service.Service).RemoveCredentials, socketOnly)
 )
 
+// socketOnly stands for the summary of a route that the console's API does not have.
+const socketOnly = ""
+
 // Route is one row of the table. Req is None, a string that fills {id} in the path, or a struct that travels as the
-// JSON body; a struct's field ID fills {id}.
+// JSON body, or as the query of a GET; a struct's field ID fills {id}.
 type Route[Req, Resp any] struct{ endpoint }
 
 // None is the request of a route that takes none.
@@ -48,9 +92,11 @@ type None struct{}
 
 // endpoint is a route without its types, as the server needs it.
 type endpoint struct {
-	method, path string
-	right        access.Right // checked before the body is read
-	serve        func(svc *service.Service, who access.Principal, r *http.Request) (any, error)
+	method, path      string
+	right             access.Right // checked before the body is read
+	summary           string
+	request, response reflect.Type
+	serve             func(svc *service.Service, who access.Principal, r *http.Request) (any, error)
 }
 
 // endpoints has each route that the table above declares. It does not change after that.
@@ -59,19 +105,26 @@ var endpoints []endpoint
 // action is a method of the service.
 type action[Req, Resp any] = func(*service.Service, context.Context, access.Principal, Req) (Resp, error)
 
-func route[Req, Resp any](method, path string, right access.Right, do action[Req, Resp]) Route[Req, Resp] {
-	e := endpoint{method, path, right, func(svc *service.Service, who access.Principal, r *http.Request) (any, error) {
+func route[Req, Resp any](method, path string, right access.Right, do action[Req, Resp], summary string) Route[Req, Resp] {
+	e := endpoint{method: method, path: path, right: right, summary: summary}
+	e.request, e.response = reflect.TypeFor[Req](), reflect.TypeFor[Resp]()
+	e.serve = func(svc *service.Service, who access.Principal, r *http.Request) (_ any, err error) {
 		var req Req
-		if hasBody(req) {
-			if err := decode(r, &req); err != nil {
-				return nil, err
-			}
+		switch {
+		case !hasFields(e.request):
+		case method == http.MethodGet:
+			err = DecodeQuery(r.URL.Query(), &req)
+		default:
+			err = decode(r, &req)
+		}
+		if err != nil {
+			return nil, err
 		}
 		if id := r.PathValue("id"); id != "" {
 			field(&req, "ID").SetString(id)
 		}
 		return do(svc, r.Context(), who, req)
-	}}
+	}
 	endpoints = append(endpoints, e)
 	return Route[Req, Resp]{e}
 }
@@ -82,13 +135,7 @@ func noRequest[Resp any](do func(*service.Service, context.Context, access.Princ
 	}
 }
 
-func hasBody(req any) bool {
-	switch req.(type) {
-	case None, string:
-		return false
-	}
-	return true
-}
+func hasFields(req reflect.Type) bool { return req.Kind() == reflect.Struct && req.NumField() > 0 }
 
 // field is a field of a request that is a struct, or else the request itself.
 func field[Req any](req *Req, name string) reflect.Value {

@@ -20,6 +20,19 @@ type Authenticator func(r *http.Request) (who access.Principal, ok bool)
 
 // Handler serves all routes. current gives the service of the configuration in force, or nil while the daemon starts.
 func Handler(current func() *service.Service, authenticate Authenticator) http.Handler {
+	return handlerOf(endpoints, current, authenticate)
+}
+
+// PublicHandler serves the routes that are meant for the network. Nobody answers an approval or gets a credential there.
+func PublicHandler(svc *service.Service, authenticate Authenticator) http.Handler {
+	return handlerOf(publicEndpoints(), func() *service.Service { return svc }, authenticate)
+}
+
+func publicEndpoints() []endpoint {
+	return slices.DeleteFunc(slices.Clone(endpoints), func(e endpoint) bool { return e.summary == socketOnly })
+}
+
+func handlerOf(endpoints []endpoint, current func() *service.Service, authenticate Authenticator) http.Handler {
 	answer := func(e endpoint, r *http.Request) (any, error) {
 		who, ok := authenticate(r)
 		if !ok {
@@ -71,8 +84,9 @@ var statuses = []struct {
 	errors []error
 }{
 	{http.StatusForbidden, []error{ErrNotPermitted, approval.ErrOwn, approval.ErrAnswered, approval.ErrNameless}},
-	{http.StatusGone, []error{service.ErrUnknown, approval.ErrUnknown, casefile.ErrNone, store.ErrNoSilence}},
-	{http.StatusConflict, []error{service.ErrHeld, approval.ErrOver, approval.ErrReplaced, approval.ErrHalted, store.ErrSilences}},
+	{http.StatusGone, []error{service.ErrUnknown, approval.ErrUnknown, casefile.ErrNone, store.ErrNoSilence, store.ErrNoCredential}},
+	{http.StatusConflict, []error{service.ErrHeld, approval.ErrOver, approval.ErrReplaced, approval.ErrHalted, store.ErrSilences,
+		store.ErrCredentials}},
 	{http.StatusServiceUnavailable, []error{ErrStarting}},
 }
 
@@ -88,7 +102,13 @@ func statusOf(err error) int {
 	return http.StatusInternalServerError
 }
 
+// Refusal is how an error of the service is answered.
+func Refusal(err error) (status int, text string) {
+	text = strings.TrimPrefix(err.Error(), service.ErrHeld.Error()+": ") // the client says that itself
+	return statusOf(err), strings.TrimPrefix(text, service.ErrUnknown.Error()+": ")
+}
+
 func refuse(w http.ResponseWriter, err error) {
-	text := strings.TrimPrefix(err.Error(), service.ErrHeld.Error()+": ") // the client says that itself
-	http.Error(w, strings.TrimPrefix(text, service.ErrUnknown.Error()+": "), statusOf(err))
+	status, text := Refusal(err)
+	http.Error(w, text, status)
 }

@@ -31,10 +31,16 @@ func ReadChecklist(ctx context.Context, from Store, id string, gone Gone) (c Che
 	if err != nil {
 		return c, err
 	}
-	c = Checklist{Incident: m.row.ID, Cluster: m.row.Cluster, Items: itemsOf(m.ofActor()), Notes: notes}
 	if len(m.alerts) == 0 && len(notes) == 0 {
-		c.Notes = []string{"the store has no alert of this incident any more"}
+		notes = []string{"the store has no alert of this incident any more"}
 	}
+	c, err = checklistOf(ctx, from, m, gone)
+	c.Notes = append(notes, c.Notes...)
+	return c, err
+}
+
+func checklistOf(ctx context.Context, from Store, m material, gone Gone) (Checklist, error) {
+	c := Checklist{Incident: m.row.ID, Cluster: m.row.Cluster, Items: itemsOf(m.ofActor())}
 	suspects := map[string]bool{m.row.Subject: true}
 	for i := range c.Items { // tokens come first
 		item := &c.Items[i]
@@ -53,7 +59,8 @@ func ReadChecklist(ctx context.Context, from Store, id string, gone Gone) (c Che
 			item.tickByWord(e)
 		}
 	}
-	return c, c.noteOthers(ctx, from, m)
+	err := c.noteOthers(ctx, from, m)
+	return c, err
 }
 
 // noteOthers names the incidents of tokens that were made here. A token without an entity is an actor of its own.

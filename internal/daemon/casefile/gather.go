@@ -160,7 +160,7 @@ func (a Actor) Nameless() bool { return a.Kind == "root" && a.Identity.Entity ==
 func doneOf(entries []ledger.Entry, gravest *seen) []Step {
 	var done []Step
 	for _, e := range entries {
-		if e.Kind != ledger.Decided && e.Kind != ledger.Closed {
+		if e.Kind != ledger.Decided && e.Kind != ledger.Closed && e.Kind != ledger.Asserted {
 			done = append(done, Step{At: e.At.UTC(), Text: e.Text})
 		}
 	}

@@ -36,7 +36,7 @@ func timelineOf(m material, requests []request) []Moment {
 			continue
 		}
 		kind := KindResponse
-		if e.Kind == ledger.Closed || e.Kind == ledger.Silenced || e.Kind == ledger.Answered {
+		if e.Kind == ledger.Closed || e.Kind == ledger.Silenced || e.Kind == ledger.Answered || e.Kind == ledger.Asserted {
 			kind = KindPerson
 		}
 		moments = append(moments, Moment{Kind: kind, Begin: e.At.UTC(), End: e.At.UTC(), Text: e.Text, Alert: e.AlertID})

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/console"
 	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/rules"
@@ -74,7 +75,7 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 		warn("decide.seal is approve, but nobody is asked and nothing is sealed: wazuh.api.addresses is empty, so no agent can be told")
 	}
 	_, unknown := cfg.Permissions()
-	found = slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg), unknown)
+	found = slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg), console.Check(cfg), unknown)
 	if _, err := LoadRules(&cfg); err != nil {
 		found = append(found, config.Problem{Path: "$.decide.rules", Text: err.Error()})
 	}

@@ -21,6 +21,7 @@ type Closing struct {
 	ID      string           `json:"-"` // of the incident
 	Verdict incident.Verdict `json:"verdict"`
 	Why     string           `json:"why"`
+	Once    bool             `json:"once,omitempty"` // the baseline does not learn from a benign one
 }
 
 // Ticks are the items of a checklist that a person has done.
@@ -58,7 +59,7 @@ func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Clo
 	if c.Verdict == incident.Attack { // people think that it is over
 		s.deps.Learner.Renew(n.ID)
 	}
-	if c.Verdict != incident.Benign || n.Alerts == 0 {
+	if c.Verdict != incident.Benign || c.Once || n.Alerts == 0 {
 		return said, nil
 	}
 	rows := s.deps.Learner.ChangeBaselines(entry.At, func(b *baseline.Baselines) []baseline.Row {
@@ -114,6 +115,14 @@ func (s *Service) Rotate(ctx context.Context, who access.Principal, ticks Ticks)
 		return list, held(err)
 	}
 	return list, s.commit(ctx, store.Commit{At: entry.At, Entries: []ledger.Entry{entry}})
+}
+
+// Checklist returns an incident's checklist, for which it asks Vault about each token and lease.
+func (s *Service) Checklist(ctx context.Context, who access.Principal, id string) (casefile.Checklist, error) {
+	if err := who.Check(access.Read); err != nil {
+		return casefile.Checklist{}, err
+	}
+	return s.checklist(ctx, id)
 }
 
 // checklistTimeout bounds all questions to Vault about one checklist: the command waits 10 seconds for its answer.

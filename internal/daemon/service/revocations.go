@@ -42,13 +42,28 @@ type revocation struct {
 	made    int // tokens and leases that end with it
 }
 
+// Prospect is what a revocation would do.
+type Prospect struct {
+	Said
+	Action   escalation.Action `json:"action"`
+	Act      string            `json:"act"` // in words
+	Cluster  string            `json:"cluster"`
+	Subject  string            `json:"subject"`
+	Incident string            `json:"incident,omitempty"`
+	Made     int               `json:"made"` // tokens and leases that are known to have been made with it
+}
+
 // Revocable says what Revoke would do, or with its error why it would do nothing.
-func (s *Service) Revocable(ctx context.Context, who access.Principal, asked Revoking) (said Said, err error) {
+func (s *Service) Revocable(ctx context.Context, who access.Principal, asked Revoking) (said Prospect, err error) {
 	r, err := s.planRevocation(ctx, who, asked)
 	if err != nil {
 		return said, err
 	}
-	said.Text = "custom-vault would " + r.trigger.Act(r.order.Action, r.order.Cluster)
+	said = Prospect{
+		Action: r.order.Action, Act: r.trigger.Act(r.order.Action, r.order.Cluster), Cluster: r.order.Cluster, Subject: r.trigger.Subject,
+		Incident: r.trigger.Incident, Made: r.made,
+	}
+	said.Text = "custom-vault would " + said.Act
 	switch made := display.Count(r.made, "token or lease"); {
 	case r.made > 0 && r.order.Action == escalation.Revoke:
 		said.Text += ", and what is known to have been made with it: " + made

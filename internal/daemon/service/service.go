@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
@@ -89,20 +90,24 @@ type Vault interface {
 
 // Deps are the parts that a Service works with.
 type Deps struct {
-	Config    config.Config
-	Rules     []escalation.Rule
-	Store     Store
-	Silences  SilenceStore
-	Records   Records
-	Approvals Approvals
-	Responder Responder
-	Readiness Readiness
-	Revoker   Revoker
-	Vault     Vault
-	Learner   Learner
-	Receivers []*notify.Destination
+	Config      config.Config
+	Rules       []escalation.Rule
+	Store       Store
+	Silences    SilenceStore
+	Records     Records
+	Index       casefile.Index
+	InForce     InForceStore
+	Credentials CredentialStore
+	Approvals   Approvals
+	Responder   Responder
+	Readiness   Readiness
+	Revoker     Revoker
+	Vault       Vault
+	Learner     Learner
+	Receivers   []*notify.Destination
 
 	Status    func(context.Context) Status
+	Vitals    func() []Vitals
 	OnOrder   func()      // comes before a person's order; it must not block
 	Committed func()      // events or ledger entries are there to be sent
 	HaltLock  sync.Locker // keeps a change of the halt files and its ledger entry together
@@ -114,10 +119,13 @@ type Service struct {
 	History
 	deps    Deps
 	lessons lessons
+	browser *casefile.Browser
 }
 
 // New returns a service.
-func New(deps Deps) *Service { return &Service{History: NewHistory(deps.Records), deps: deps} }
+func New(deps Deps) *Service {
+	return &Service{History: NewHistory(deps.Records), deps: deps, browser: casefile.NewBrowser(deps.Records, deps.Index)}
+}
 
 // Said is what an action has done, in a sentence.
 type Said struct {

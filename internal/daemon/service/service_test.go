@@ -73,7 +73,9 @@ func TestEveryMethodChecksItsRightFirst(t *testing.T) {
 		access.Look: "Status Approvals Answer Silences Ordered Destinations Baseline", access.Halt: "Halt", access.Resume: "Resume",
 		access.Silence: "Silence EndSilence ResetBaseline Learn", access.Close: "CloseIncident Rotate", access.Seal: "Release Preview Conditions Order",
 		access.Revoke: "Revoke Revocable Undo", access.Drill: "SendSample",
-		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest",
+		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest " +
+			"Browse Case Checklist Profile Trust Overview InviteSelf RecordSignature",
+		access.Invite: "Invite IssueToken Credentials RemoveCredentials",
 	} {
 		for method := range strings.FieldsSeq(methods) {
 			needs[method] = right

@@ -18,6 +18,8 @@ const (
 	Seal    Right = "seal"
 	Revoke  Right = "revoke"
 	Drill   Right = "drill"
+	// Invite is the right to give and take access to the console. Whoever has it can become anybody there.
+	Invite Right = "invite"
 )
 
 // Look is the right to see how the daemon stands and what waits for an answer. Whoever has any right has this one.
@@ -28,7 +30,7 @@ const Look Right = "look"
 const Read Right = "read"
 
 // Rights are those that are granted by name.
-func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill} }
+func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill, Invite} }
 
 // Approving is the right to say yes or no to an act.
 func Approving(act escalation.Action) Right { return Right("approve " + act.String()) }

@@ -21,6 +21,7 @@ type View struct {
 	Days    int       `json:"days"`    // on which it was active
 	Secrets int       `json:"secrets"` // that are usual
 	Items   []Item    `json:"items"`
+	Hours   [24]int   `json:"hours"` // on how many days it was active in each hour (UTC) that is usual
 }
 
 // Item is something that an identity was seen with.
@@ -58,6 +59,9 @@ func (e *entry) view() View {
 			item.State = Usual
 		} else if m.Held {
 			item.State = "held"
+		}
+		if hour := slices.Index(hourKeys[:], m.Key); hour >= 0 && item.State == Usual {
+			v.Hours[hour] = item.Days
 		}
 		if item.Class != "" {
 			v.Items = append(v.Items, item)

@@ -26,8 +26,8 @@ var (
 	})
 	NotListening = daemon.fault(Fault{
 		Code: "not-listening", Severity: Warning,
-		What: "the daemon cannot open the socket or port of enrich status or of the metrics",
-		Why:  "enrich status or your monitoring gets no answer",
+		What: "the daemon cannot open the socket or port of enrich status, the metrics or the console",
+		Why:  "enrich status, your monitoring or the console's users get no answer",
 		Do: "end the program that uses the address, or choose another address in the configuration; then reload the daemon: " +
 			"systemctl reload custom-vault",
 		Run: "systemctl reload custom-vault",

@@ -15,6 +15,8 @@ var logs = []Text{
 		"nobody watches what it reports", "look at the line: the fields file and offset say where it is"),
 	log("fault event", "the daemon could not write the event about a fault to the store or to analysisd, and tries again",
 		"analysts learn of the fault late", "look at the disk of store.dir, and whether analysisd runs"),
+	log("console", "a login or a proof was refused, a passkey was registered, or a page has failed",
+		"somebody may be trying to get in, or cannot", "look at the fields client, by and why; enrich console list shows who has a passkey"),
 	log("decide", "a rule could not be applied, or a cluster has no sources",
 		"an attack may lead to no response", "check the rules and the configuration: enrich rules lint FILE, enrich config check"),
 	log("follow", "alerts.json or the hook's journal cannot be read, or has lost lines",

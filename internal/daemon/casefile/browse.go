@@ -1,0 +1,262 @@
+package casefile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
+	"custom-vault/internal/store"
+)
+
+// Index finds incidents in a time that does not depend on how many there are.
+type Index interface {
+	Browse(ctx context.Context, f store.IncidentFilter) ([]store.Judged, error)
+	Tallies(ctx context.Context, since time.Time) ([]store.Tally, error)
+	Tallied(ctx context.Context, like store.Tally, limit int) ([]store.Judged, error)
+}
+
+// Browser reads incidents a page at a time. It is safe for concurrent use.
+type Browser struct {
+	from  Store
+	index Index
+
+	mu        sync.Mutex
+	headlines map[incident.Incident]string // a row changes with each alert that joins it
+}
+
+// NewBrowser returns a browser of a store.
+func NewBrowser(from Store, index Index) *Browser { return &Browser{from: from, index: index} }
+
+// Search says which page of incidents is wanted. The zero value is the first page of all.
+type Search struct {
+	Words   string `json:"q,omitempty"`       // a name or an address; else words in ids, names, rules, paths or accessors
+	Deep    string `json:"deep,omitempty"`    // not empty: look for the words, also if they are a name or an address
+	Least   string `json:"least,omitempty"`   // the least that rules asked for: watch, notify, revoke, disable, seal
+	Verdict string `json:"verdict,omitempty"` // open, true, false or benign
+	Cluster string `json:"cluster,omitempty"` // with Subject, one identity
+	Subject string `json:"subject,omitempty"`
+	Before  string `json:"before,omitempty"` // Next of the page before
+}
+
+// Page is incidents, the one that began last first. Its JSON form is a contract: fields are only ever added.
+type Page struct {
+	Incidents []Row  `json:"incidents"`
+	Next      string `json:"next,omitempty"`  // empty: this is the last page. A search for words can have an empty page before that
+	Exact     bool   `json:"exact,omitempty"` // the words were taken as a name or an address
+}
+
+// Row is what a page says of an incident.
+type Row struct {
+	Listed
+	Headline string `json:"headline"`
+	State    State  `json:"state"`
+}
+
+// State is how an incident stands.
+type State string
+
+// The states.
+const (
+	Waiting    State = "waiting"    // for an approval
+	Responding State = "responding" // a response is under way
+	Partly     State = "partly"     // Vault does not confirm all of the last one
+	Contained  State = "contained"  // it does, and nobody has closed the incident
+	Open       State = "open"       // nothing is stopped
+	Watched    State = "watched"    // no rule has asked to tell people
+	Closed     State = "closed"
+)
+
+const (
+	pageSize = 20
+	// A search for words reads the alerts of each incident. One page looks at so many incidents, and for so long.
+	searchedAtOnce = 200
+	searchTime     = 2 * time.Second
+	maxWords       = 200 // bytes
+	maxHeadlines   = 4096
+)
+
+// ErrSearch says that a search cannot be understood.
+var ErrSearch = errors.New("the search is wrong")
+
+func (s Search) filter() (f store.IncidentFilter, err error) {
+	f = store.IncidentFilter{Cluster: display.Visible(s.Cluster), Subject: display.Visible(s.Subject), Limit: pageSize + 1}
+	known := true
+	if s.Least != "" {
+		f.Least, known = escalation.ParseAction(s.Least)
+	}
+	switch verdict := incident.Verdict(s.Verdict); {
+	case !known:
+		return f, fmt.Errorf("%w: least is one of %s", ErrSearch, strings.Join(f.Least.Choices(), ", "))
+	case s.Verdict == OpenVerdict:
+		f.Verdicts = []incident.Verdict{""}
+	case verdict.Means() != "":
+		f.Verdicts = []incident.Verdict{verdict}
+	case s.Verdict != "":
+		return f, fmt.Errorf("%w: verdict is one of open, true, false, benign", ErrSearch)
+	}
+	if s.Before != "" {
+		at, id, _ := strings.Cut(s.Before, ".")
+		millis, err := strconv.ParseInt(at, 10, 64)
+		if err != nil || millis <= 0 {
+			return f, fmt.Errorf("%w: before is not the next of a page", ErrSearch)
+		}
+		f.Before, f.BeforeID = time.UnixMilli(millis), display.Visible(id)
+	}
+	return f, nil
+}
+
+func cursorOf(n store.Judged) string { return fmt.Sprintf("%d.%s", n.Opened.UnixMilli(), n.ID) }
+
+// Page reads one page.
+func (b *Browser) Page(ctx context.Context, s Search, now time.Time) (p Page, err error) {
+	f, err := s.filter()
+	if err != nil {
+		return p, err
+	}
+	words := strings.TrimSpace(display.Visible(display.Clip(s.Words, maxWords)))
+	if words != "" && s.Deep == "" && s.Subject == "" {
+		if p.Exact, err = b.narrow(ctx, &f, words); err != nil {
+			return p, err
+		}
+	}
+	if words != "" && !p.Exact {
+		return b.search(ctx, f, strings.Fields(words), now)
+	}
+	found, err := b.index.Browse(ctx, f)
+	if err != nil {
+		return p, err
+	}
+	if len(found) > pageSize {
+		found = found[:pageSize]
+		p.Next = cursorOf(found[pageSize-1])
+	}
+	p.Incidents, err = b.rows(ctx, found, now)
+	return p, err
+}
+
+// narrow makes a filter of words that are the name or the address of some incident.
+func (b *Browser) narrow(ctx context.Context, f *store.IncidentFilter, words string) (exact bool, err error) {
+	probe := store.IncidentFilter{Name: words, Limit: 1}
+	if _, err := netip.ParseAddr(words); err == nil {
+		probe.Name, probe.Address = "", words
+	}
+	found, err := b.index.Browse(ctx, probe)
+	if len(found) > 0 {
+		f.Name, f.Address = probe.Name, probe.Address
+	}
+	return len(found) > 0, err
+}
+
+func (b *Browser) search(ctx context.Context, f store.IncidentFilter, words []string, now time.Time) (p Page, err error) {
+	p.Incidents, f.Limit = []Row{}, searchedAtOnce+1
+	all, err := b.index.Browse(ctx, f)
+	began := time.Now()
+	for i, n := range all {
+		if i == searchedAtOnce || len(p.Incidents) == pageSize || i > 0 && time.Since(began) > searchTime {
+			p.Next = cursorOf(all[i-1])
+			break
+		}
+		where, has, err := Wanted{Words: words}.find(ctx, b.from, n.Incident)
+		if err != nil {
+			return p, err
+		}
+		if has {
+			row, err := b.row(ctx, n, now)
+			if err != nil {
+				return p, err
+			}
+			row.Found = where
+			p.Incidents = append(p.Incidents, row)
+		}
+	}
+	return p, err
+}
+
+// Few gives the first incidents of a filter.
+func (b *Browser) Few(ctx context.Context, f store.IncidentFilter, now time.Time) ([]Row, error) {
+	found, err := b.index.Browse(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	return b.rows(ctx, found, now)
+}
+
+func (b *Browser) rows(ctx context.Context, all []store.Judged, now time.Time) (rows []Row, err error) {
+	rows = make([]Row, len(all))
+	for i, n := range all {
+		if rows[i], err = b.row(ctx, n, now); err != nil {
+			return nil, err
+		}
+	}
+	return rows, nil
+}
+
+func (b *Browser) row(ctx context.Context, n store.Judged, now time.Time) (Row, error) {
+	entries, err := entriesOf(ctx, b.from, n.ID)
+	row := Row{State: stateOf(n.Highest, entries, now), Headline: b.headline(ctx, n.Incident, now), Listed: Listed{
+		ID: n.ID, Cluster: n.Cluster, Name: n.Name, Subject: n.Subject, Asked: n.Highest, Rule: n.Rule, Alerts: n.Alerts,
+		Begin: n.Opened, End: n.Last, Verdict: string(n.Verdict),
+	}}
+	return row, err
+}
+
+// headline is the incident's sentence. One that cannot be read does not take the others off the page: its own page says why.
+func (b *Browser) headline(ctx context.Context, n incident.Incident, now time.Time) string {
+	b.mu.Lock()
+	text, known := b.headlines[n]
+	b.mu.Unlock()
+	if known {
+		return text
+	}
+	m, _, err := read(ctx, b.from, n.ID, maxBefore)
+	if err != nil {
+		return Called(n.Name, n.Subject) + ": its alerts cannot be read"
+	}
+	text = gather(m, now).Sentence
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.headlines == nil || len(b.headlines) == maxHeadlines {
+		b.headlines = make(map[incident.Incident]string)
+	}
+	b.headlines[n] = text
+	return text
+}
+
+// stateOf reads from the ledger how an incident stands.
+func stateOf(asked escalation.Action, entries []ledger.Entry, now time.Time) State {
+	running := make(map[string]bool)
+	for _, e := range entries {
+		if e.Kind == ledger.Planned {
+			running[e.Act] = true
+		} else if e.Ends {
+			delete(running, e.Act)
+		}
+	}
+	goals := slices.DeleteFunc(goalsOf(nil, entries), func(g goal) bool { return g.State == response.PlanCancelled || g.over })
+	switch {
+	case len(questionSteps(entries, now)) > 0:
+		return Waiting
+	case len(running) > 0:
+		return Responding
+	case slices.ContainsFunc(entries, func(e ledger.Entry) bool { return e.Kind == ledger.Closed }):
+		return Closed
+	case len(goals) > 0 && goals[len(goals)-1].met():
+		return Contained
+	case len(goals) > 0:
+		return Partly
+	case asked < escalation.Notify:
+		return Watched
+	}
+	return Open
+}

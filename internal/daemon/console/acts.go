@@ -1,0 +1,188 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/daemon/console/login"
+	"custom-vault/internal/daemon/console/pages"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/approval"
+	"custom-vault/internal/respond/response"
+)
+
+func acts() []act {
+	leastApproval := access.Approving(escalation.Revoke)
+	return []act{
+		{"approve", leastApproval, []string{"of"}, func(v *visit, r request) (plan, error) { return v.planAnswer(r, true) }},
+		{"deny", leastApproval, []string{"of"}, func(v *visit, r request) (plan, error) { return v.planAnswer(r, false) }},
+		{"seal", access.Seal, []string{"cluster"}, (*visit).planSeal},
+		{"release", access.Seal, []string{"of"}, (*visit).planRelease},
+		{"revoke", access.Revoke, []string{"cluster", "of"}, (*visit).planRevoke},
+		{"undo", access.Revoke, []string{"of"}, (*visit).planUndo},
+		{"halt", access.Halt, nil, (*visit).planHalt},
+		{"resume", access.Resume, nil, (*visit).planResume},
+		{"silence", access.Silence, []string{"cluster", "of", "hours"}, (*visit).planSilence},
+		{"unsilence", access.Silence, []string{"of"}, (*visit).planUnsilence},
+		{"passkey", access.Read, nil, (*visit).planPasskey},
+	}
+}
+
+func said(text, path string, err error) (outcome, error) {
+	return outcome{login.Notice{Text: text}, path}, err
+}
+
+func followed(s response.Standing, err error) (outcome, error) {
+	return outcome{path: "/responses/" + s.Plan}, err
+}
+
+func (v *visit) planAnswer(r request, yes bool) (p plan, err error) {
+	waiting, err := v.Service.Approvals(v.ctx, v.who)
+	at := slices.IndexFunc(waiting, func(a approval.Approval) bool { return a.ID == r["of"] })
+	if err != nil || at < 0 {
+		return p, cmp.Or(err, approval.ErrOver)
+	}
+	a := waiting[at]
+	p = plan{Plan: pages.AnswerPlan(a, yes), sum: a.Proposal.Hash(), cluster: a.Proposal.Cluster, incident: a.Proposal.Incident}
+	p.do = func() (outcome, error) {
+		now, err := v.Service.Answer(v.ctx, v.who, service.Answer{ID: a.ID, Yes: yes, Why: r["why"]})
+		return said(pages.Answered(now), incidentPath(p.incident), err)
+	}
+	return p, v.who.Check(access.Approving(a.Proposal.Action))
+}
+
+func (v *visit) planSeal(r request) (p plan, err error) {
+	command := response.Command{Action: escalation.Seal, Cluster: r["cluster"], Why: r["why"]}
+	preview, err := v.Service.Preview(v.ctx, v.who, command)
+	if err == nil && preview.Held != "" {
+		err = fmt.Errorf("%w: %s", service.ErrHeld, preview.Held)
+	}
+	p.cluster, p.Plan = preview.Cluster, pages.Plan{
+		Title: "Seal Vault cluster " + preview.Cluster, Effects: pages.Effects(escalation.Seal, preview.Nodes), Button: "Seal", Grave: true,
+		NeedsWhy: true,
+	}
+	p.do = func() (outcome, error) { return followed(v.Service.Order(v.ctx, v.who, command)) }
+	return p, err
+}
+
+func (v *visit) planRevoke(r request) (p plan, err error) {
+	asked := service.Revoking{Whom: r["of"], Cluster: r["cluster"], Why: cmp.Or(r["why"], "to be said")}
+	would, err := v.Service.Revocable(v.ctx, v.who, asked)
+	p = plan{sum: would.Subject, cluster: would.Cluster, incident: would.Incident, Plan: pages.Plan{
+		Title: casefile.Capitalized(would.Act), Effects: pages.Effects(would.Action, nil), Button: casefile.Capitalized(would.Action.String()),
+		Grave: true, NeedsWhy: true,
+		// Not among the effects: a thief who went on making tokens would make each signature stale.
+		Notes: []string{"So far it is known to have made " + display.Count(would.Made, "token or lease"), "You have named " + r["of"]},
+	}}
+	p.do = func() (outcome, error) { return followed(v.Service.Revoke(v.ctx, v.who, asked)) }
+	return p, err
+}
+
+// inForce finds the measures of a kind that have an id, or belong to an incident.
+func (v *visit) inForce(kind, of string) (p plan, err error) {
+	overview, err := v.Service.Overview(v.ctx, v.who)
+	for _, m := range overview.InForce {
+		if m.Kind == kind && of != "" && (m.ID == of || m.Incident == of) {
+			p.Effects, p.incident = append(p.Effects, "Now: "+m.What), m.Incident
+		}
+	}
+	if err == nil && len(p.Effects) == 0 {
+		err = fmt.Errorf("%w: this is not in force any more", service.ErrUnknown)
+	}
+	return p, err
+}
+
+func (v *visit) planUndo(r request) (plan, error) {
+	p, err := v.inForce(service.MeasureDisabled, r["of"])
+	p.Title, p.Button = "Enable again", "Enable"
+	p.Effects = append(p.Effects, "Vault takes its logins and its remaining tokens again, also those that a thief has")
+	p.do = func() (outcome, error) {
+		done, err := v.Service.Undo(v.ctx, v.who, service.Undoing{Of: r["of"]})
+		return said(done.Text, "/", err)
+	}
+	return p, err
+}
+
+func (v *visit) planRelease(r request) (plan, error) {
+	p, err := v.inForce(service.MeasureSeal, r["of"])
+	p.Title, p.Button = "Release the seal", "Release"
+	p.Effects = append(p.Effects, "custom-vault no longer watches this seal, and does not repeat it",
+		"Vault stays sealed until the holders of its keys unseal it")
+	p.do = func() (outcome, error) {
+		list, err := v.Service.Release(v.ctx, v.who, r["of"])
+		return said(list.Released, "/", err)
+	}
+	return p, err
+}
+
+func (v *visit) planHalt(r request) (p plan, err error) {
+	p.Plan = pages.Plan{Title: "Halt all responses", Button: "Halt", Grave: true, NeedsWhy: true, Effects: []string{
+		"custom-vault seals nothing, revokes nothing and disables nobody, until somebody resumes", "Alerts and messages go on",
+	}}
+	p.do = func() (outcome, error) {
+		_, err := v.Service.Halt(v.ctx, v.who, service.Reason{Why: r["why"]})
+		return said("all responses are halted", "/", err)
+	}
+	return p, nil
+}
+
+func (v *visit) planResume(r request) (p plan, err error) {
+	p.Plan = pages.Plan{Title: "Resume responses", Button: "Resume", NeedsWhy: true, Effects: []string{
+		"custom-vault may seal, revoke and disable again, as far as its configuration allows",
+	}}
+	p.do = func() (outcome, error) {
+		h, err := v.Service.Resume(v.ctx, v.who, service.Reason{Why: r["why"]})
+		if err == nil && h.Left != "" {
+			err = fmt.Errorf("%w: responses are still halted, since only root on the manager can remove %s", service.ErrHeld, h.Left)
+		}
+		return said("custom-vault may respond again", "/", err)
+	}
+	return p, nil
+}
+
+func (v *visit) planSilence(r request) (p plan, err error) {
+	hours, err := strconv.ParseUint(r["hours"], 10, 8)
+	if err != nil || hours == 0 {
+		return p, fmt.Errorf("%w: say for how many hours", service.ErrHeld)
+	}
+	profile, err := v.Service.Profile(v.ctx, v.who, service.Whom{Cluster: r["cluster"], Subject: r["of"]})
+	p.cluster, p.Plan = profile.Cluster, pages.Plan{
+		Title:   "Silence " + casefile.Called(profile.Actor.Name, profile.Subject) + " for " + display.Count(int(hours), "hour"),
+		Effects: []string{"Its alerts call nobody meanwhile", "Incidents and responses go on"}, Button: "Silence", NeedsWhy: true,
+	}
+	p.do = func() (outcome, error) {
+		begun, err := v.Service.Silence(v.ctx, v.who, escalation.Silence{
+			Subject: profile.Subject, Cluster: profile.Cluster, Why: r["why"], Until: time.Now().Add(time.Duration(hours) * time.Hour),
+		})
+		return said("silenced until "+begun.Until.Format("2 Jan 15:04 UTC"), "/", err)
+	}
+	return p, err
+}
+
+func (v *visit) planUnsilence(r request) (plan, error) {
+	p, err := v.inForce(service.MeasureSilence, r["of"])
+	p.Title, p.Button, p.Effects = "End the silence", "End it", append(p.Effects, "Its alerts call people again")
+	p.do = func() (outcome, error) {
+		done, err := v.Service.EndSilence(v.ctx, v.who, r["of"])
+		return said(done.Text, "/", err)
+	}
+	return p, err
+}
+
+func (v *visit) planPasskey(request) (p plan, err error) {
+	p.Plan = pages.Plan{Title: "Add a passkey", Button: "Get a link", Effects: []string{
+		"You get a link that registers one more passkey for " + v.session.Account.Key(), "Whoever opens it first can sign in your name",
+	}}
+	p.do = func() (outcome, error) {
+		issued, err := v.Service.InviteSelf(v.ctx, v.who, v.session.Account)
+		return outcome{login.Notice{Text: "open this link on your other device, within ten minutes", Link: issued.Secret}, "/account"}, err
+	}
+	return p, nil
+}

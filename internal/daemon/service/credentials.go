@@ -1,0 +1,191 @@
+package service
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/domain/access"
+	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/report"
+	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/store"
+)
+
+// CredentialStore keeps passkeys, invitations and tokens. A change and its ledger entry are one transaction.
+type CredentialStore interface {
+	ChangeCredentials(ctx context.Context, remove []string, add []access.Credential, entry ledger.Entry) error
+	Credentials(ctx context.Context, account string, now time.Time) ([]access.Credential, error)
+}
+
+// Inviting is who is to register a passkey.
+type Inviting struct {
+	Name string `json:"name"` // as console.people has it
+}
+
+// Issuing is a token that is wanted.
+type Issuing struct {
+	Name  string         `json:"name"`
+	May   []access.Right `json:"may"`
+	Until time.Time      `json:"until"`
+}
+
+// Issued is a new invitation or token. Only here is its secret ever shown.
+type Issued struct {
+	ID      string    `json:"id"`
+	Secret  string    `json:"secret"` // the link, or the token
+	Expires time.Time `json:"expires"`
+}
+
+// TokenPrefix begins each token, so that scanners for secrets can know one.
+const TokenPrefix = "cvt_"
+
+const (
+	invitationLife = 24 * time.Hour
+	ownLinkLife    = 10 * time.Minute
+	longestToken   = 366 * 24 * time.Hour
+)
+
+// Invite makes a link that registers one passkey. It takes the place of an earlier one for the same name.
+func (s *Service) Invite(ctx context.Context, who access.Principal, asked Inviting) (Issued, error) {
+	if err := who.Check(access.Invite); err != nil {
+		return Issued{}, err
+	}
+	if asked.Name == "" || !slices.ContainsFunc(s.deps.Config.Console.People, func(p config.ConsolePerson) bool { return p.Name == asked.Name }) {
+		return Issued{}, held(fmt.Errorf("console.people names nobody %s: add {name: NAME} with what they may do, and reload the daemon",
+			display.Word(asked.Name, maxWhy)))
+	}
+	return s.invite(ctx, who, access.Account{Method: access.ByPasskey, ID: asked.Name, Name: asked.Name}, invitationLife)
+}
+
+// InviteSelf makes a link with which somebody registers a further passkey of their own.
+func (s *Service) InviteSelf(ctx context.Context, who access.Principal, self access.Account) (Issued, error) {
+	if err := who.Check(access.Read); err != nil {
+		return Issued{}, err
+	}
+	if who.Person.Account != self.Key() {
+		return Issued{}, &access.Refused{ID: who.ID, Method: who.Method, Right: access.Invite}
+	}
+	return s.invite(ctx, who, self, ownLinkLife)
+}
+
+func (s *Service) invite(ctx context.Context, who access.Principal, account access.Account, life time.Duration) (Issued, error) {
+	if s.deps.Config.Console.URL == "" {
+		return Issued{}, held(errors.New("console.url is empty: there is no console to invite to"))
+	}
+	now, secret := time.Now(), rand.Text()
+	before, err := s.deps.Credentials.Credentials(ctx, account.Key(), now)
+	if err != nil {
+		return Issued{}, err
+	}
+	var replaced []string
+	for _, c := range before {
+		if c.Kind == access.Invitation {
+			replaced = append(replaced, c.ID)
+		}
+	}
+	c := newCredential(access.Invitation, secret, account, who, now, now.Add(life))
+	// A fragment reaches no server: no log has it, and no preview of the link uses it up.
+	link := s.deps.Config.Console.Origin() + "/invite#" + secret
+	return Issued{c.Short(), link, c.Expires}, s.changeCredentials(ctx, who, replaced, &c, "has invited "+account.Key()+" to register a passkey")
+}
+
+var tokenName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
+
+// IssueToken makes a token for the JSON API.
+func (s *Service) IssueToken(ctx context.Context, who access.Principal, asked Issuing) (Issued, error) {
+	if err := who.Check(access.Invite); err != nil {
+		return Issued{}, err
+	}
+	now := time.Now()
+	switch {
+	case !tokenName.MatchString(asked.Name):
+		return Issued{}, held(errors.New("the name of a token has up to 64 letters, digits and . _ -"))
+	case len(asked.May) == 0 || slices.ContainsFunc(asked.May, func(r access.Right) bool { return !slices.Contains(access.TokenRights(), r) }):
+		return Issued{}, held(fmt.Errorf("a token may do some of %v", access.TokenRights()))
+	case !asked.Until.After(now) || asked.Until.Sub(now) > longestToken:
+		return Issued{}, held(errors.New("a token ends in the future, and within a year"))
+	}
+	secret := TokenPrefix + rand.Text()
+	c := newCredential(access.Token, secret, access.Account{Method: access.ByToken, ID: asked.Name, Name: asked.Name}, who, now, asked.Until)
+	c.May = slices.Compact(slices.Sorted(slices.Values(asked.May)))
+	return Issued{c.Short(), secret, c.Expires}, s.changeCredentials(ctx, who, nil, &c, fmt.Sprintf("has issued token %s, which may %v", asked.Name, c.May))
+}
+
+func newCredential(kind access.CredentialKind, secret string, of access.Account, by access.Principal, now, expires time.Time) access.Credential {
+	return access.Credential{
+		V: access.CredentialVersion, ID: access.CredentialID(kind, []byte(secret)), Kind: kind, Account: of, By: by.Name, Created: now,
+		Expires: expires,
+	}
+}
+
+// Credentials lists all passkeys, invitations and tokens.
+func (s *Service) Credentials(ctx context.Context, who access.Principal) ([]access.Credential, error) {
+	if err := who.Check(access.Invite); err != nil {
+		return nil, err
+	}
+	all, err := s.deps.Credentials.Credentials(ctx, "", time.Now())
+	for i := range all {
+		all[i].Key = nil
+	}
+	return all, err
+}
+
+// RemoveCredentials removes one by its id, or all of an account or a name. Logins that rest on them end.
+func (s *Service) RemoveCredentials(ctx context.Context, who access.Principal, which string) (Said, error) {
+	all, err := s.Credentials(ctx, who)
+	if err != nil {
+		return Said{}, err
+	}
+	var ids, named []string
+	for _, c := range all {
+		if which == c.Short() || which == c.ID || which == c.Account.ID || which == c.Account.Key() {
+			ids, named = append(ids, c.ID), append(named, fmt.Sprintf("%s %s of %s", c.Kind, c.Short(), c.Account.Key()))
+		}
+	}
+	if len(ids) == 0 {
+		return Said{}, store.ErrNoCredential
+	}
+	list := display.Visible(strings.Join(named, ", "))
+	return Said{"removed " + list}, s.changeCredentials(ctx, who, ids, nil, "has removed "+list)
+}
+
+func (s *Service) changeCredentials(ctx context.Context, who access.Principal, remove []string, add *access.Credential, did string) error {
+	entry := ledger.Entry{Kind: ledger.Credentialed, At: time.Now(), By: who.Name, Text: who.Name + " " + did}
+	var added []access.Credential
+	if add != nil {
+		added, entry.Sums = []access.Credential{*add}, map[string]string{string(add.Kind): add.ID}
+	}
+	defer s.deps.Committed()
+	return s.deps.Credentials.ChangeCredentials(ctx, remove, added, entry)
+}
+
+// Signature is a person's proof for the act that follows.
+type Signature struct {
+	Act       string // in words
+	Cluster   string
+	Incident  string
+	Assertion ledger.Assertion
+}
+
+// RecordSignature writes a proof into the ledger. The ledger keeps nobody from acting: if it cannot be written, the log gets the entry.
+func (s *Service) RecordSignature(ctx context.Context, who access.Principal, signed Signature) error {
+	if err := who.Check(access.Read); err != nil {
+		return err
+	}
+	entry := ledger.Entry{
+		Kind: ledger.Asserted, At: time.Now(), By: who.Name + " (" + who.ID + ")", Cluster: signed.Cluster, Incident: signed.Incident,
+		Text: who.Name + " has signed with a passkey: " + signed.Act, Assertion: &signed.Assertion,
+	}
+	if err := s.commit(ctx, store.Commit{At: entry.At, Entries: []ledger.Entry{entry}}); err != nil {
+		text, _ := entry.Encode() // nothing in it fails to encode
+		s.deps.Report(report.Failure("ledger: the proof of a person cannot be written", err, report.Fields{"entry": text}))
+	}
+	return nil
+}
