@@ -3,7 +3,7 @@ package snippets
 
 import "embed"
 
-// Files holds the folders decoders, rules, declared, ossec.conf and vault-policies.
+// Files holds the folders decoders, rules, declared, ossec.conf, indexer and vault-policies.
 //
-//go:embed decoders/*.xml rules/*.xml declared/*.xml ossec.conf/*.xml vault-policies/*.hcl
+//go:embed decoders/*.xml rules/*.xml declared/*.xml ossec.conf/*.xml vault-policies/*.hcl indexer/*
 var Files embed.FS

@@ -32,6 +32,14 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags.StringVar(&s.APICA, "api-ca", "", "PEM `file` with its certificate or CA, if it runs on another manager")
 	flags.StringVar(&s.APIUser, "api-user", s.APIUser, "`name` of an administrator of the Wazuh API, who makes the daemon's user there")
 	flags.StringVar(&s.APIPassword, "api-password-file", "", "`file` with that administrator's password")
+	flags.StringVar(&s.Deploy, "deploy", "", "write files for containers into the folder of --print; the `target` is docker, docker-cluster or kubernetes")
+	flags.StringVar(&s.Image, "image", "", "with --deploy: `name` of the image in your registry; otherwise custom-vault:VERSION")
+	flags.StringVar(&s.VaultChart, "vault-chart", "", "with --deploy kubernetes: `namespace/name` of the StatefulSet of HashiCorp's chart, in place of --node")
+	flags.IntVar(&s.VaultReplicas, "vault-replicas", s.VaultReplicas, "`number` of its pods")
+	flags.StringVar(&s.VaultTLSSecret, "vault-tls-secret", s.VaultTLSSecret, "`name` of the Secret with Vault's tls.crt and tls.key")
+	flags.BoolVar(&s.ScaleToZero, "scale-to-zero", false, "let a seal scale that StatefulSet to zero, and write the role for it")
+	flags.StringVar(&s.StoreURL, "store-url", "", "with --deploy: `address` of your own PostgreSQL, in place of the one in the files")
+	flags.StringVar(&s.StoreCA, "store-ca", "", "PEM `file` with its CA")
 	flags.StringVar(&answers, "answers", "", "YAML `file` with values for these flags; a flag that is given counts more")
 	flags.StringVar(&s.Backups, "backups", setup.DefaultBackups, "`folder` for copies of how everything was before")
 	flags.StringVar(&s.Print, "print", "", "`folder` for the new files of each host; change nothing here, nor in Vault, nor at the Wazuh API")
@@ -49,7 +57,7 @@ func newSetup(opts *cli.Options) *cobra.Command {
 			}
 			*path = whole
 		}
-		s.Config, s.In, s.Out = opts.Config, cmd.InOrStdin(), cmd.OutOrStdout()
+		s.Config, s.Version, s.In, s.Out = opts.Config, opts.Version, cmd.InOrStdin(), cmd.OutOrStdout()
 		return cli.Coded(s.Run(cmd.Context(), undo, cmd.ErrOrStderr()))
 	}
 	return command

@@ -34,12 +34,22 @@ type Answers struct {
 	APICA       string `yaml:"api_ca"`            // PEM file; empty: the certificate of this machine's API
 	APIUser     string `yaml:"api_user"`          // an administrator of the Wazuh API
 	APIPassword string `yaml:"api_password_file"` // file with that one's password
+
+	Deploy         string `yaml:"deploy"`      // a deploy.Target; empty: a manager on this host
+	Image          string `yaml:"image"`       // empty: that of this release
+	VaultChart     string `yaml:"vault_chart"` // NAMESPACE/STATEFULSET; empty: Vault runs on hosts
+	VaultReplicas  int    `yaml:"vault_replicas"`
+	VaultTLSSecret string `yaml:"vault_tls_secret"`
+	ScaleToZero    bool   `yaml:"scale_to_zero"`
+	StoreURL       string `yaml:"store_url"` // of the site's own PostgreSQL
+	StoreCA        string `yaml:"store_ca"`  // PEM file
 }
 
 // Default is what holds where nobody has given another answer.
 func Default() Answers {
 	return Answers{
 		Home: "/var/ossec", Cluster: "vault", AuditLog: "/var/log/vault_audit.log", APIUser: "wazuh",
+		VaultReplicas: 3, VaultTLSSecret: "vault-tls",
 		// HashiCorp's unit logs to the journal, which agents read by default from 4.9 on.
 		ServerLogs: []string{"/var/log/vault/vault.log", "journald"},
 	}

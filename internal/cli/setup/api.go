@@ -194,6 +194,18 @@ func (s *Setup) apiChanges(ctx context.Context, m manager.Manager, clusters []co
 	}
 	// The API gets the password before the file does.
 	planned := account{a, func(context.Context) ([]byte, error) { return bytes.Clone(bytes.TrimSpace(password.Text)), nil }}
+	return []changeset.Change{
+		own.certificateFile("wazuh-api.pem", a.trusted, 0o640),
+		{Thing: file, Want: changeset.Exactly(password), Hide: hidden},
+		{
+			Thing: planned, Calls: calls, Want: changeset.Exactly(changeset.State{There: true, Text: []byte(rightsFor(clusters...) + fits)}),
+			About: "custom-vault tells agents to seal Vault as this user. It may command these agents and see whether they are connected, and nothing else.",
+		},
+	}, err
+}
+
+// rightsFor is the state of an account that may command the agents of these clusters' nodes.
+func rightsFor(clusters ...config.Cluster) string {
 	var rights []string
 	for _, cluster := range clusters {
 		for _, node := range cluster.Nodes {
@@ -205,14 +217,7 @@ func (s *Setup) apiChanges(ctx context.Context, m manager.Manager, clusters []co
 		}
 	}
 	slices.Sort(rights)
-	return []changeset.Change{
-		own.certificateFile("wazuh-api.pem", a.trusted, 0o640),
-		{Thing: file, Want: changeset.Exactly(password), Hide: hidden},
-		{
-			Thing: planned, Calls: calls, Want: changeset.Exactly(changeset.State{There: true, Text: []byte(strings.Join(slices.Compact(rights), "") + fits)}),
-			About: "custom-vault tells agents to seal Vault as this user. It may command these agents and see whether they are connected, and nothing else.",
-		},
-	}, err
+	return strings.Join(slices.Compact(rights), "")
 }
 
 func (s *Setup) account(a *api) account {

@@ -174,8 +174,9 @@ func (s *Setup) print(ctx context.Context, m manager.Manager) (err error) {
 //go:embed wazuh-api.sh
 var apiScript string
 
-// printAccount writes the script that makes the daemon's user at the Wazuh API.
-func (s *Setup) printAccount(want changeset.State) error {
+// printAccount writes the script that makes the daemon's user at the Wazuh API. files is the daemon's folder, from
+// the script's.
+func (s *Setup) printAccount(want changeset.State, files string) error {
 	actions, resources := rightsIn(want)
 	policy, err := json.Marshal(map[string]any{"actions": actions, "resources": resources, "effect": "allow"})
 	if err != nil {
@@ -188,7 +189,7 @@ func (s *Setup) printAccount(want changeset.State) error {
 	var text []byte
 	for _, v := range [][2]string{
 		{"address", address}, {"via", "::" + net.JoinHostPort(host, "")}, {"admin", s.APIUser}, {"user", apiUser}, {"role", apiRole},
-		{"policy", string(policy)}, {"files", filepath.Join("manager", filepath.Dir(s.Config))},
+		{"policy", string(policy)}, {"files", files},
 	} {
 		text = fmt.Appendf(text, "%s='%s'\n", v[0], strings.ReplaceAll(v[1], "'", `'\''`))
 	}
@@ -211,7 +212,7 @@ func (s *Setup) printFile(ctx context.Context, change changeset.Change) error {
 		return err
 	}
 	if change.Thing.Name() == accountName {
-		return s.printAccount(want)
+		return s.printAccount(want, filepath.Join("manager", filepath.Dir(s.Config)))
 	}
 	path, owner := s.placed(change.Thing.Name()), ownerOf(want.Attributes)
 	if strings.HasPrefix(change.Thing.Name(), s.nodesDir()+"/") {

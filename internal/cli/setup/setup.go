@@ -31,6 +31,7 @@ type Setup struct {
 	Config  string // the daemon's configuration
 	Print   string // folder for the new files, which are then not installed here; empty: they are
 	Backups string // folder with the journal of changes, and with copies of how things were
+	Version string // of this program
 	In      io.Reader
 	Out     io.Writer
 

@@ -21,6 +21,14 @@ const workerMark = "CUSTOM_VAULT_SETUP_WORKER"
 // killed, the worker gets SIGTERM, which has to end ctx. It then goes back to the old state or on to the new one, and
 // says which.
 func (s *Setup) Run(ctx context.Context, undo bool, stderr io.Writer) error {
+	switch {
+	case s.Deploy != "" && undo:
+		return exit.With(exit.Usage, errors.New("--deploy only writes a folder, so there is nothing to undo"))
+	case s.Deploy != "":
+		return s.deploy()
+	case s.Image+s.VaultChart+s.StoreURL+s.StoreCA != "" || s.ScaleToZero:
+		return exit.With(exit.Usage, errors.New("--image, --vault-chart, --scale-to-zero, --store-url and --store-ca go with --deploy"))
+	}
 	if s.worker = os.Getenv(workerMark) != ""; !s.worker {
 		return s.runWorker(ctx, stderr)
 	}

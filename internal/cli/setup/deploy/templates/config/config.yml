@@ -1,0 +1,51 @@
+# The daemon's configuration. It is yours to edit: enrich setup does not write it again. Every key: enrich config reference.
+wazuh:
+  sidecar: true
+  api:
+    order_key_file: /run/secrets/order.key
+{{- if .API}}
+    addresses: ["https://{{.APIHost}}:55000"]
+    ca_file: /etc/custom-vault/wazuh-api.pem
+    server_name: "{{.APIName}}"
+    user: vault-seal
+    password_file: /run/secrets/wazuh-api-password
+{{- end}}
+
+clusters:
+  - name: "{{.Cluster.Name}}"
+    ca_file: /etc/custom-vault/vault-ca.pem
+    token_file: /run/secrets/vault-token
+    responder_token_file: /run/secrets/vault-responder-token # without this file nobody is revoked or disabled
+    nodes:
+{{- range .Cluster.Nodes}}
+      - {name: "{{.Name}}", address: "{{.Address}}"{{with .Agent}}, agent: "{{.}}"{{end}}{{with .Direct}}, direct: "{{.}}"{{end}}}
+{{- end}}
+    sources: # nobody but Vault may be able to write an audit log
+{{- range .Cluster.Sources}}
+      - {{"{"}}{{with .Agent}}agent: "{{.}}"{{else}}agent_name: "{{.AgentName}}"{{end}}, location: "{{.Location}}", kind: {{.Kind}}}
+{{- end}}
+    audit_devices:
+      - {name: wazuh/, hashed: false}
+{{- if .Scales}}
+    kubernetes: {statefulset: "{{.Chart.StatefulSet}}", namespace: "{{.Chart.Namespace}}", scale_to_zero: true}
+{{- end}}
+
+decide:
+  rules: default
+  seal: observe
+  halt_file: /var/lib/custom-vault/halt
+
+store:
+  dir: /var/lib/custom-vault/state
+{{- if .Shared}}
+  url: "{{or .StoreURL "postgres://custom_vault@custom-vault-db:5432/custom_vault"}}"
+  password_file: /run/secrets/store-password
+  ca_file: /etc/custom-vault/store-ca.pem
+{{- end}}
+
+metrics: {listen: ":9464", expose: true}
+
+# Whoever may run a command in the container is this user, and can read its secrets.
+access:
+  people:
+    - {user: custom-vault, may: [halt, resume, silence, close, seal, revoke, drill], approve: seal}
