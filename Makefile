@@ -151,11 +151,12 @@ KUBE_BIN ?= build/kube/bin
 KUBE_PACKAGES := kubernetes-server etcd kubernetes-client kubernetes-helm docker-compose
 
 .PHONY: test-deploy
-test-deploy: ## try the files for Kubernetes and Docker on a real kube-apiserver: [KUBE_BIN=DIR] [RUN=NAME]
+test-deploy: ## try the files for Kubernetes and Docker on a real kube-apiserver: [KUBE_BIN=DIR] [RUN=NAME]. On top of checkouts: [VAULT_CHART=DIR] [WAZUH_KUBERNETES=DIR] [WAZUH_DOCKER=DIR]
 	@[ -d '$(KUBE_BIN)' -o '$(origin KUBE_BIN)' != file ] || ! command -v micromamba >/dev/null || micromamba create -q -y -p '$(CURDIR)/build/kube' -c conda-forge $(KUBE_PACKAGES)
 	@for tool in kube-apiserver kube-controller-manager etcd kubectl helm docker-compose; do [ -x '$(KUBE_BIN)'/$$tool ] || \
 		{ echo "$$tool is missing: micromamba create -p build/kube -c conda-forge $(KUBE_PACKAGES), or name a folder with KUBE_BIN=DIR" >&2; exit 2; }; done
-	KUBE_BIN='$(abspath $(KUBE_BIN))' $(GO_TEST) -count=1 -p 1 -v -run '^TestDeploy.*$(RUN)' $$(grep -rl --include='*_test.go' '^func TestDeploy' ./cmd ./internal ./test | xargs dirname | sort -u)
+	$(foreach dir,KUBE_BIN VAULT_CHART WAZUH_KUBERNETES WAZUH_DOCKER,$(dir)='$(abspath $($(dir)))') \
+		$(GO_TEST) -count=1 -p 1 -v -run '^TestDeploy.*$(RUN)' $$(grep -rl --include='*_test.go' '^func TestDeploy' ./cmd ./internal ./test | xargs dirname | sort -u)
 
 .PHONY: test-all
 test-all: test test-race test-slow test-postgres test-vault ## run make test, the race detector, the slow tests, PostgreSQL, and the lab on a complete Vault from conda-forge
@@ -175,6 +176,14 @@ build/vault/%/bin/vault:
 .PHONY: test-vault
 test-vault: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play demos, cases and end-to-end tests on one vault binary: VAULT_BIN=PATH, or [VAULT_VERSION=2.0.1] from conda-forge
 	$(MAKE) --no-print-directory demo demo-ha cases e2e VAULT_BIN='$(or $(VAULT_BIN),$<)'
+
+.PHONY: demo-container
+demo-container: build $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) $(if $(POSTGRES_BIN),,build/postgres/bin) ## seal a real Vault from the image, with only the mounts of the files for Docker and Kubernetes: [VAULT_BIN=PATH] [POSTGRES_BIN=DIR]
+	@cd packaging/packages && go build -o ../../$(BIN)/packages .
+	@cd lab && go build -o ../$(BIN)/container ./cmd/container
+	@image=$$($(BIN)/packages -image -version '$(VERSION)' -arch $$(go env GOHOSTARCH) -programs $(BIN) -out build/image) && \
+		VAULT_BIN='$(abspath $(or $(VAULT_BIN),build/vault/$(VAULT_VERSION)/bin/vault))' POSTGRES_BIN='$(abspath $(or $(POSTGRES_BIN),build/postgres/bin))' \
+		$(BIN)/container "$$image"
 
 .PHONY: test-vaults
 test-vaults: ## the same on each supported version of Vault, from conda-forge
@@ -367,7 +376,7 @@ install-agent: $(BUILT) ## install the program and files of the agent below DEST
 ARCH ?= amd64,arm64
 
 .PHONY: packages
-packages: ## build what people install, into build/packages: deb, rpm, tar.gz, checksums, SBOM [ARCH=amd64]
+packages: ## build what people install, into build/packages: deb, rpm, tar.gz, an OCI image, checksums, SBOM [ARCH=amd64]
 	@mkdir -p $(BIN)
 	@cd packaging/packages && go build -o ../../$(BIN)/packages .
 	@$(BIN)/packages -version '$(VERSION)' -arch '$(ARCH)'
