@@ -129,6 +129,9 @@ func (d *demo) startManager(home string, node agent.Config, user serverapi.User)
 		Home: home, Rules: manager.Snippets(filepath.Join(home, "etc")), Agents: []agent.Config{node}, AgentPoll: 200 * time.Millisecond,
 		Users: []serverapi.User{user}, API: serverapi.Config{Address: "127.0.0.1:55000"},
 	}
+	if d.root {
+		cfg.Credential = &syscall.Credential{Uid: wazuhID, Gid: wazuhID}
+	}
 	var err error
 	d.manager, err = manager.Start(d.ctx, cfg)
 	d.must(err)
@@ -164,7 +167,13 @@ func (d *demo) enrich(daemon spec, args ...string) {
 // story is the main job: a check, a drill, and bob's reads, which end in a seal that Vault confirms and Wazuh is told of.
 func (d *demo) story(daemon spec) {
 	d.probe("/readyz")
-	d.enrich(daemon, "drill")
+	d.enrich(daemon, "drill", "--yes")
+	d.enrich(daemon, "replay", "--report", "/var/lib/custom-vault/state/replay.json", "/var/ossec/logs/alerts/alerts.json") // arming wants one
+	d.until("a status without a fault", func() bool { // the daemon notices the replay at its next look
+		check := daemon
+		check.Args = []string{daemon.Args[0], "status"}
+		return check.command(d.ctx).Run() == nil
+	})
 	d.enrich(daemon, "check")
 	d.say("bob reads a secret again and again")
 	if _, err := d.stage.Run(d.ctx, story.Pace{BetweenReads: 40 * time.Millisecond}, nil); !story.CutShort(err) {

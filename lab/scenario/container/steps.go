@@ -94,7 +94,7 @@ func (d *demo) background(name string, cmd *exec.Cmd, end syscall.Signal) (stop 
 
 func (d *demo) until(what string, holds func() bool) {
 	for limit := time.Now().Add(time.Minute); !holds(); {
-		if !pause.For(d.ctx, 100*time.Millisecond) || time.Now().After(limit) {
+		if !pause.For(d.ctx, 250*time.Millisecond) || time.Now().After(limit) {
 			d.must(fmt.Errorf("waited in vain for %s", what))
 		}
 	}
