@@ -107,7 +107,9 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	}
 	watch.ReportJournal(r, cfg.Wazuh.JournalDir())
 	inst.rules.Report(r, cfg)
-	m.arrivals.Report(r)
+	if !cfg.Wazuh.Sidecar { // which has no hook to compare alerts.json with
+		m.arrivals.Report(r)
+	}
 	m.records.Report(r, cfg.Clusters)
 	for _, cluster := range cfg.Clusters {
 		watch.ReportLosses(r, inst.memory.Losses.Between(cluster.Name, r.Now.Add(-loss.Keep), r.Now))

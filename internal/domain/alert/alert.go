@@ -126,7 +126,7 @@ func (r *Report) IsRehearsal() bool { return r.Level == ReportDrill || r.Level =
 type Own struct {
 	Event   string
 	EventID string
-	Plan    string // of a response
+	Plan    string // of a response; empty if a guard has held it back, so that no plan was made
 }
 
 // InGroup reports whether the rule is in the group; like integratord, exactly and with regard to case.

@@ -99,7 +99,10 @@ func (a *Alert) echo(doc object) bool {
 		return false
 	}
 	own := data.get("custom_vault")
-	a.Kind, a.Own = KindOwn, &Own{Event: text(own.get("event"), maxName), EventID: text(own.get("event_id"), maxName), Plan: text(own.get("response").get("plan"), maxName)}
+	a.Kind, a.Own = KindOwn, &Own{Event: text(own.get("event"), maxName), EventID: text(own.get("event_id"), maxName)}
+	if response := own.get("response"); text(response.get("state"), maxName) != "held" {
+		a.Own.Plan = text(response.get("plan"), maxName)
+	}
 	return true
 }
 

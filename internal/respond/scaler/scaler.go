@@ -79,7 +79,9 @@ func (s *StatefulSet) pods(ctx context.Context) (present []string, failed *failu
 	failures := make([]*failure, len(s.cfg.Pods))
 	var asking sync.WaitGroup
 	for i, pod := range s.cfg.Pods {
-		asking.Go(func() { failures[i] = s.request(ctx, "/api/v1/namespaces/"+s.cfg.Namespace+"/pods/"+pod, "", new(object)) })
+		asking.Go(func() {
+			failures[i] = s.request(ctx, "/api/v1/namespaces/"+s.cfg.Namespace+"/pods/"+pod, "", new(object))
+		})
 	}
 	asking.Wait()
 	for i, pod := range s.cfg.Pods {

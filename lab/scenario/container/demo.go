@@ -155,11 +155,16 @@ func (d *demo) probe(path string) {
 	d.say("%s answers 200", path)
 }
 
-// enrich runs a command with the daemon's mounts, as docker exec does, and shows what it says. It has to succeed.
-func (d *demo) enrich(daemon spec, args ...string) {
+// exec is a command of enrich with the daemon's user and mounts, as docker exec would run it.
+func (d *demo) exec(daemon spec, args ...string) *exec.Cmd {
 	daemon.Args = append([]string{daemon.Args[0]}, args...)
+	return daemon.command(d.ctx)
+}
+
+// enrich shows what such a command says. It has to succeed.
+func (d *demo) enrich(daemon spec, args ...string) {
 	d.say("$ enrich %s", strings.Join(args, " "))
-	for line := range strings.Lines(d.output(daemon.command(d.ctx))) {
+	for line := range strings.Lines(d.output(d.exec(daemon, args...))) {
 		d.say("    %s", strings.TrimRight(line, "\n"))
 	}
 }
@@ -168,19 +173,14 @@ func (d *demo) enrich(daemon spec, args ...string) {
 func (d *demo) story(daemon spec) {
 	d.probe("/readyz")
 	d.enrich(daemon, "drill", "--yes")
-	d.enrich(daemon, "replay", "--report", "/var/lib/custom-vault/state/replay.json", "/var/ossec/logs/alerts/alerts.json") // arming wants one
-	d.until("a status without a fault", func() bool { // the daemon notices the replay at its next look
-		check := daemon
-		check.Args = []string{daemon.Args[0], "status"}
-		return check.command(d.ctx).Run() == nil
-	})
+	d.output(d.exec(daemon, "replay", "--report", "/var/lib/custom-vault/state/replay.json", "/var/ossec/logs/alerts/alerts.json")) // for arming
+	d.until("a status without a fault", func() bool { return d.exec(daemon, "status").Run() == nil })
 	d.enrich(daemon, "check")
 	d.say("bob reads a secret again and again")
 	if _, err := d.stage.Run(d.ctx, story.Pace{BetweenReads: 40 * time.Millisecond}, nil); !story.CutShort(err) {
 		d.must(err)
 	}
-	_, _, err := d.vault.WaitSealed(d.ctx)
-	d.must(err)
+	d.until("the seal", func() bool { status, err := d.vault.SealStatus(d.ctx); return err == nil && status.Sealed })
 	d.say("Vault says: sealed true")
 	d.until("Wazuh's alert that names bob, and the one about the seal", func() bool {
 		text, _ := os.ReadFile(d.manager.AlertsFile()) // then it has none yet
