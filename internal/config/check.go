@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/wazuh"
+	layout "custom-vault/internal/wazuh/manager"
 )
 
 var (
@@ -258,15 +259,15 @@ func checkNodes(c *checker, at string, cluster Cluster, agents map[wazuh.AgentID
 }
 
 // AlertsFile is where analysisd writes its alerts.
-func (w *Wazuh) AlertsFile() string { return filepath.Join(w.Home, "logs/alerts/alerts.json") }
+func (w *Wazuh) AlertsFile() string { return filepath.Join(w.Home, layout.AlertsFile) }
 
 // JournalDir is where the hook leaves them, and the daemon what has to outlast its database.
 func (w *Wazuh) JournalDir() string {
-	return cmp.Or(w.Journal, filepath.Join(w.Home, "queue/custom-vault/journal"))
+	return cmp.Or(w.Journal, filepath.Join(w.Home, layout.JournalDir))
 }
 
 // QueueSocket is where analysisd takes events.
-func (w *Wazuh) QueueSocket() string { return filepath.Join(w.Home, "queue/sockets/queue") }
+func (w *Wazuh) QueueSocket() string { return filepath.Join(w.Home, layout.QueueSocket) }
 
 // LogFile is the file that the log is appended to, or empty.
 func (cfg *Config) LogFile() string {
