@@ -179,6 +179,8 @@ func FuzzParse(f *testing.F) {
 	f.Add(sample().text())
 	f.Add("v1:p:01:c:001:seal:+1:1")
 	f.Add("v2:p:1:c:001:seal:1:1")
+	f.Add("v2:p:1:c::seal:1:1")
+	f.Add("v3:p:1:c:vault-0:seal:1:1")
 	f.Fuzz(func(t *testing.T, text string) {
 		o, err := parse(text)
 		if err != nil && len(err.Error()) > 500 {

@@ -310,6 +310,9 @@ func (r Report) apply(s *State) {
 					n.reported(w, r)
 				}
 			})
+			if r.Agent == "" && r.Level == alert.ReportSuccess { // a service's word is fresh, so the node confirms it now
+				g.probed = s.now.Add(-idlePace)
+			}
 			s.save(g) // an agent does not repeat its report after the daemon has crashed
 		}
 	}

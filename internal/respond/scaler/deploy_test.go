@@ -66,9 +66,11 @@ func TestDeployTheShippedRoleScalesToZeroAndDoesNothingElse(t *testing.T) {
 	as := func(token, command string) (string, error) {
 		return k.Kubectl("", append([]string{"--token", token}, strings.Fields(command)...)...)
 	}
-	const scaleTo = "--namespace vault patch statefulset vault --subresource scale --type merge --patch "
+	scaleUp := func(query string) *failure {
+		return set.request(t.Context(), set.path()+"/scale"+query, `{"spec":{"replicas":5}}`, new(object))
+	}
 	eventually(t, "the policy is in force", func() bool {
-		err := set.request(t.Context(), set.path()+"/scale?dryRun=All", `{"spec":{"replicas":5}}`, new(object))
+		err := scaleUp("?dryRun=All")
 		return err != nil && strings.Contains(err.Error(), "may only scale to zero")
 	})
 
@@ -134,7 +136,7 @@ func TestDeployTheShippedRoleScalesToZeroAndDoesNothingElse(t *testing.T) {
 		seen := inspect(t, set)
 		return seen.Problem.Text == "" && seen.Wanted+seen.Running+len(seen.Pods) == 0
 	})
-	if _, err := as(token, scaleTo+`{"spec":{"replicas":3}}`); err == nil || !strings.Contains(err.Error(), "may only scale to zero") {
+	if err := scaleUp(""); err == nil || !strings.Contains(err.Error(), "may only scale to zero") {
 		t.Errorf("it scales up: %v", err)
 	}
 	_, claims := k.Kubectl("", "--namespace", "vault", "get", "pvc", "data-vault-0", "data-vault-1", "data-vault-2")

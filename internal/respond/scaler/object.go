@@ -59,7 +59,7 @@ func (o *object) restartsSealed() string {
 		passes := len(code) == 3 && (code[0] == '2' || code[0] == '3')
 		script := strings.Join(c.Probe.Exec.Command, " ")
 		if strings.HasSuffix(path, "/sys/health") && !passes || strings.Contains(script, "vault status") || strings.Contains(script, "bao status") {
-			return display.Word(c.Name, 64)
+			return display.Line(c.Name, 64)
 		}
 	}
 	return ""

@@ -30,6 +30,7 @@ func run(ctx context.Context, args []string) int {
 	restart := flags.Bool("restart", true, "with several nodes: let the agents restart their Vault")
 	freeze := flags.Bool("freeze", false, "with several nodes: let the last one hang")
 	kill := flags.Bool("kill", false, "with several nodes: kill the daemon in the middle of the response, and start it again")
+	carrier := flags.String("carrier", string(demo.Wazuh), "with several nodes: wazuh; direct: with the API and the agents stopped; both")
 	runs := flags.Int("runs", 1, "how often the story is played")
 	repository := flags.String("repository", ".", "root of the checkout, with build/bin in it")
 	if err := flags.Parse(args); err != nil {
@@ -40,6 +41,11 @@ func run(ctx context.Context, args []string) int {
 		return 2
 	}
 	options := demo.Options{Mode: demo.Mode(*mode), Repository: *repository, Out: os.Stdout, Nodes: *nodes, Restarts: *restart && *nodes > 1, Freeze: *freeze, Kill: *kill}
+	options.Carrier = demo.Carrier(*carrier)
+	if options.Carrier != demo.Wazuh && (*nodes < 2 || options.Carrier != demo.Direct && options.Carrier != demo.Both) {
+		fmt.Fprintf(os.Stderr, "demo: CARRIER is %q, it can be wazuh, and with several nodes direct or both\n", *carrier)
+		return 2
+	}
 	if options.Mode == demo.Seal && *nodes == 1 {
 		fmt.Print("\nStory 1 of 2: a stolen token, under the default rules\n\n")
 		if err := demo.Theft(ctx, options); err != nil {

@@ -105,6 +105,12 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 	watched := make(chan error, 1)
 	go func() { watched <- watch.follow(watching, s.Manager.AlertsFile()) }()
 	defer func() { stop(); err = errors.Join(err, <-watched) }()
+	if o.Carrier == Direct {
+		if err := s.enrich.Process.Signal(syscall.SIGSTOP); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, s.enrich.Process.Signal(syscall.SIGCONT)) }()
+	}
 	// With the CLI the rule fires while bob is still reading.
 	ctx, fail := context.WithCancelCause(ctx)
 	played := make(chan struct{})
@@ -120,6 +126,11 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 	}
 	reads := newReader(ctx, s.Cluster.Nodes, token.ClientToken)
 	defer reads.end()
+	if o.Carrier == Direct {
+		if err := s.loseWazuh(tell); err != nil {
+			return err
+		}
+	}
 	if o.Kill {
 		after := rand.N(killWithin)
 		select {
@@ -169,6 +180,11 @@ func (s *stage) playCluster(ctx context.Context, tell *teller, o Options) (err e
 		}
 		if node.Running() && (err != nil || !status.Sealed) {
 			return fmt.Errorf("node %d says that it is not sealed, or nothing: %w", i+1, err)
+		}
+	}
+	if (o.Carrier == Direct || o.Carrier == Both) && !o.Kill { // a daemon that was killed orders again
+		if err := s.proveCarrier(ctx, tell, o.Carrier); err != nil {
+			return err
 		}
 	}
 	closing.Certificate, err = s.certified(ctx, watch.plan, o.Dir)
@@ -225,6 +241,8 @@ func (s *stage) closing(ctx context.Context, plan string, active *vault.Server) 
 			end.ProvedBy = "the node itself"
 			if agent := n.Get("proved_by").String(); agent != "" {
 				end.ProvedBy = "agent " + agent
+			} else if n.Get("witness").String() == "service" {
+				end.ProvedBy = "its service"
 			}
 		}
 		c.Nodes = append(c.Nodes, end)

@@ -39,11 +39,12 @@ type Options struct {
 	Mode       Mode
 	Keep       bool
 	Repository string
-	Dir        string // of the run; empty: build/demo of the repository, or build/demo-ha
-	Nodes      int    // of Vault, as a raft cluster, each with an agent; 0: one
-	Restarts   bool   // the agents may restart their Vault
-	Freeze     bool   // the last node hangs
-	Kill       bool   // the daemon is killed at a random moment of the response, and started again
+	Dir        string  // of the run; empty: build/demo of the repository, or build/demo-ha
+	Nodes      int     // of Vault, as a raft cluster, each with an agent; 0: one
+	Restarts   bool    // the agents may restart their Vault
+	Freeze     bool    // the last node hangs
+	Kill       bool    // the daemon is killed at a random moment of the response, and started again
+	Carrier    Carrier // of a cluster's orders; empty: Wazuh
 	Out        io.Writer
 }
 

@@ -32,6 +32,7 @@ func set(ctx context.Context, tell *teller, o Options) (*stage, error) {
 	var err error
 	s.Site, err = site.Start(ctx, site.Config{
 		Dir: o.Dir, Repository: o.Repository, Bin: bin, Done: done, Nodes: o.Nodes, Restarts: o.Restarts,
+		Direct: o.Carrier == Direct || o.Carrier == Both,
 	})
 	if err != nil {
 		return nil, err

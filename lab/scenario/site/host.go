@@ -19,8 +19,9 @@ type host struct {
 	name    string // of the node and of the agent
 	root    string // below which the agent is installed
 	vault   *vault.Server
-	audit   string   // the file of the node's audit device
-	service *service // nil: nobody but the lab restarts Vault
+	audit   string       // the file of the node's audit device
+	service *service     // nil: nobody but the lab restarts Vault
+	direct  *sealService // nil: only the agent brings orders
 }
 
 func (h *host) home() string { return filepath.Join(h.root, "var", "ossec") }
@@ -86,6 +87,13 @@ func (s *Site) configureSeal(h *host) error {
 	}
 	text := fmt.Sprintf("nodes:\n  - {name: %s, address: %q%s}\n%sca_file: %q\ntoken_file: %q\norder_keys: %q\nunsigned: refuse\ncluster: %s\n",
 		h.name, h.vault.Address(), control, peers, h.vault.CAFile(), h.etc("token"), h.orderKeys(), Cluster)
+	if s.cfg.Direct {
+		section, err := serveSection(h)
+		if err != nil {
+			return err
+		}
+		text += section
+	}
 	keys := filepath.Join(h.home(), "etc", "client.keys") // which an agent has since its enrolment
 	script := fmt.Sprintf("#!/bin/sh\nexec active-response/bin/vault-seal.installed -config '%s' \"$@\"\n", h.etc("vault-seal.yml"))
 	return errors.Join(

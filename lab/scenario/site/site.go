@@ -1,6 +1,6 @@
 // Package site sets up a manager and an agent with the integration installed on them as an operator installs it: the
 // lab's Wazuh, a real Vault, the product's own files by packaging/install.sh. It may import the lab, never the product,
-// and starts no part of the product.
+// and of the product it starts only the services of the nodes.
 package site
 
 import (
@@ -49,6 +49,8 @@ type Config struct {
 	AutoUnseal bool
 	// Restarts lets the agents restart and stop their Vault.
 	Restarts bool
+	// Direct gives each node a vault-seal service beside its agent. Configure starts them.
+	Direct bool
 	// Manager is changed by the site where the site knows better: home, rules, agents, ossec.conf.
 	Manager manager.Config
 	// AgentPoll is how often the agent reads its files.
@@ -286,7 +288,11 @@ func (s *Site) Configure(set Settings) (string, error) {
 	}
 	var nodes, sources strings.Builder
 	for _, h := range s.hosts {
-		fmt.Fprintf(&nodes, "      - {name: %s, address: %q, agent: %q}\n", h.name, h.vault.Address(), h.agent)
+		direct := ""
+		if h.direct != nil {
+			direct = fmt.Sprintf(", direct: %q", h.direct.address)
+		}
+		fmt.Fprintf(&nodes, "      - {name: %s, address: %q, agent: %q%s}\n", h.name, h.vault.Address(), h.agent, direct)
 		fmt.Fprintf(&sources, "      - {agent: %[1]q, location: %[2]s, kind: audit}\n      - {agent: %[1]q, location: %[3]s, kind: server}\n", h.agent, AuditLocation, ServerLocation)
 	}
 	text := fmt.Sprintf(`wazuh:
@@ -325,7 +331,18 @@ control:
 	if err := os.WriteFile(path, []byte(text), 0o640); err != nil {
 		return "", err
 	}
-	return path, s.signOrders(path)
+	if err := s.signOrders(path); err != nil || !s.cfg.Direct || s.hosts[0].direct != nil {
+		return path, err
+	}
+	for _, h := range s.hosts { // they need the public key, and the configuration needs their ports
+		if err := h.startSealService(); err != nil {
+			return "", err
+		}
+	}
+	if err := errors.Join(os.Remove(password), os.Remove(token)); err != nil { // they cannot be written again
+		return "", err
+	}
+	return s.Configure(set)
 }
 
 // stopTime bounds the end of Vault.
@@ -336,6 +353,7 @@ func (s *Site) Stop() error {
 	if s.Manager != nil {
 		s.Manager.Stop()
 	}
+	s.StopSealServices()
 	var err error
 	for _, h := range s.hosts {
 		err = errors.Join(err, h.service.end())
