@@ -72,13 +72,14 @@ RUNS ?= 1
 RESTART ?= 1
 FREEZE ?= 0
 KILL ?= 0
+CARRIER ?= wazuh
 
 .PHONY: demo-ha
-demo-ha: ## bob's story on a raft cluster: [NODES=3] [RUNS=10] [KEEP=1]. RESTART=0: agents may not restart Vault, and one node is left (exit code 8). FREEZE=1: one hangs. KILL=1: the daemon is killed meanwhile
+demo-ha: ## bob's story on a raft cluster: [NODES=3] [RUNS=10] [KEEP=1]. RESTART=0: agents may not restart Vault, and one node is left (exit code 8). FREEZE=1: one hangs. KILL=1: the daemon is killed meanwhile. CARRIER=direct: with the Wazuh API and the agents stopped; CARRIER=both
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
 	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
 	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demo ./cmd/demo
-	@$(BIN)/demo -nodes $(NODES) -runs $(RUNS) $(if $(filter 0,$(RESTART)),-restart=false) $(if $(filter-out 0,$(FREEZE)),-freeze) $(if $(filter-out 0,$(KILL)),-kill) $(if $(filter-out 0,$(KEEP)),-keep)
+	@$(BIN)/demo -nodes $(NODES) -runs $(RUNS) -carrier $(CARRIER) $(if $(filter 0,$(RESTART)),-restart=false) $(if $(filter-out 0,$(FREEZE)),-freeze) $(if $(filter-out 0,$(KILL)),-kill) $(if $(filter-out 0,$(KEEP)),-keep)
 
 .PHONY: quickstart
 quickstart: vaultserver
@@ -114,7 +115,7 @@ LAB_TEST := cd lab && $(GO_TEST) -count=1 -parallel 6
 BUILDING := ./cmd/vault-seal/... ./integrations/... ./test/decidereport/...
 # In these, goroutines share state. Elsewhere the race detector would only make the tests ten times slower.
 CONCURRENT := $(addprefix ./internal/,daemon/... pipeline pipeline/screen store/... notify/... vault/... vaultlookup wazuhapi \
-	wazuh/follow wazuh/source platform/unixhttp platform/wait respond/activeresponse respond/approval respond/responder respond/revoke respond/sealer)
+	wazuh/follow wazuh/source platform/unixhttp platform/wait respond/activeresponse respond/approval respond/direct respond/responder respond/revoke respond/scaler respond/sealer)
 
 .PHONY: test-fast
 test-fast: ## run the product's own tests, without a real Vault or a built program
