@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -71,7 +72,8 @@ func newDrill(opts *cli.Options) *cobra.Command {
 	var command *cobra.Command
 	command = cli.Asking(opts, "drill", "Try all of a seal but the seal itself", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
 		return cli.CarryOut(ctx, command, daemon, order, func(preview view.Preview) string {
-			if yes || !preview.Drilled.IsZero() {
+			viaAgent := slices.ContainsFunc(preview.Nodes, func(n response.ProposedNode) bool { return n.Agent != "" || n.Ways() == "" })
+			if yes || !preview.Drilled.IsZero() || !viaAgent {
 				return ""
 			}
 			return "No drill has succeeded with these agents yet. An older package does not answer. If you have changed\n" +

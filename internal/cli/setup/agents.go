@@ -119,7 +119,7 @@ func (s *Setup) nodeFiles(ctx context.Context, own place, cluster config.Cluster
 				if before := unitLine.FindSubmatch(now.Text); before != nil && unit == "" {
 					unit = string(before[1])
 				}
-				return dir.state(sealConfig(cluster, node, unit), 0o640), nil
+				return dir.state(append(sealConfig(cluster, node, unit), s.serveSection(node, now.Text)...), 0o640), nil
 			},
 		})
 		if blocks := s.blocks(cluster, node); blocks != nil {

@@ -29,6 +29,10 @@ type Answers struct {
 	ServerLogs []string `yaml:"server_log"` // files on the nodes, or journald
 	VaultUnit  string   `yaml:"vault_unit"` // that vault-seal may restart; empty: none
 	AppRole    bool     `yaml:"approle"`    // the daemon logs in by AppRole
+	Direct     bool     `yaml:"direct"`     // the nodes also take orders without Wazuh
+	// The certificate of their service, and its key, on the nodes; empty: as before, or else Vault's own.
+	DirectCert string `yaml:"direct_cert"`
+	DirectKey  string `yaml:"direct_key"`
 
 	APIAddress  string `yaml:"api_address"`       // empty: this machine's
 	APICA       string `yaml:"api_ca"`            // PEM file; empty: the certificate of this machine's API
@@ -73,6 +77,9 @@ func (a *Answers) check() error {
 		if !plainPath.MatchString(path) && (i == 0 || path != "journald") {
 			wrong = append(wrong, fmt.Errorf("%q is no absolute path of letters, digits, dots, dashes and underscores", path))
 		}
+	}
+	if a.DirectCert+a.DirectKey != "" && (!plainPath.MatchString(a.DirectCert) || !plainPath.MatchString(a.DirectKey)) {
+		wrong = append(wrong, errors.New("--direct-cert and --direct-key go together, each an absolute path on the nodes"))
 	}
 	return exit.With(exit.Usage, errors.Join(wrong...))
 }

@@ -66,6 +66,7 @@ func (s *Setup) clusters(ctx context.Context, cfg config.Config, m manager.Manag
 	if cluster.Nodes, err = s.nodes(ctx, cluster, m.Agents); err != nil {
 		return nil, err
 	}
+	cluster.Nodes = s.withDirect(cluster.Nodes)
 	if s.AppRole {
 		cluster.AppRole = config.AppRole{Mount: ownMount, RoleID: rand.Text(), SecretIDFile: filepath.Join(dir, "secrets", "vault-secret-id")}
 	} else {
@@ -100,10 +101,13 @@ func (s *Setup) askForUnit(ctx context.Context, nodes int) error {
 // known are the clusters of the configuration, if this run speaks of Vault. Setup does not change what a person may
 // have written there.
 func (s *Setup) known(ctx context.Context, clusters []config.Cluster, m manager.Manager) ([]config.Cluster, error) {
+	if err := s.knownDirect(clusters); err != nil {
+		return nil, err
+	}
 	first := clusters[0]
 	if s.hasToken() && len(clusters) == 1 && !exists(cmp.Or(first.TokenFile, first.AppRole.SecretIDFile)) {
 		s.say("The daemon has no token of Vault yet.")
-	} else if len(s.Nodes) == 0 && s.APIPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.Group+s.Print == "" {
+	} else if len(s.Nodes) == 0 && !s.Direct && s.APIPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.DirectCert+s.Group+s.Print == "" {
 		return nil, nil
 	}
 	if len(clusters) > 1 && s.VaultToken+s.VaultCA != "" {

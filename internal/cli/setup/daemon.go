@@ -214,7 +214,11 @@ func withClusters(text []byte, clusters []config.Cluster) []byte {
 		}
 		out.WriteString("    nodes:\n")
 		for _, n := range c.Nodes {
-			fmt.Fprintf(&out, "      - {name: %q, address: %q, agent: %q}\n", n.Name, n.Address, n.Agent)
+			fmt.Fprintf(&out, "      - {name: %q, address: %q, agent: %q", n.Name, n.Address, n.Agent)
+			if n.Direct != "" {
+				fmt.Fprintf(&out, ", direct: %q", n.Direct)
+			}
+			out.WriteString("}\n")
 		}
 		out.WriteString("    sources: # nobody but Vault may be able to write an audit log\n")
 		for _, source := range c.Sources {

@@ -104,7 +104,7 @@ func (s *Setup) credentials(site deploy.Site) (files []deploy.File, err error) {
 		dir := "nodes/" + node.Name + "/"
 		public(dir+"vault-ca.pem", ca)
 		public(dir+"order.pub", keys)
-		public(dir+"vault-seal.yml", sealConfig(site.Cluster, node, s.VaultUnit))
+		public(dir+"vault-seal.yml", append(sealConfig(site.Cluster, node, s.VaultUnit), s.serveSection(node, nil)...))
 		public(dir+blocksFile, s.blocks(site.Cluster, node))
 	}
 	return files, err

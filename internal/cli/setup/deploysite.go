@@ -90,7 +90,7 @@ func (s *Setup) site() (site deploy.Site, err error) {
 
 // hostedCluster is the one of --node. A node has the name of its host.
 func (s *Setup) hostedCluster() config.Cluster {
-	cluster := config.Cluster{Name: s.Cluster, Nodes: named(s.Nodes)}
+	cluster := config.Cluster{Name: s.Cluster, Nodes: s.withDirect(named(s.Nodes))}
 	for i, node := range cluster.Nodes {
 		cluster.Nodes[i].Name = hostOf(node.Address)
 		cluster.Sources = append(cluster.Sources, config.Source{Agent: node.Agent, Location: s.AuditLog, Kind: config.SourceAudit})

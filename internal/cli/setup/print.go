@@ -84,7 +84,7 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 	if inVault != "" {
 		step("An administrator of Vault runs these commands here, as root. Or run enrich setup --vault-token-file FILE.", inVault)
 	}
-	if cfg, err := s.configured(); err == nil && len(cfg.Wazuh.API.Addresses) == 0 {
+	if cfg, err := s.configured(); err == nil && !cfg.CanSeal() && !s.Direct {
 		step("custom-vault cannot seal Vault without a user of the Wazuh API. To make one:", "enrich setup --api-password-file FILE\n")
 	}
 	if m.Cluster.Role != "" {
@@ -118,6 +118,9 @@ func (s *Setup) copyCommands(clusters []config.Cluster) string {
 		for _, node := range cluster.Nodes {
 			host := hostOf(node.Address)
 			fmt.Fprintf(&out, "scp -p %s/* root@%s\n", filepath.Join(s.nodesDir(), node.Name), net.JoinHostPort(host, "/etc/vault-seal/"))
+			if _, port, err := net.SplitHostPort(node.Direct); err == nil {
+				fmt.Fprintf(&out, "ssh root@%s systemctl enable --now vault-seal.service # and let only the managers reach port %s\n", host, port)
+			}
 			if s.blocks(cluster, node) != nil {
 				fmt.Fprintf(&out, "ssh root@%s 'cat /etc/vault-seal/%s >> /var/ossec/etc/ossec.conf && systemctl restart wazuh-agent' # only once\n", host, blocksFile)
 			}

@@ -601,6 +601,37 @@ func TestWhatANodeGets(t *testing.T) {
 	must(t, err)
 }
 
+func TestDirectGivesEachNodeItsService(t *testing.T) {
+	t.Parallel()
+	dir := testManager(t, stock(t))
+	must(t, os.WriteFile(filepath.Join(dir, "ca.pem"), []byte(authority(t)), 0o600))
+	answers := connecting(dir)
+	answers.Direct, answers.DirectCert, answers.DirectKey = true, "/etc/tls/node.pem", "/etc/tls/node.key"
+	said, err := setUp(t, dir, answers, (*Setup).Do)
+	must(t, err)
+	_, err = setUp(t, dir, connecting(dir), (*Setup).Do) // the service and its files stay
+	must(t, err)
+	seal, err := sealer.LoadConfig(filepath.Join(dir, "daemon/nodes/standby/vault-seal.yml"))
+	must(t, err)
+	want := sealer.Serve{Listen: ":8210", CertFile: answers.DirectCert, KeyFile: answers.DirectKey}
+	if seal.Serve == nil || *seal.Serve != want || !strings.Contains(said, "enable --now vault-seal.service") {
+		t.Errorf("%+v\n%s", seal.Serve, said)
+	}
+	if text := tree(t, filepath.Join(dir, "daemon"))["config.yml"]; strings.Count(text, `:8210"}`) != len(answers.Nodes) {
+		t.Error(text)
+	}
+
+	dir = testManager(t, stock(t))
+	must(t, os.WriteFile(filepath.Join(dir, "ca.pem"), []byte(authority(t)), 0o600))
+	answers = connecting(dir)
+	_, err = setUp(t, dir, answers, (*Setup).Do)
+	must(t, err)
+	answers.Direct = true
+	if _, err = setUp(t, dir, answers, (*Setup).Do); err == nil || !strings.Contains(err.Error(), "add direct to each node") {
+		t.Errorf("with clusters that a person may have edited: %v", err)
+	}
+}
+
 func TestWazuhDoesNotInheritTheToken(t *testing.T) {
 	t.Setenv("VAULT_TOKEN", "planted")
 	must(t, run(t.Context(), checkTime, "/bin/sh", "-c", `[ -z "$VAULT_TOKEN" ]`))
