@@ -29,8 +29,8 @@ type object struct {
 
 type metadata struct {
 	Labels, Annotations map[string]string
-	Owners              []struct{ Kind, Name string }           `json:"ownerReferences"`
-	Managers            []struct{ Manager, Subresource string } `json:"managedFields"`
+	Owners              []struct{ Kind, Name string } `json:"ownerReferences"`
+	Managers            []struct{ Manager string }    `json:"managedFields"`
 }
 
 type container struct {
@@ -65,26 +65,21 @@ func (o *object) restartsSealed() string {
 	return ""
 }
 
-// ReplicasIgnored is the annotation by which an operator says that no controller sets the replicas back.
-const ReplicasIgnored = "custom-vault/replicas-ignored"
+// replicasIgnored is the annotation by which an operator says that no controller sets the replicas back.
+const replicasIgnored = "custom-vault/replicas-ignored"
 
 // controller names who would scale the StatefulSet up again, by the marks that it leaves; empty: there are none.
 func (m *metadata) controller() string {
-	managedBy := func(prefix, subresource string) bool {
-		return slices.ContainsFunc(m.Managers, func(f struct{ Manager, Subresource string }) bool {
-			return strings.HasPrefix(f.Manager, prefix) && f.Subresource == subresource
-		})
-	}
+	byArgo := func(field struct{ Manager string }) bool { return strings.HasPrefix(field.Manager, "argocd") }
 	switch {
-	case m.Annotations[ReplicasIgnored] == "true":
+	case m.Annotations[replicasIgnored] == "true":
 	case len(m.Owners) > 0:
 		return "its owner, " + display.Word(m.Owners[0].Kind, 64) + " " + display.Word(m.Owners[0].Name, 64)
-	case m.Annotations["argocd.argoproj.io/tracking-id"] != "", m.Labels["argocd.argoproj.io/instance"] != "", managedBy("argocd", ""):
+	case m.Annotations["argocd.argoproj.io/tracking-id"] != "", m.Labels["argocd.argoproj.io/instance"] != "",
+		slices.ContainsFunc(m.Managers, byArgo):
 		return "Argo CD"
 	case m.Labels["kustomize.toolkit.fluxcd.io/name"] != "", m.Labels["helm.toolkit.fluxcd.io/name"] != "":
 		return "Flux"
-	case m.Labels["scaledobject.keda.sh/name"] != "", managedBy("keda", "scale"):
-		return "KEDA"
 	}
 	return ""
 }
