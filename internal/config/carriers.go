@@ -118,7 +118,8 @@ func (k Kubernetes) check(c *checker, cluster string, nodes []Node) {
 	}
 	pod := regexp.MustCompile(`^` + k.StatefulSet + `-(0|[1-9][0-9]*)$`)
 	for i, node := range nodes { // or a pod that has never existed would prove that the node is gone
-		c.matches(fmt.Sprintf("%s.nodes[%d].name", cluster, i), node.Name, pod, "the name of a pod of the StatefulSet, such as "+k.StatefulSet+"-0")
+		c.matches(fmt.Sprintf("%s.nodes[%d].name", cluster, i), node.Name, pod,
+			"the name of a pod of the StatefulSet, such as "+k.StatefulSet+"-0")
 	}
 }
 
@@ -130,7 +131,8 @@ func (cfg *Config) checkReachable(c *checker) {
 	for i, cluster := range cfg.Clusters {
 		at := fmt.Sprintf("$.clusters[%d].nodes", i)
 		switch {
-		case c.unread(at), cluster.sealsWithoutWazuh(), slices.ContainsFunc(cluster.Nodes, func(n Node) bool { return cfg.OrderedAgent(n) != "" }):
+		case c.unread(at), cluster.sealsWithoutWazuh():
+		case slices.ContainsFunc(cluster.Nodes, func(n Node) bool { return cfg.OrderedAgent(n) != "" }):
 		case cfg.HasAPI() || !cfg.CanSeal():
 			c.fail(at, "sealing is armed, but no node of cluster %q has an agent: nobody could be told", cluster.Name)
 		default:

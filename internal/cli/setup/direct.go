@@ -46,5 +46,6 @@ func (s *Setup) serveSection(node config.Node, before []byte) []byte {
 	if earlier := servedWith.FindSubmatch(before); earlier != nil {
 		cert, key = string(earlier[1]), string(earlier[2])
 	}
-	return fmt.Appendf(nil, "serve: {listen: %q, cert_file: %q, key_file: %q}\n", ":"+port, cmp.Or(s.DirectCert, cert), cmp.Or(s.DirectKey, key))
+	return fmt.Appendf(nil, "serve: {listen: %q, cert_file: %q, key_file: %q}\n",
+		":"+port, cmp.Or(s.DirectCert, cert), cmp.Or(s.DirectKey, key))
 }

@@ -19,7 +19,9 @@ func Certificate(kept Plan, head ledger.Signed) (ledger.Certificate, error) {
 		PlanSum: kept.Sum, Began: kept.Started.UTC(), Closed: kept.Ended.UTC(), Orders: []ledger.CertifiedOrder{}, Ledger: head,
 	}
 	for _, n := range plan.Work.Nodes {
-		c.Nodes = append(c.Nodes, ledger.CertifiedNode{Name: n.Name, State: string(n.State), At: n.Proved.UTC(), Agent: n.By, Witness: string(n.Witness)})
+		c.Nodes = append(c.Nodes, ledger.CertifiedNode{
+			Name: n.Name, State: string(n.State), At: n.Proved.UTC(), Agent: n.By, Witness: string(n.Witness),
+		})
 		for _, r := range n.routes() {
 			listed := slices.ContainsFunc(c.Orders, func(o ledger.CertifiedOrder) bool { return o.Agent == r.to.agent && o.Node == r.to.node })
 			if !r.OrderedAt.IsZero() && !listed {

@@ -31,7 +31,8 @@ type (
 
 	// Enabled is how a hold has ended.
 	Enabled struct{ Plan, Cluster, Entity, How string }
-	// Carried is what became of an order to an agent, or else to a node's service or to a StatefulSet. Err is nil where the daemon ends meanwhile.
+	// Carried is what became of an order to an agent, or else to a node's service or to a StatefulSet.
+	// Err is nil where the daemon ends meanwhile.
 	Carried struct {
 		Plan    string
 		Agent   wazuh.AgentID

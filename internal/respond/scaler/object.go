@@ -58,7 +58,8 @@ func (o *object) restartsSealed() string {
 		code := values.Get("sealedcode")
 		passes := len(code) == 3 && (code[0] == '2' || code[0] == '3')
 		script := strings.Join(c.Probe.Exec.Command, " ")
-		if strings.HasSuffix(path, "/sys/health") && !passes || strings.Contains(script, "vault status") || strings.Contains(script, "bao status") {
+		if strings.HasSuffix(path, "/sys/health") && !passes ||
+			strings.Contains(script, "vault status") || strings.Contains(script, "bao status") {
 			return display.Line(c.Name, 64)
 		}
 	}

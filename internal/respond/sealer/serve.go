@@ -125,7 +125,8 @@ func CheckServe(cfg Config, now time.Time) []Finding {
 	case now.After(pair.Leaf.NotAfter):
 		f.Found, f.Remedy = "its certificate has expired", "replace "+cfg.Serve.CertFile
 	case pair.Leaf.NotAfter.Sub(now) < certificateWarning:
-		f.Verdict, f.Found, f.Remedy = Doubtful, "its certificate ends in "+display.Age(pair.Leaf.NotAfter.Sub(now)), "replace "+cfg.Serve.CertFile
+		f.Verdict, f.Remedy = Doubtful, "replace "+cfg.Serve.CertFile
+		f.Found = "its certificate ends in " + display.Age(pair.Leaf.NotAfter.Sub(now))
 	default:
 		f.Verdict, f.Found = Good, fmt.Sprintf("at %s it takes only orders signed with %s", cfg.Serve.Listen, display.Count(len(keys), "key"))
 	}
