@@ -119,14 +119,22 @@ func idOfGroup(name string) (uint32, error) {
 	})
 }
 
-// HaltFiles are those of which any one stops all responses: the one that people make, and the one that the daemon makes
-// for those who ask it, since it may not write where its configuration is.
+// HaltFiles are those of which any one stops all responses. The first is the one that people make.
 func (cfg *Config) HaltFiles() []string {
-	if cfg.Store.Dir == "" {
+	switch {
+	case cfg.Store.Dir == "":
 		return []string{cfg.Decide.HaltFile}
+	case cfg.Store.URL == "":
+		return []string{cfg.Decide.HaltFile, cfg.DaemonHaltFile()}
 	}
-	return []string{cfg.Decide.HaltFile, filepath.Join(cfg.Store.Dir, "halt")}
+	return []string{cfg.Decide.HaltFile, cfg.DaemonHaltFile(), cfg.SharedHaltFile()}
 }
+
+// DaemonHaltFile is the one that the daemon makes for those who ask it, since it may not write where its configuration is.
+func (cfg *Config) DaemonHaltFile() string { return filepath.Join(cfg.Store.Dir, "halt") }
+
+// SharedHaltFile is there while the database of several managers has a halt.
+func (cfg *Config) SharedHaltFile() string { return filepath.Join(cfg.Store.Dir, "halt.shared") }
 
 // numberOf is the number of a user or a group.
 func numberOf(name, kind, file string, lookup func(string) (string, error)) (uint32, error) {

@@ -4,6 +4,8 @@
 package config
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -180,11 +182,23 @@ func (p Publish) Budget() int {
 // Store says where the state is, and how much of it there may be.
 type Store struct {
 	Dir          string        `yaml:"dir" doc:"Folder of the daemon, mode 0700, on a local file system."`
-	URL          string        `yaml:"url" doc:"PostgreSQL database in place of SQLite, as postgres://USER@HOST:5432/DATABASE. With several hosts, separated by commas, the one that takes writes is used. Empty for SQLite in store.dir."`
+	URL          string        `yaml:"url" doc:"PostgreSQL database in place of SQLite, as postgres://USER@HOST:5432/DATABASE. With several hosts, separated by commas, the one that takes writes is used. Managers with the same one act as one (docs/managers.md). Empty for SQLite in store.dir."`
 	PasswordFile string        `yaml:"password_file" doc:"File with the password of that user."`
 	CAFile       string        `yaml:"ca_file" doc:"Certificates of the authorities for that database. TLS is always used and verified."`
+	Manager      string        `yaml:"manager" doc:"Name of this manager among those that share that database. Empty: its node_name in the Wazuh cluster, or else the host's name."`
 	Keep         time.Duration `yaml:"keep" doc:"How long incidents, their evidence, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
 	MaxSize      int           `yaml:"max_size" doc:"Most MiB that the database may use. Above it delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger never go early."`
+}
+
+// Continues says why a running daemon cannot go on from one store section to this one; nil: it can.
+func (s Store) Continues(old Store) error {
+	switch {
+	case s.Dir != old.Dir:
+		return fmt.Errorf("store.dir changes from %s to %s: that takes a restart", old.Dir, s.Dir)
+	case s.URL != old.URL || s.PasswordFile != old.PasswordFile || s.CAFile != old.CAFile || s.Manager != old.Manager:
+		return errors.New("store.url, store.password_file, store.ca_file or store.manager changes: that takes a restart")
+	}
+	return nil
 }
 
 // Log says how much is logged, and how.

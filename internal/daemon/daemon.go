@@ -18,11 +18,13 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/listen"
 	"custom-vault/internal/daemon/logs"
+	"custom-vault/internal/daemon/managers"
 	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/daemon/sidecar"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
+	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/source"
 )
 
@@ -44,7 +46,8 @@ type Options struct {
 	Stderr io.Writer
 	Seams  Seams
 
-	scratch string // a folder in place of the store's; see StandIn
+	scratch string         // a folder in place of the store's; see StandIn
+	term    *managers.Term // nil: this manager is alone, or a command stands in
 }
 
 // Seams let a program that embeds the daemon wrap or replace its parts, at the start and at each reload. enrich sets
@@ -54,6 +57,8 @@ type Seams struct {
 	Sources func([]source.Source) []source.Source
 	// Store wraps the store of the pipeline.
 	Store func(pipeline.Store) pipeline.Store
+	// Engine wraps a database that managers share, at each term.
+	Engine func(store.Engine) store.Engine
 }
 
 // ConfigError says that the configuration is wrong, or a file that it names.
@@ -102,7 +107,7 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	}
 	d.version, d.seams, d.monitor = o.Version, o.Seams, newMonitor(o, health.NewMonitor(ctx, d.store, d.log))
 	d.endpoints = listen.New(cfg, listen.Handlers{
-		Control: api.Handler(d.service, d.auth.Authenticate), Known: d.auth.Knows,
+		Control: d.controlHandler(), Known: d.auth.Knows,
 		Metrics: d.monitor.Handler(), OnError: d.monitor.setEndpointError,
 		Alive: sidecar.Alive(d.monitor.watchdog.Workers), Ready: sidecar.Ready(func() bool { return d.monitor.current() != nil }),
 	}, d.log)
@@ -182,6 +187,7 @@ func (d *Daemon) run(ctx context.Context, inst *instance) (err error) {
 	switch {
 	case errors.Is(err, ErrRestoring):
 		d.log.Info("serve: the store is closed, to be replaced by a backup")
+	case d.term != nil && ctx.Err() == nil: // the manager goes on, and logs why it follows
 	case err != nil:
 		d.log.WithError(err).Error("serve: the daemon ends because of an error")
 	default:
@@ -287,7 +293,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { process.LimitMemory(ctx); return nil })
 	running.Go(func() error { return inst.runPruning(ctx) })
 	running.Go(func() error { inst.recorder.Run(ctx, inst.cfg, inst.ruleHash, inst.wakePublishers); return nil })
-	running.Go(func() error { return inst.runStoreMark(ctx) })
+	running.Go(func() error { return inst.runStore(ctx) })
 	for _, c := range inst.canaries {
 		running.Go(func() error { c.Run(ctx); return nil })
 	}

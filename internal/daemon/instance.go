@@ -107,6 +107,7 @@ func (inst *instance) assemble() (err error) {
 			return err
 		}
 		deps.Seals, deps.Recognize = inst.seals, inst.vaults.Recognize
+		inst.useTerm(&deps)
 	}
 	inst.pipeline = pipeline.New(inst.cfg, deps)
 	if inst.store == nil {

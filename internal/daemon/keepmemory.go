@@ -22,6 +22,18 @@ const (
 	lastMemory  = "memory"
 )
 
+// restoreWindows prefers the checkpoint of several managers. A store that was just moved has none yet.
+func (s *sharedState) restoreWindows(ctx context.Context, log logrus.FieldLogger) (err error) {
+	found := false
+	if s.term != nil {
+		found, err = s.term.RestoreWindows(ctx, s.memory)
+	}
+	if !found && err == nil {
+		s.loadMemory(log)
+	}
+	return err
+}
+
 // loadMemory takes up what the process before has remembered. What cannot be read is forgotten: it is counted anew.
 func (s *sharedState) loadMemory(log logrus.FieldLogger) {
 	last := filepath.Join(s.dir, lastMemory)

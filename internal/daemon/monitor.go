@@ -105,9 +105,13 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	for _, s := range inst.sources {
 		m.sources.Report(r, s.Name(), inst.lag(ctx, s), inst.progress.readUntil(s.Name()))
 	}
-	watch.ReportJournal(r, cfg.Wazuh.JournalDir())
+	if inst.term != nil {
+		inst.term.Report(r)
+	} else {
+		watch.ReportJournal(r, cfg.Wazuh.JournalDir())
+	}
 	inst.rules.Report(r, cfg)
-	if !cfg.Wazuh.Sidecar { // which has no hook to compare alerts.json with
+	if !cfg.Wazuh.Sidecar && inst.term == nil { // a sidecar has no hook to compare alerts.json with
 		m.arrivals.Report(r)
 	}
 	m.records.Report(r, cfg.Clusters)

@@ -17,7 +17,7 @@ func (inst *instance) serviceDeps() service.Deps {
 		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker,
 		Vault: operatorVault{inst.vaults, inst}, Learner: inst.memory,
 		Receivers: inst.receivers, Status: inst.status, OnOrder: func() {},
-		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, Report: inst.report,
+		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, SharedHalt: inst.sharedHalt(), Report: inst.report,
 	}
 }
 

@@ -20,7 +20,8 @@ func (m *machine) storeKeys() string {
 	if m.database.URL == "" {
 		return ""
 	}
-	return fmt.Sprintf("url: %q, password_file: %s, ca_file: %s, ", m.database.URL, m.database.PasswordFile, m.database.CAFile)
+	d := m.database
+	return fmt.Sprintf("url: %q, password_file: %s, ca_file: %s, manager: %q, ", d.URL, d.PasswordFile, d.CAFile, d.Manager)
 }
 
 // moveStore takes what a test has put into SQLite to the machine's database, if it has one.

@@ -74,11 +74,8 @@ func (d *Daemon) loadInstance(old config.Config) (*instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	if cfg.Store.Dir != old.Store.Dir {
-		return nil, fmt.Errorf("store.dir changes from %s to %s: that takes a restart", old.Store.Dir, cfg.Store.Dir)
-	}
-	if now, was := cfg.Store, old.Store; now.URL != was.URL || now.PasswordFile != was.PasswordFile || now.CAFile != was.CAFile {
-		return nil, errors.New("store.url, store.password_file or store.ca_file changes: that takes a restart")
+	if err := cfg.Store.Continues(old.Store); err != nil {
+		return nil, err
 	}
 	cas, err := preflight.ReadFiles(cfg, d.warn)
 	if err != nil {
@@ -89,14 +86,6 @@ func (d *Daemon) loadInstance(old config.Config) (*instance, error) {
 
 func (d *Daemon) warn(what string) { d.log.Warn("serve: " + what) }
 
-// reopenLog opens the log anew: as it is configured now, and after a rotation under its new name.
 func (d *Daemon) reopenLog(cfg config.Config) {
-	fresh, closeFresh := logs.New(cfg, d.options.Stderr)
-	d.log.SetLevel(fresh.GetLevel())
-	d.log.SetFormatter(fresh.Formatter)
-	d.log.SetOutput(fresh.Out)
-	if err := d.closeLog(); err != nil {
-		d.log.WithError(err).Warn("log: the old log file could not be closed")
-	}
-	d.closeLog = closeFresh
+	d.closeLog = logs.Reopen(d.log, cfg, d.options.Stderr, d.closeLog)
 }

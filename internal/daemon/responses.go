@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"path/filepath"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
@@ -42,6 +41,9 @@ func (inst *instance) newDirectCarrier() response.Carrier {
 
 // forNodeClock moves an order's expiry by the clock offset that its nodes have last reported.
 func (inst *instance) forNodeClock(o order.Order) order.Order {
+	if lease := inst.store.Lease(); lease.Over(o.Expires) { // nobody obeys a manager that may have been replaced
+		o.Expires = lease.Until
+	}
 	var nodes []string
 	for _, cluster := range inst.cfg.Clusters {
 		for _, node := range cluster.Nodes {
@@ -88,7 +90,7 @@ func (inst *instance) newResponder() *responder.Responder {
 			return inst.pipeline.State(ctx, evidence)
 		},
 		Direct: inst.newDirectCarrier(), Kubernetes: inst.carriers.Scaled,
-		Spool:         filepath.Join(inst.cfg.Wazuh.JournalDir(), "unstored.json"),
+		Spool: inst.spool, Fence: inst.store.Lease().Fence, MayAct: inst.mayAct,
 		PredatesReset: inst.history.PredatesReset, Took: inst.revocations.Add, Stored: inst.stepWritten, Report: inst.report,
 	}
 	if inst.api != nil {

@@ -13,6 +13,9 @@ import (
 // when a backup is restored.
 func Serve(ctx context.Context, reload <-chan os.Signal, o Options) error {
 	log.SetOutput(logs.Library{To: os.Stderr})
+	if cfg, err := o.Load(); err == nil && cfg.Store.URL != "" {
+		return serveAmongOthers(ctx, reload, o)
+	}
 	for {
 		if err := serve(ctx, reload, o); !errors.Is(err, ErrRestoring) {
 			return err

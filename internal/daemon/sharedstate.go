@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"path/filepath"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/console"
+	"custom-vault/internal/daemon/managers"
 	"custom-vault/internal/daemon/recorder"
 	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/daemon/watch"
@@ -32,7 +34,8 @@ import (
 type sharedState struct {
 	version       string // of the program
 	started       time.Time
-	store         *store.Store // nil in a dry run
+	store         *store.Store   // nil in a dry run
+	term          *managers.Term // nil unless it leads several managers
 	screen        *screen.Screen
 	own           conn.Own
 	memory        *pipeline.Memory
@@ -51,6 +54,8 @@ type sharedState struct {
 	rules         watch.InstalledRules
 
 	dir           string    // that of the store
+	spool         string    // the responder's
+	shared        bool      // the store is in PostgreSQL, and package managers keeps the store mark
 	journal       string    // the folder with the store mark
 	markedWrites  int64     // writes of the store that the store mark knows of
 	markFailed    bool      // it cannot be written
@@ -59,24 +64,38 @@ type sharedState struct {
 
 // openSharedState opens the store, and takes up what the process before has left.
 func openSharedState(ctx context.Context, cfg config.Config, o Options, log logrus.FieldLogger) (_ *sharedState, err error) {
+	s := &sharedState{
+		started: time.Now(), memory: pipeline.NewMemory(), term: o.term, spool: filepath.Join(cfg.Wazuh.JournalDir(), "unstored.json"),
+		journal: cmp.Or(o.scratch, cfg.Wazuh.JournalDir()),
+	}
+	if cfg.Store.URL != "" {
+		s.spool = managers.NewSpool(cfg.Store.Dir)
+	}
 	if o.scratch != "" {
 		cfg.Store.Dir, cfg.Store.URL = o.scratch, ""
 	}
-	s := &sharedState{started: time.Now(), memory: pipeline.NewMemory(), dir: cfg.Store.Dir, journal: cmp.Or(o.scratch, cfg.Wazuh.JournalDir())}
-	if s.own.Memory, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err != nil {
+	if s.dir, s.shared = cfg.Store.Dir, cfg.Store.URL != ""; s.term != nil {
+		s.store, err = s.term.OpenStore(ctx)
+		s.spool = s.term.Spool
+	} else {
+		s.store, err = engines.Open(ctx, cfg.Store)
+	}
+	if err != nil {
 		return nil, err
 	}
-	if s.store, err = engines.Open(ctx, cfg.Store); err != nil {
-		return nil, err
+	if s.own.Memory, err = conn.LoadMemory(cfg.Store.Dir, false, s.reporter(log)); err == nil {
+		err = s.checkStore(ctx, cfg, o.Since, log)
 	}
-	if err = s.checkStore(ctx, cfg, o.Since, log); err == nil {
+	if err == nil {
 		err = s.restoreRequests(ctx, cfg, log)
+	}
+	if err == nil {
+		err = s.restoreWindows(ctx, log)
 	}
 	if err != nil {
 		_ = s.store.Close() // the error that matters is the other one
 		return nil, err
 	}
-	s.loadMemory(log)
 	return s, nil
 }
 
@@ -106,7 +125,11 @@ func (s *sharedState) restoreRequests(ctx context.Context, cfg config.Config, lo
 	if err != nil {
 		return err
 	}
-	s.screen, s.own.Requests = screen.New(s.self, requests), requests.RequestWriter
+	var all screen.RequestLog = requests
+	if s.term != nil {
+		all = s.term.Requests(requests)
+	}
+	s.screen, s.own.Requests = screen.New(s.self, all), requests.RequestWriter
 	return s.restoreSuspects(ctx, cfg, now, log)
 }
 
@@ -171,6 +194,9 @@ func (s *sharedState) pipelineStore() pipeline.Store {
 func (s *sharedState) close() error {
 	if s.store == nil {
 		return s.own.Requests.Close()
+	}
+	if s.shared {
+		return errors.Join(s.own.Requests.Close(), s.store.Close())
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), markEvery)
 	defer cancel()

@@ -1,12 +1,14 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"sync"
 	"time"
 
+	"custom-vault/internal/daemon/inbox"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/source"
@@ -18,6 +20,9 @@ func (inst *instance) newSources() []source.Source {
 		AlertsFile: inst.cfg.Wazuh.AlertsFile(), JournalDir: inst.cfg.Wazuh.JournalDir(), NoHook: inst.cfg.Wazuh.Sidecar,
 		Committed: inst.cursorOf, OnStatus: inst.monitor.sources.Set, Report: inst.report,
 	})
+	if inst.term != nil {
+		sources = []source.Source{inst.term.Source(inst.monitor.sources.Set)}
+	}
 	if inst.seams.Sources != nil {
 		return inst.seams.Sources(sources)
 	}
@@ -31,6 +36,9 @@ const reopenAfter = time.Second
 func (inst *instance) openSources(ctx context.Context, d *Daemon) error {
 	for {
 		err := inst.openSourcesOnce(ctx, d.options.Since)
+		if err == nil && inst.term != nil && !d.served {
+			err = inst.term.Recount(ctx, inst.pipeline)
+		}
 		if err == nil || !d.served || ctx.Err() != nil {
 			return err
 		}
@@ -115,4 +123,6 @@ func (p *readProgress) readUntil(name string) time.Time {
 }
 
 // alertsReadUntil is readUntil of the source that brings our own events back.
-func (p *readProgress) alertsReadUntil() time.Time { return p.readUntil(source.Alerts) }
+func (p *readProgress) alertsReadUntil() time.Time {
+	return cmp.Or(p.readUntil(source.Alerts), p.readUntil(inbox.Name))
+}

@@ -26,7 +26,8 @@ const leaveFor = 3 * time.Second
 // opened, it works on an empty one that it throws away.
 func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Client) error) error {
 	d, err := New(ctx, o)
-	if broken := (*storeError)(nil); errors.As(err, &broken) && !errors.Is(err, store.ErrLocked) {
+	cfg, _ := o.Load() // New has reported an error; of several managers, none has taken the command
+	if broken := (*storeError)(nil); errors.As(err, &broken) && (cfg.Store.URL != "" || !errors.Is(err, store.ErrLocked)) {
 		if o.scratch, err = os.MkdirTemp("", "custom-vault-"); err != nil {
 			return errors.Join(broken, err)
 		}

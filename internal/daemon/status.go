@@ -87,6 +87,9 @@ func (inst *instance) status(ctx context.Context) service.Status {
 		StoreMost: int64(inst.cfg.Store.MaxSize) << 20,
 		ConfigSum: inst.cfg.Sum, Workers: make(map[string]int64),
 	}
+	if inst.term != nil {
+		s.Manager, s.Managers = inst.term.Managers(ctx)
+	}
 	for _, source := range f.Sources {
 		s.Sources = append(s.Sources, service.Source{Name: source.Name, Unread: source.Unread})
 	}

@@ -30,11 +30,17 @@ func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since t
 		log.WithError(err).Warn("serve: store.json cannot be read, so a store that was put back from a copy may not be noticed")
 	}
 	finding := sqlite.Judge(sqlite.Mark{Store: h.Store, Writes: h.Writes}, h.Used, mark, there)
+	if s.shared && finding == sqlite.Unsure { // a manager that has just joined has no mark
+		finding = sqlite.Known
+	}
 	if finding == sqlite.Lost && since > 0 {
 		mark.Place = "" // the operator says where to begin
 	}
 	now := time.Now()
 	b := beginningOf(finding, h, mark, now)
+	if s.shared && b.ResetCursors { // the cursor of the inbox has gone back with the inbox
+		b.ResetCursors, b.MaybePublished = false, true
+	}
 	if finding == sqlite.First && since > 0 {
 		b.Forgotten = now // there may be events of an earlier installation
 	}
@@ -119,7 +125,7 @@ const markEvery = time.Second
 // ErrRestoring ends Run when a backup waits to become the store. The next daemon that New makes has it.
 var ErrRestoring = errors.New("a backup is being restored")
 
-// runStoreMark keeps the store mark up to date until ctx ends, a backup waits, or another daemon has the store.
+// runStoreMark keeps the store mark up to date until ctx ends, or a backup waits.
 func (inst *instance) runStoreMark(ctx context.Context) error {
 	ticker := time.NewTicker(markEvery)
 	defer ticker.Stop()
@@ -131,9 +137,6 @@ func (inst *instance) runStoreMark(ctx context.Context) error {
 		}
 		if sqlite.Staged(inst.dir) {
 			return ErrRestoring
-		}
-		if err := inst.store.Check(); errors.Is(err, store.ErrTakenOver) {
-			return err
 		}
 		if err := inst.writeStoreMark(ctx); err != nil && ctx.Err() == nil && !inst.markFailed {
 			inst.markFailed = true

@@ -58,7 +58,7 @@ func (p *Pipeline) addBaselines(c *store.Commit, limit int) {
 	if p.baselinesKept.IsZero() {
 		p.baselinesKept = c.At
 	}
-	if limit == baselinesAtOnce && c.At.Sub(p.baselinesKept).Abs() < keepEvery {
+	if limit == baselinesAtOnce && (p.deps.OnCheckpoint != nil || c.At.Sub(p.baselinesKept).Abs() < keepEvery) {
 		return
 	}
 	p.Baselines(func(b *baseline.Baselines) {

@@ -55,6 +55,9 @@ func (p *Pipeline) process(ctx context.Context, j *job) error {
 			return err
 		}
 	}
+	if j.primary && j.cursor != "" {
+		p.committedAt = j.cursor
+	}
 	if j.catchesUp() {
 		p.catchingUp.Store(false)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/domain/observe"
 )
 
@@ -31,9 +32,13 @@ func (p *Pipeline) trackBuffer(b alert.Buffer) {
 	}
 }
 
-// markIncomplete says of each count that a loss overlaps that the true number may be higher.
+// markIncomplete says of each count that a loss overlaps that the true number may be higher. So it is while a manager is silent.
 func (p *Pipeline) markIncomplete(seen *observe.Observations, cluster string, at time.Time) {
-	for _, l := range p.Losses.Between(cluster, at.Add(-time.Hour), at) {
+	losses := p.Losses.Between(cluster, at.Add(-time.Hour), at)
+	if p.deps.Withheld != nil && p.deps.Withheld() {
+		losses = append(losses, loss.Loss{From: at, Until: at})
+	}
+	for _, l := range losses {
 		mark := func(span *observe.Span, length time.Duration) {
 			span.AtLeast = span.AtLeast || l.Overlaps(at.Add(-length), at)
 		}

@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
+	"custom-vault/internal/wazuh/source"
 )
 
 // Memory is what a pipeline remembers of the alerts before. A daemon that reads its configuration anew hands it on to
@@ -45,6 +46,9 @@ type Memory struct {
 
 	unstored []store.Commit // what the pipeline before could not store, in its order; see TakeOver
 	restored []store.Wait   // alerts that waited when the process before ended; taken by the first pipeline
+
+	committedAt source.Cursor // of the first source; empty: it has not moved since the last checkpoint
+	checkpoint  *checkpoint   // that could not be stored
 }
 
 // evictions are those since they were last reported.
@@ -84,6 +88,9 @@ const keepEvery = 5 * time.Minute
 // keepMemory has the memory written down now and then. That goes on beside the stages, which are asked for one part
 // after the other: no alert waits for more than one.
 func (p *Pipeline) keepMemory(ctx context.Context, copying chan<- func()) error {
+	if p.deps.OnCheckpoint != nil {
+		return p.keepCheckpoints(ctx, copying)
+	}
 	ticks := time.NewTicker(keepEvery)
 	defer ticks.Stop()
 	for {

@@ -113,6 +113,8 @@ type Deps struct {
 	Directory func(cluster string) identity.Directory
 	// HostAt names the Wazuh agent on the machine of an address; empty: none is known. nil: nobody knows.
 	HostAt func(address string) string
+	// Withheld reports whether a silent manager may hold records that count. nil: there is no other manager.
+	Withheld func() bool
 }
 
 // Hooks call the parts that must act on what the pipeline sees. Each may be nil. Unless it says otherwise, a hook is
@@ -135,6 +137,8 @@ type Hooks struct {
 	OnRead func(source string, until time.Time)
 	// KeepMemory is to write a snapshot of the memory with observe.Save. It is called on a goroutine of its own.
 	KeepMemory func(next func() (observe.Part, error))
+	// OnCheckpoint follows a stored checkpoint, on a goroutine of its own. If it is set, checkpoints take the place of KeepMemory.
+	OnCheckpoint func(context.Context)
 }
 
 func (h *Hooks) setDefaults() {

@@ -75,7 +75,11 @@ func (p *Pipeline) Run(ctx context.Context, sources ...source.Source) error {
 		}
 	}
 	err := readers.Wait()
-	p.keepBaselines(ctx)
+	if p.deps.OnCheckpoint != nil {
+		p.checkpoint = p.storeCheckpoint(ctx, p.takeCheckpoint(p.checkpoint))
+	} else {
+		p.keepBaselines(ctx)
+	}
 	if errors.Is(err, context.Canceled) || errors.Is(err, ctx.Err()) {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"custom-vault/internal/domain/event"
 )
@@ -37,6 +38,8 @@ type Engine interface {
 	Check() error
 	// Fence is the first thing in each transaction. It fails with ErrTakenOver if this process may not write any more.
 	Fence(ctx context.Context, tx *sql.Tx) error
+	// Lease says for how long this process is surely the only one that may write.
+	Lease() Lease
 	// Explain adds to an error of the driver what the operator can do. It returns other errors unchanged.
 	Explain(err error) error
 	// Size returns how many bytes of the database are in use.
@@ -44,6 +47,15 @@ type Engine interface {
 	// Close closes the pools, and releases all else that the engine holds.
 	Close() error
 }
+
+// Lease is the right to write, and to act. The zero value lasts as long as the store is open.
+type Lease struct {
+	Fence int64     // greater than that of every lease before
+	Until time.Time // by this machine's monotonic clock; each renewal moves it
+}
+
+// Over reports whether another daemon may have the store by now.
+func (l Lease) Over(now time.Time) bool { return !l.Until.IsZero() && !now.Before(l.Until) }
 
 // Store is the open database. It is safe for concurrent use.
 type Store struct {
@@ -78,6 +90,9 @@ func (s *Store) Size(ctx context.Context) (int64, error) {
 
 // Check fails if the engine knows that no write would last.
 func (s *Store) Check() error { return s.engine.Check() }
+
+// Lease is that of the engine.
+func (s *Store) Lease() Lease { return s.engine.Lease() }
 
 // Close closes the engine, and with it all prepared statements.
 func (s *Store) Close() error { return s.engine.Close() }

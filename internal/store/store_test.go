@@ -28,8 +28,10 @@ func (b bare) Dialect(schema string) string       { return schema }
 func (b bare) Pools() (writer, reader *sql.DB)    { return b.DB, b.DB }
 func (bare) Check() error                         { return nil }
 func (bare) Fence(context.Context, *sql.Tx) error { return nil }
-func (bare) Explain(err error) error              { return err }
-func (bare) Size(context.Context) (int64, error)  { return 0, errors.ErrUnsupported }
+
+func (bare) Lease() Lease                        { return Lease{} }
+func (bare) Explain(err error) error             { return err }
+func (bare) Size(context.Context) (int64, error) { return 0, errors.ErrUnsupported }
 
 func openBare(t *testing.T) *Store {
 	t.Helper()

@@ -32,17 +32,17 @@ func NewRoot(version string) *cobra.Command {
 	}
 	root.CompletionOptions.HiddenDefaultCmd = true
 	root.PersistentFlags().StringVarP(&opts.Config, "config", "c", config.DefaultPath, "configuration file")
-	cli.Section(root, "Find out what happened", newScan(opts), newIncident(opts), newShow(opts), newLookup(opts), newBaseline(opts),
-		newExplain(opts), newTail(opts), newTexts())
-	cli.Section(root, "Respond", newSeal(opts), newRevoke(opts), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
+	cli.Section(root, "Find out what happened", newScan(opts), newIncident(opts), newShow(opts), sharing(opts, newLookup(opts)), newBaseline(opts),
+		sharing(opts, newExplain(opts)), newTail(opts), newTexts())
+	cli.Section(root, "Respond", sharing(opts, newSeal(opts)), sharing(opts, newRevoke(opts)), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
 		newAnswer(opts, "approve", "Approve a response that waits for people", true),
 		newAnswer(opts, "deny", "Refuse a response that waits for people", false),
-		newHalting(opts, "halt", "Stop all responses until enrich resume", (*api.Client).Halt),
-		newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume))
-	cli.Section(root, "Try before you arm", newRules(), newReplay(opts), newAlert(opts), newDrill(opts))
+		sharing(opts, newHalting(opts, "halt", "Stop all responses until enrich resume", (*api.Client).Halt)),
+		sharing(opts, newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume)))
+	cli.Section(root, "Try before you arm", newRules(), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
 	cli.Section(root, "Prove what was done", newLedger(opts), newVerify(opts), newReport(opts))
-	cli.Section(root, "Install and run", newSetup(opts), newCheck(opts), newStatus(opts), newServe(opts), newConfig(opts),
-		newRuleset(opts), newStore(opts), newKeys(opts), newNotify(opts), newConsole(opts), newSupport(opts))
+	cli.Section(root, "Install and run", sharing(opts, newSetup(opts)), sharing(opts, newCheck(opts)), newStatus(opts), newServe(opts), newConfig(opts),
+		newRuleset(opts), newStore(opts), newKeys(opts), newNotify(opts), newConsole(opts), sharing(opts, newSupport(opts)))
 	root.AddCommand(newVersion(version), newManual(version))
 	root.Version = versionText(version)
 	root.SetVersionTemplate("{{.Version}}\n")

@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/cli/view"
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/managers"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/unixhttp"
@@ -52,17 +53,27 @@ func newSeal(opts *cli.Options) *cobra.Command {
 // orStandIn asks the daemon, and where it does not run, does in this process what it would do.
 func orStandIn(command *cobra.Command, opts *cli.Options, running *api.Client, ask func(*api.Client) error) error {
 	err := ask(running)
-	if !errors.Is(err, api.ErrNotRunning) {
+	if !errors.Is(err, api.ErrNotRunning) && !errors.Is(err, api.ErrNoLeader) {
 		return err
 	}
 	who, failed := unixhttp.Self() // before this process gives up root's rights
 	if failed != nil {
 		return errors.Join(err, failed)
 	}
-	if _, failed := opts.LoadAsDaemon(); failed != nil {
+	cfg, failed := opts.LoadAsDaemon()
+	if failed != nil {
 		return failed
 	}
-	fmt.Fprintln(command.ErrOrStderr(), "enrich: the daemon does not run, so this command does it alone")
+	missing := "the daemon does not run"
+	if cfg.Store.URL != "" {
+		if errors.Is(err, api.ErrNotRunning) {
+			err = managers.AskLeader(command.Context(), cfg, who, ask)
+		}
+		if missing = api.ErrNoLeader.Error(); !errors.Is(err, api.ErrNoLeader) {
+			return err
+		}
+	}
+	fmt.Fprintln(command.ErrOrStderr(), "enrich: "+missing+", so this command does it alone")
 	return daemon.StandIn(command.Context(), daemonOptions(opts, io.Discard), who, ask)
 }
 

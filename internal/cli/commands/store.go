@@ -15,7 +15,7 @@ import (
 
 func newStore(opts *cli.Options) *cobra.Command {
 	return cli.Group("store", "Back up, restore, verify and move the daemon's database",
-		newStoreBackup(opts), newStoreRestore(opts), newStoreVerify(opts), newStoreMove(opts))
+		newStoreBackup(opts), newStoreRestore(opts), newStoreVerify(opts), newStoreMove(opts), newStoreRetire(opts))
 }
 
 func inSQLite(cfg config.Config, err error) (config.Config, error) {

@@ -3,6 +3,7 @@ package view
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -46,6 +47,9 @@ func (s Status) Write(w io.Writer, now time.Time) error {
 		}
 	}
 	say("daemon", "%s, process %d, up %s, configuration %s", s.Version, s.PID, now.Sub(s.Started).Round(time.Second), s.Config)
+	for _, m := range s.Managers {
+		say("manager", "%s", managerText(m, m.Name == s.Manager, now))
+	}
 	halted := ""
 	if s.Halted {
 		halted = ", halted"
@@ -71,6 +75,23 @@ func (s Status) Write(w io.Writer, now time.Time) error {
 	say("store", "%.1f of %d MiB", float64(s.StoreBytes)/(1<<20), s.StoreMost>>20)
 	_, err := io.WriteString(w, out.String())
 	return err
+}
+
+func managerText(m service.Manager, this bool, now time.Time) string {
+	about := slices.DeleteFunc([]string{map[bool]string{true: "this one"}[this], m.Role, m.Version}, func(word string) bool { return word == "" })
+	text := fmt.Sprintf("%s (%s) ", m.Name, strings.Join(about, ", "))
+	switch {
+	case m.Silent:
+		return text + "has been silent for " + now.Sub(m.Seen).Round(time.Second).String()
+	case m.Leads:
+		text += "leads"
+	default:
+		text += "follows"
+	}
+	if text += "; " + display.Count(m.Unread, "byte") + " to hand over"; len(m.Differs) > 0 {
+		text += "; differs in: " + strings.Join(m.Differs, ", ")
+	}
+	return text
 }
 
 // nodesText says what came of the last call to each node.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"custom-vault/internal/daemon/service"
@@ -40,6 +41,9 @@ func (c *Client) Halt(ctx context.Context, why string) (said service.Said, err e
 
 // Resume lets responses go out again.
 func (c *Client) Resume(ctx context.Context, why string) (said service.Said, err error) {
+	if c.broken == nil && c.cfg.Store.URL != "" {
+		return c.resumeAll(ctx, why)
+	}
 	h, err := Resume.Call(ctx, c, service.Reason{Why: why})
 	if err != nil || h.Left != "" {
 		if err != nil {
@@ -53,10 +57,28 @@ func (c *Client) Resume(ctx context.Context, why string) (said service.Said, err
 		}
 		h.Changed = h.Changed || ended
 	}
-	if !h.Changed {
-		return service.Said{Text: "nothing was halted"}, nil
+	return resumed(h.Changed), nil
+}
+
+func resumed(changed bool) service.Said {
+	if !changed {
+		return service.Said{Text: "nothing was halted"}
 	}
-	return service.Said{Text: "custom-vault may respond again, as the configuration allows"}, nil
+	return service.Said{Text: "custom-vault may respond again, as the configuration allows"}
+}
+
+// resumeAll is Resume with several managers. Only the leader can end their halt, and each halt file has to go where it is.
+func (c *Client) resumeAll(ctx context.Context, why string) (said service.Said, err error) {
+	ended, _ := halt.End(c.cfg.Decide.HaltFile) // the leader names a file that is left
+	h, err := Resume.Call(ctx, c, service.Reason{Why: why})
+	switch {
+	case err != nil:
+		return said, fmt.Errorf("responses may still be stopped: %w", err)
+	case len(h.Managers) > 0:
+		return said, fmt.Errorf("%w: responses are still stopped by a halt file: run enrich resume as root on %s", service.ErrHeld,
+			strings.Join(h.Managers, ", "))
+	}
+	return resumed(ended || h.Changed), nil
 }
 
 // byHand says why the halt files cannot be used in place of a daemon that gave an error; nil: they can.

@@ -88,6 +88,7 @@ var statuses = []struct {
 	{http.StatusConflict, []error{service.ErrHeld, approval.ErrOver, approval.ErrReplaced, approval.ErrHalted, store.ErrSilences,
 		store.ErrCredentials}},
 	{http.StatusServiceUnavailable, []error{ErrStarting}},
+	{http.StatusBadGateway, []error{ErrNoLeader}},
 }
 
 func statusOf(err error) int {
@@ -105,6 +106,7 @@ func statusOf(err error) int {
 // Refusal is how an error of the service is answered.
 func Refusal(err error) (status int, text string) {
 	text = strings.TrimPrefix(err.Error(), service.ErrHeld.Error()+": ") // the client says that itself
+	text = strings.TrimPrefix(text, ErrNoLeader.Error()+": ")
 	return statusOf(err), strings.TrimPrefix(text, service.ErrUnknown.Error()+": ")
 }
 

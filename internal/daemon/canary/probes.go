@@ -14,10 +14,10 @@ import (
 	"custom-vault/internal/wazuh/manager"
 )
 
-// Expected reports whether the audit log of a cluster has to arrive at this manager. In a cluster of managers the
-// agents of the Vault nodes report to the armed node only.
+// Expected reports whether the audit log of a cluster has to arrive at this manager. Managers that share no store
+// have the agents of the Vault nodes report to the armed node only.
 func Expected(cfg config.Config, cluster config.Cluster) bool {
-	if armed := cfg.Decide.ArmedNode; armed != "" {
+	if armed := cfg.Decide.ArmedNode; armed != "" && cfg.Store.URL == "" {
 		host, _ := manager.Inspect(cfg.Wazuh.Home) // a manager that cannot be read counts as the only one
 		if node := host.Cluster.Node; node != "" && node != armed {
 			return false

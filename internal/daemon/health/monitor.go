@@ -70,7 +70,7 @@ type Monitor struct {
 
 // NewMonitor takes up the faults from before a restart.
 func NewMonitor(ctx context.Context, kept Store, log logrus.FieldLogger) *Monitor {
-	m := &Monitor{Started: time.Now(), board: NewBoard(), store: kept, log: log, sendDirect: sendDirect, raised: make(map[place]string)}
+	m := &Monitor{Started: time.Now(), board: NewBoard(), store: kept, log: log, sendDirect: SendDirect, raised: make(map[place]string)}
 	faults, err := kept.Faults(ctx)
 	if err != nil {
 		log.WithError(err).Warn("health: the faults from before the restart cannot be read")

@@ -57,8 +57,8 @@ func (a *storeAlarm) update(now time.Time, faults []Fault, send func(event.Event
 	return nil
 }
 
-// sendDirect writes an event to analysisd's socket, once.
-func sendDirect(ctx context.Context, manager config.Wazuh, e event.Event) error {
+// SendDirect writes an event to analysisd's socket, once.
+func SendDirect(ctx context.Context, manager config.Wazuh, e event.Event) error {
 	body, err := e.Encode()
 	if err != nil {
 		return err

@@ -39,6 +39,18 @@ func New(cfg config.Config, stderr io.Writer) (log *logrus.Logger, closeLog func
 	return log, file.Close
 }
 
+// Reopen opens a log anew: as it is configured now, and after a rotation under its new name. It returns what closes it from now on.
+func Reopen(log *logrus.Logger, cfg config.Config, stderr io.Writer, closeOld func() error) (closeLog func() error) {
+	fresh, closeFresh := New(cfg, stderr)
+	log.SetLevel(fresh.GetLevel())
+	log.SetFormatter(fresh.Formatter)
+	log.SetOutput(fresh.Out)
+	if err := closeOld(); err != nil {
+		log.WithError(err).Warn("log: the old log file could not be closed")
+	}
+	return closeFresh
+}
+
 // Library takes what Go's libraries log by themselves. net/http quotes what a server sends behind its answer, and a
 // server may repeat our token there.
 type Library struct{ To io.Writer }

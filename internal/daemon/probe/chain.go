@@ -12,10 +12,13 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/canary"
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/inbox"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/store/postgres"
+	"custom-vault/internal/wazuh/source"
 )
 
 const (
@@ -87,27 +90,52 @@ func (v *vault) testChain(ctx context.Context) (trip canary.Trip, elsewhere []ca
 	test := canary.New(cfg)
 	ctx, done := context.WithCancel(ctx)
 	var reading sync.WaitGroup
-	reading.Go(func() {
-		readOn(ctx, file, func(a *alert.Alert) {
-			origin := v.Config.OriginOf(a.Agent, a.Location, config.SourceAudit)
-			switch {
-			case a.Own != nil:
-				test.Came(a.Own.EventID)
-			case a.Record == nil || a.Record.RequestID == "":
-			case origin.Cluster == v.cluster.Name && !origin.Foreign():
-				test.Came(a.Record.RequestID, a.Record.Path)
-			default:
-				if _, ours := sent.Load(a.Record.RequestID); ours {
-					elsewhere = fault(catalog.SourceUnlisted, v.cluster.Name, nil, "the audit log of cluster %s arrives from agent %s, location %s, which is none of its sources",
-						v.cluster.Name, display.Word(string(a.Agent.ID), 20), display.Word(a.Location, 200))
-				}
+	var one sync.Mutex
+	came := func(a *alert.Alert) {
+		one.Lock()
+		defer one.Unlock()
+		origin := v.Config.OriginOf(a.Agent, a.Location, config.SourceAudit)
+		switch {
+		case a.Own != nil:
+			test.Came(a.Own.EventID)
+		case a.Record == nil || a.Record.RequestID == "":
+		case origin.Cluster == v.cluster.Name && !origin.Foreign():
+			test.Came(a.Record.RequestID, a.Record.Path)
+		default:
+			if _, ours := sent.Load(a.Record.RequestID); ours {
+				elsewhere = fault(catalog.SourceUnlisted, v.cluster.Name, nil, "the audit log of cluster %s arrives from agent %s, location %s, which is none of its sources",
+					v.cluster.Name, display.Word(string(a.Agent.ID), 20), display.Word(a.Location, 200))
 			}
-		})
-	})
+		}
+	}
+	reading.Go(func() { readOn(ctx, file, came) })
+	if v.Config.Store.URL != "" { // the agent may report to any manager
+		reading.Go(tailInbox(ctx, v.Config.Store, came))
+	}
 	test.Test(ctx, v.full)
 	done()
 	reading.Wait()
 	return test.Trip(), elsewhere
+}
+
+// tailInbox finds the end of what all managers have handed over, and returns what reads on from there until ctx ends. A database that
+// cannot be used is a fault of its own.
+func tailInbox(ctx context.Context, cfg config.Store, each func(*alert.Alert)) (read func()) {
+	db, err := postgres.Connect(cfg, "")
+	if err != nil {
+		return func() {}
+	}
+	alerts, err := inbox.Tail(ctx, db)
+	return func() {
+		defer db.Close()
+		for err == nil {
+			var batch source.Batch
+			batch, err = alerts.Next(ctx)
+			for _, a := range batch.Alerts {
+				each(a)
+			}
+		}
+	}
 }
 
 // readOn reads new alerts about Vault until ctx ends, and closes the file. At midnight it goes on with the new file.

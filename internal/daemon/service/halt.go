@@ -22,6 +22,16 @@ type Reason struct {
 type Halting struct {
 	Changed bool   `json:"changed"`        // it was not so before
 	Left    string `json:"left,omitempty"` // why responses are still stopped: a file that the daemon may not remove
+
+	Managers []string `json:"managers,omitempty"` // of several: those on which such a file is left
+}
+
+// SharedHalt is the halt of several managers.
+type SharedHalt interface {
+	// Sync makes this manager's halt files count on all.
+	Sync(ctx context.Context) error
+	// Resume ends the halt, and names the managers on which a halt file is left.
+	Resume(ctx context.Context) (ended bool, left []string, err error)
 }
 
 // Halt stops all responses. The daemon may not write where people make their halt file, and has one of its own.
@@ -35,7 +45,10 @@ func (s *Service) Halt(ctx context.Context, who access.Principal, r Reason) (h H
 	if before, _ := halt.On(files...); before { // where it is not known, one more file does no harm
 		return h, nil
 	}
-	h.Changed, err = halt.Begin(files[len(files)-1], who.Name+": "+r.Why, now)
+	h.Changed, err = halt.Begin(s.deps.Config.DaemonHaltFile(), who.Name+": "+r.Why, now)
+	if h.Changed && s.deps.SharedHalt != nil {
+		err = errors.Join(err, s.deps.SharedHalt.Sync(ctx)) // without the database nobody responds, and the file waits for it
+	}
 	switch {
 	case h.Changed:
 		s.announceHalt(ctx, ledger.Entry{Kind: ledger.Halted, At: now, By: who.Name}, r.Why, err)
@@ -52,7 +65,13 @@ func (s *Service) Resume(ctx context.Context, who access.Principal, r Reason) (h
 	}
 	s.deps.HaltLock.Lock()
 	defer s.deps.HaltLock.Unlock()
-	if h.Changed, err = halt.End(s.deps.Config.HaltFiles()...); err != nil {
+	if shared := s.deps.SharedHalt; shared != nil {
+		ended, _ := halt.End(s.deps.Config.Decide.HaltFile) // or Resume names this manager
+		if h.Changed, h.Managers, err = shared.Resume(ctx); err != nil {
+			return Halting{}, fmt.Errorf("end the halt: %w", err)
+		}
+		h.Changed = (h.Changed || ended) && len(h.Managers) == 0
+	} else if h.Changed, err = halt.End(s.deps.Config.HaltFiles()...); err != nil {
 		h.Left = s.deps.Config.Decide.HaltFile
 	}
 	if h.Changed {

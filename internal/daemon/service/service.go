@@ -106,12 +106,13 @@ type Deps struct {
 	Learner     Learner
 	Receivers   []*notify.Destination
 
-	Status    func(context.Context) Status
-	Vitals    func() []Vitals
-	OnOrder   func()      // comes before a person's order; it must not block
-	Committed func()      // events or ledger entries are there to be sent
-	HaltLock  sync.Locker // keeps a change of the halt files and its ledger entry together
-	Report    report.Func
+	Status     func(context.Context) Status
+	Vitals     func() []Vitals
+	OnOrder    func()      // comes before a person's order; it must not block
+	Committed  func()      // events or ledger entries are there to be sent
+	HaltLock   sync.Locker // keeps a change of the halt files and its ledger entry together
+	SharedHalt SharedHalt  // nil: there is one manager
+	Report     report.Func
 }
 
 // Service carries out operator actions under one configuration. It is safe for concurrent use.

@@ -40,6 +40,23 @@ type Status struct {
 	StoreBytes int64               `json:"store_bytes"`
 	StoreMost  int64               `json:"store_max_bytes"`
 	Workers    map[string]int64    `json:"workers_ms"` // since each last showed that it goes on
+
+	// With a store in PostgreSQL: this manager, and all that share the store. The daemon's own fields are then this one's, and the
+	// rest is the leader's.
+	Manager  string    `json:"manager,omitempty"`
+	Managers []Manager `json:"managers,omitempty"`
+}
+
+// Manager is one of those that share the store.
+type Manager struct {
+	Name    string    `json:"name"`
+	Role    string    `json:"role,omitempty"` // master or worker
+	Version string    `json:"version"`
+	Leads   bool      `json:"leads"`
+	Silent  bool      `json:"silent"`
+	Seen    time.Time `json:"seen"`
+	Unread  int64     `json:"unread_bytes"`      // of its alerts.json
+	Differs []string  `json:"differs,omitempty"` // from the leader: version, rules, sections of the configuration, secrets, clock
 }
 
 // Source is a file of alerts, and how much of it was not read yet.

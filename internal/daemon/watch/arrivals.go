@@ -62,18 +62,22 @@ func NewArrivals(count func(name string)) *Arrivals {
 
 // Note notes a line.
 func (a *Arrivals) Note(source string, line *alert.Alert, at time.Time) {
-	if line.Kind == alert.KindOwn { // which integratord may not be told to hand over
-		return
+	if line.Kind != alert.KindOwn { // which integratord may not be told to hand over
+		a.NoteKey(source, line.Key, at)
 	}
+}
+
+// NoteKey notes a line that is known to be no event of ours.
+func (a *Arrivals) NoteKey(source string, key alert.Key, at time.Time) {
 	by := fromAlerts
 	switch source {
 	case "journal":
 		by = fromJournal
 	case "alerts":
 	default:
-		return // a command's
+		return // a command's, or the inbox's
 	}
-	short := [8]byte(line.Key[:8])
+	short := [8]byte(key[:8])
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.settle(at)

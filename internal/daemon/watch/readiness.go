@@ -40,11 +40,12 @@ type Unready struct {
 	activeresponse.Unready
 }
 
-// LookoutAt also finds agents that report to another node of this manager's Wazuh cluster, if this one is to decide.
+// LookoutAt also finds agents that report to another node of this manager's Wazuh cluster, if this one is to decide, and
+// shares its store with none.
 func LookoutAt(cfg config.Config, client *wazuhapi.Client) *activeresponse.Lookout {
 	lookout := activeresponse.NewLookout(client, time.Now)
 	host, _ := manager.Inspect(cfg.Wazuh.Home) // a manager that cannot be read counts as the only one
-	if armed := cfg.Decide.ArmedNode; armed == "" || armed == host.Cluster.Node {
+	if armed := cfg.Decide.ArmedNode; cfg.Store.URL == "" && (armed == "" || armed == host.Cluster.Node) {
 		lookout.Node = host.Cluster.Node
 	}
 	return lookout

@@ -65,16 +65,24 @@ type Person struct {
 	UID uint32 `json:"uid"` // of the process; for root, who has logged in; 0: no Unix user
 	// Login is who has logged in, where that is another user; 0: nobody else. It proves nothing by itself: a process
 	// without a login can write any into its own (kernel/audit.c).
-	Login   uint32 `json:"login,omitempty"`
-	Account string `json:"account,omitempty"` // stable id at another authenticator than the kernel
-	Realm   Method `json:"realm,omitempty"`   // which one that is
-	Known   bool   `json:"known"`             // false: it can be several people
+	Login uint32 `json:"login,omitempty"`
+	// User and LoginUser are the names of those two: on another manager the same person may have another number.
+	User      string `json:"user,omitempty"`
+	LoginUser string `json:"login_user,omitempty"`
+	Account   string `json:"account,omitempty"` // stable id at another authenticator than the kernel
+	Realm     Method `json:"realm,omitempty"`   // which one that is
+	Known     bool   `json:"known"`             // false: it can be several people
 }
 
 // Is reports whether two have a Unix user or an account in common. Root is not counted.
 func (p Person) Is(other Person) bool {
 	for _, uid := range []uint32{p.UID, p.Login} {
 		if uid != 0 && (uid == other.UID || uid == other.Login) {
+			return true
+		}
+	}
+	for _, name := range []string{p.User, p.LoginUser} {
+		if name != "" && (name == other.User || name == other.LoginUser) {
 			return true
 		}
 	}

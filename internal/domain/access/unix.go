@@ -35,8 +35,12 @@ type Table []Grant
 func (t Table) Principal(user UnixUser, nameOf func(uid uint32) string) Principal {
 	p := Principal{Method: ByUnixPeer, ID: fmt.Sprintf("user id %d", user.UID), Person: user.person(), Admin: user.UID == 0}
 	p.Name = nameOf(p.Person.UID)
+	if p.Person.UID != 0 {
+		p.Person.User = p.Name
+	}
 	if p.Person.Login != 0 {
-		p.Name += " (logged in as " + nameOf(p.Person.Login) + ")"
+		p.Person.LoginUser = nameOf(p.Person.Login)
+		p.Name += " (logged in as " + p.Person.LoginUser + ")"
 	}
 	for _, grant := range t {
 		if !grant.isFor(user) {

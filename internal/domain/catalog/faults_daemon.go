@@ -6,8 +6,38 @@ var (
 		Code: "store-failing", Severity: Error,
 		What: "the daemon cannot read or write its store, and tries again",
 		Why:  "new alerts wait in their files, and nothing is sealed meanwhile",
-		Do:   "check the disk of store.dir: free space, inodes, and whether it is mounted read-only; the error says more",
-		Run:  "df -h {store}; df -i {store}; journalctl -u custom-vault -n 50",
+		Do: "check the disk of store.dir: free space, inodes, and whether it is mounted read-only. With store.url, check the " +
+			"database and the network instead. The error says more",
+		Run: "df -h {store}; df -i {store}; journalctl -u custom-vault -n 50",
+	})
+	NoLeader = daemon.fault(Fault{
+		Code: "no-leader", Severity: Error,
+		What: "none of the managers that share the store decides",
+		Why:  "alerts wait in the database, and nothing is sealed meanwhile, unless by hand",
+		Do:   "wait 20 seconds, in which another manager takes over; if none does, each one's log says why it cannot lead",
+		Run:  "journalctl -u custom-vault -n 50",
+	})
+	ManagerSilent = daemon.fault(Fault{
+		Code: "manager-silent", Severity: Error,
+		What: "the daemon of another manager sends no heartbeat",
+		Why:  "while an agent of Vault reports to that manager, nobody sees an attack; counts are marked as incomplete",
+		Do: "start its daemon, and check its way to the database; its alerts are then caught up. If that manager is gone for good: " +
+			"enrich store retire NAME",
+		Run: "enrich status",
+	})
+	ManagerDiffers = daemon.fault(Fault{
+		Code: "manager-differs", Severity: Warning,
+		What: "another manager has another version, other rules, another configuration, other secrets or another time",
+		Why:  "custom-vault would decide differently, or could not respond, once that manager leads",
+		Do:   "give all managers the same, and reload each; during an upgrade this passes by itself",
+		Run:  "enrich status",
+	})
+	ManagerFaulty = daemon.fault(Fault{
+		Code: "manager-faulty", Severity: Warning,
+		What: "another manager has a fault of its own",
+		Why:  "its alerts may not arrive, or it could not take over",
+		Do:   "run enrich check on that manager",
+		Run:  "enrich status",
 	})
 	WorkerStuck = daemon.fault(Fault{
 		Code: "worker-stuck", Severity: Error,

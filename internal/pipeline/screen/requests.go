@@ -101,7 +101,9 @@ func newRequests() requests {
 
 func (r *requests) addSent(sent *conn.Request) {
 	o := &open{kind: kindOf(sent.Cluster, sent.Operation, sent.Path), number: sent.Number, at: sent.At, position: r.sent}
-	r.sent++
+	if r.sent++; sent.Relayed {
+		o.position = -1
+	}
 	r.byNumber[o.number] = o
 	r.unanswered.add(o)
 	r.uncopied.add(o)

@@ -257,6 +257,12 @@ func (s *Screen) isFirstReport(a *alert.Alert, now time.Time) bool {
 	return !again || a.Record.RequestID == ""
 }
 
+// MayBeOurs reports whether a record has a token of ours or of a peer. It changes nothing.
+func (s *Screen) MayBeOurs(a *alert.Alert, cluster string) bool {
+	self := s.self(cluster)
+	return self.is(a) || self.isPeer(a.Record.Actor()) && a.InGroup(alert.GroupOwn) || asksLikeUs(a)
+}
+
 // Remembers says whether we would know of what an audit record tells, if it had been us.
 func (s *Screen) Remembers(a *alert.Alert) bool {
 	s.mu.Lock()

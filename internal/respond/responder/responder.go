@@ -68,6 +68,9 @@ type Config struct {
 
 	// Spool is a file apart from the store, which keeps what that cannot take for the next process.
 	Spool string
+	// Fence is the least fencing number of an order, and MayAct says why this process may not act for a rule any more.
+	Fence  int64
+	MayAct func() error
 	// PredatesReset says whether the store was lost or replaced since a time, so that what was told by then is not known.
 	PredatesReset func(at time.Time) bool
 	Took          func(observe.Revocation) // is told of each token that was taken, or could not be
@@ -215,7 +218,7 @@ func (r *Responder) restore(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	latest := merged(response.Change{Plans: stored.Plans, Holds: stored.Holds, Fence: stored.Fence}, r.Memory.spooled)
+	latest := merged(response.Change{Plans: stored.Plans, Holds: stored.Holds, Fence: max(stored.Fence, r.Fence)}, r.Memory.spooled)
 	stored, r.Memory.spooled = response.Restored{Plans: latest.Plans, Holds: latest.Holds, Fence: latest.Fence}, response.Change{}
 	slices.SortStableFunc(stored.Plans, func(a, b response.Plan) int { return a.Started.Compare(b.Started) })
 	for i := range stored.Plans {

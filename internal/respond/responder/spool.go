@@ -23,6 +23,22 @@ const (
 	maxSpool     = 64 << 20 // bytes
 )
 
+// SpoolFile says how to read one. It stands for an authority to act, so only the daemon's own user or root may have written it.
+var SpoolFile = smallfile.Want{What: "file of responses", Most: maxSpool, Guard: smallfile.Private, Verbatim: true}
+
+// ErrSpool says that a text is no spool of this release.
+var ErrSpool = errors.New("the file of responses cannot be read")
+
+func parseSpool(text []byte) (file spooled, err error) {
+	if err = json.Unmarshal(text, &file); err == nil && file.V != spoolVersion {
+		err = fmt.Errorf("it has version %d, which this release cannot read", file.V)
+	}
+	if err != nil {
+		return file, fmt.Errorf("%w: %w", ErrSpool, err)
+	}
+	return file, nil
+}
+
 func (r *Responder) writeSpool(change response.Change) error {
 	text, err := json.Marshal(spooled{spoolVersion, change})
 	if err != nil {
@@ -31,19 +47,15 @@ func (r *Responder) writeSpool(change response.Change) error {
 	return smallfile.Replace(r.Spool, text)
 }
 
-// queueSpool queues what the process before could not store, and returns it. The file stands for an authority to act, so
-// only the daemon's own user or root may have written it.
+// queueSpool queues what the process before could not store, and returns it.
 func (r *Responder) queueSpool() response.Change {
 	if _, err := os.Lstat(r.Spool); errors.Is(err, fs.ErrNotExist) {
 		return response.Change{}
 	}
 	var file spooled
-	text, err := smallfile.Read(r.Spool, smallfile.Want{What: "file of responses", Most: maxSpool, Guard: smallfile.Private, Verbatim: true})
+	text, err := smallfile.Read(r.Spool, SpoolFile)
 	if err == nil {
-		err = json.Unmarshal(text, &file)
-	}
-	if err == nil && file.V != spoolVersion {
-		err = fmt.Errorf("%s has version %d, which this release cannot read", r.Spool, file.V)
+		file, err = parseSpool(text)
 	}
 	if err != nil {
 		r.Report(report.Failure("response: responses that were not stored cannot be read; the ledger lacks them", err, nil))

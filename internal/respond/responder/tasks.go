@@ -35,6 +35,12 @@ func (r *Responder) run(ctx, acting context.Context, task response.Task, outputs
 		r.step(act.Unsent("the store cannot be written"))
 		return
 	}
+	if r.MayAct != nil && !act.ByHand() {
+		if err := r.MayAct(); err != nil { // the process may have slept since the store took the step
+			r.step(act.Unsent(err.Error()))
+			return
+		}
+	}
 	r.step(r.do(acting, task))
 }
 

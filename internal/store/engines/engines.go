@@ -23,14 +23,19 @@ func Open(ctx context.Context, cfg config.Store) (*store.Store, error) {
 	if cfg.URL == "" {
 		return sqlite.Open(ctx, cfg.Dir)
 	}
-	unlock, err := sqlite.Lock(ctx, cfg.Dir)
+	unlock, err := LockFolder(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
-	if sqlite.Exists(cfg.Dir) {
+	return postgres.Open(ctx, cfg, ownerOf(cfg, unlock))
+}
+
+// LockFolder locks the folder of a daemon whose store is in PostgreSQL.
+func LockFolder(ctx context.Context, cfg config.Store) (unlock func() error, err error) {
+	if unlock, err = sqlite.Lock(ctx, cfg.Dir); err == nil && sqlite.Exists(cfg.Dir) {
 		return nil, errors.Join(ErrNotMoved, unlock())
 	}
-	return postgres.Open(ctx, cfg, ownerOf(cfg, unlock))
+	return unlock, err
 }
 
 func ownerOf(cfg config.Store, unlock func() error) postgres.Owner {

@@ -14,36 +14,31 @@ import (
 	"custom-vault/internal/store"
 )
 
-// Times of the lease, which goes by the database's clock alone.
+// LeaseTime is how long a lease lasts without renewal, by the database's clock. So long takes a takeover after a crash.
+const LeaseTime = 15 * time.Second
+
 const (
 	leaseLasts  = `INTERVAL '15 seconds'`
-	renewEvery  = 3 * time.Second
+	renewEvery  = time.Second
 	releaseTime = time.Second // people and systemd wait for the daemon to end
 )
 
-// The table is not in the store's schema, because migrations run under the lease. The lock is for two first starts at once.
-const createLease = `SELECT pg_advisory_xact_lock(hashtext('custom-vault lease'));
-CREATE TABLE IF NOT EXISTS lease (
-  one    BOOLEAN PRIMARY KEY CHECK (one),
-  holder TEXT NOT NULL,
-  fence  BIGINT NOT NULL,
-  until  TIMESTAMPTZ NOT NULL
-);
-INSERT INTO lease VALUES (true, '', 0, '-infinity') ON CONFLICT DO NOTHING`
+// timeline changes when a standby is promoted, which may lack the last commits.
+const timeline = `LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)`
 
 // The fencing number is at least the time in milliseconds, so that a restored database does not give one out twice.
-const takeFreeLease = `UPDATE lease SET holder=$1, until=clock_timestamp()+` + leaseLasts + `,
+const takeFreeLease = `UPDATE lease SET holder=$1, until=clock_timestamp()+` + leaseLasts + `, timeline=` + timeline + `,
   fence=GREATEST(fence+1, CAST(EXTRACT(EPOCH FROM clock_timestamp())*1000 AS BIGINT))
   WHERE until<clock_timestamp() OR holder=$1 RETURNING fence`
 
-// A standby that was promoted may not have heard of the holder's number, and has a lower one.
-const renewLease = `UPDATE lease SET holder=$1, fence=$2, until=clock_timestamp()+` + leaseLasts + ` WHERE fence<=$2`
+// A failover ends the lease, so that its holder forgets what the new primary never got.
+const renewLease = `UPDATE lease SET until=clock_timestamp()+` + leaseLasts + ` WHERE fence=$1 AND timeline=` + timeline
 
 // lease is the right to write. One that has run out is renewed as long as nobody else has taken it.
 type lease struct {
 	db       *sql.DB // for nothing else, so that a busy store does not keep it from being renewed
-	holder   string
 	fence    int64
+	renewed  atomic.Pointer[time.Time] // when the last renewal that succeeded was sent
 	lost     atomic.Bool
 	stop     context.CancelFunc
 	renewing sync.WaitGroup
@@ -51,13 +46,14 @@ type lease struct {
 
 // takeLease closes db if it fails, and else release does.
 func takeLease(ctx context.Context, db *sql.DB, holder string) (*lease, error) {
-	l := &lease{db: db, holder: holder}
-	_, err := db.ExecContext(ctx, createLease)
-	if err == nil {
+	l := &lease{db: db}
+	err := createShared(ctx, db)
+	if l.renewed.Store(new(time.Now())); err == nil {
 		err = db.QueryRowContext(ctx, takeFreeLease, holder).Scan(&l.fence)
 	}
 	if errors.Is(err, sql.ErrNoRows) {
-		if err = db.QueryRowContext(ctx, `SELECT holder FROM lease`).Scan(&holder); err == nil {
+		const name = `SELECT COALESCE((SELECT name FROM managers WHERE id=holder), holder) FROM lease`
+		if err = db.QueryRowContext(ctx, name).Scan(&holder); err == nil {
 			err = fmt.Errorf("%w: the daemon of %s has its lease", store.ErrLocked, display.Word(holder, 200))
 		}
 	}
@@ -67,7 +63,9 @@ func takeLease(ctx context.Context, db *sql.DB, holder string) (*lease, error) {
 	ctx, l.stop = context.WithCancel(context.WithoutCancel(ctx))
 	l.renewing.Go(func() {
 		for wait.For(ctx, renewEvery) {
-			_ = l.renew(ctx, db) // the next write reports a database that is away
+			if sent := time.Now(); l.renew(ctx, db) == nil { // the next write reports a database that is away
+				l.renewed.Store(&sent)
+			}
 		}
 	})
 	return l, nil
@@ -80,7 +78,7 @@ type execer interface {
 // renew locks the lease's row until the transaction ends. So transactions run one after the other, and nobody takes the lease
 // during one.
 func (l *lease) renew(ctx context.Context, in execer) error {
-	result, err := in.ExecContext(ctx, renewLease, l.holder, l.fence)
+	result, err := in.ExecContext(ctx, renewLease, l.fence)
 	if err != nil {
 		return err
 	}
@@ -96,6 +94,11 @@ func (l *lease) check() error {
 		return store.ErrTakenOver
 	}
 	return nil
+}
+
+// held compares no clocks: the database's time for the lease began after the renewal was sent.
+func (l *lease) held() store.Lease {
+	return store.Lease{Fence: l.fence, Until: l.renewed.Load().Add(LeaseTime)}
 }
 
 func (l *lease) release() error {

@@ -1,5 +1,6 @@
 // Package postgres keeps the store in a PostgreSQL database, over verified TLS. One daemon at a time holds its lease, and only
-// transactions with that lease's fencing number commit. It must never put the password into an error.
+// transactions with that lease's fencing number commit. The other managers write to the tables of Shared alone. It must never put the
+// password into an error.
 package postgres
 
 import (
@@ -33,6 +34,8 @@ type Owner struct {
 	Name string
 	// Unlock frees what keeps these daemons apart. The store calls it when it closes, or cannot be opened.
 	Unlock func() error
+	// Wrap may replace the engine; nil leaves it.
+	Wrap func(store.Engine) store.Engine
 }
 
 // Open takes the lease, and makes the tables if need be. The error is store.ErrLocked while another owner's lease lasts.
@@ -53,7 +56,11 @@ func open(ctx context.Context, cfg config.Store, owner Owner) (*store.Store, *en
 	if e.lease, err = takeLease(ctx, pool(from, 1), owner.Name); err != nil {
 		return nil, nil, errors.Join(e.Explain(err), e.Close())
 	}
-	s, err := store.New(ctx, e)
+	var used store.Engine = e
+	if owner.Wrap != nil {
+		used = owner.Wrap(e)
+	}
+	s, err := store.New(ctx, used)
 	return s, e, err
 }
 
@@ -69,7 +76,7 @@ func OpenReader(ctx context.Context, cfg config.Store) (*store.Reader, error) {
 		err = fmt.Errorf("%s: %w", cfg.URL, store.ErrNone)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("read the store: %w", (&engine{url: cfg.URL}).Explain(err)), db.Close())
+		return nil, errors.Join(fmt.Errorf("read the store: %w", explain(cfg.URL, err)), db.Close())
 	}
 	return store.NewReader(db), nil
 }
@@ -89,10 +96,12 @@ func (e *engine) Check() error { return e.lease.check() }
 
 func (e *engine) Fence(ctx context.Context, tx *sql.Tx) error { return e.lease.renew(ctx, tx) }
 
-// Size includes deleted rows until autovacuum has reused their room.
+func (e *engine) Lease() store.Lease { return e.lease.held() }
+
+// Size includes deleted rows until autovacuum has reused their room. The inbox has a bound of its own.
 func (e *engine) Size(ctx context.Context) (size int64, err error) {
 	err = e.reader.QueryRowContext(ctx, `SELECT CAST(COALESCE(SUM(pg_total_relation_size(oid)), 0) AS BIGINT) FROM pg_class
-  WHERE relkind='r' AND relnamespace=CAST(current_schema() AS regnamespace)`).Scan(&size)
+  WHERE relkind='r' AND relnamespace=CAST(current_schema() AS regnamespace) AND relname NOT IN `+sharedNames).Scan(&size)
 	return size, err
 }
 
@@ -122,16 +131,18 @@ var advice = map[string]string{
 	"53100": ": the disk of the database is full",
 }
 
-func (e *engine) Explain(err error) error {
+func (e *engine) Explain(err error) error { return explain(e.url, err) }
+
+func explain(url string, err error) error {
 	if _, explained := errors.AsType[*unusable](err); explained {
 		return err
 	}
 	if refused, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return &unusable{e.url, advice[refused.Code], err}
+		return &unusable{url, advice[refused.Code], err}
 	}
 	_, unconnected := errors.AsType[*pgconn.ConnectError](err)
 	if _, cut := errors.AsType[*net.OpError](err); cut || unconnected || errors.Is(err, io.ErrUnexpectedEOF) {
-		return &unusable{e.url, ": look whether the database runs, at the network, and at store.ca_file", err}
+		return &unusable{url, ": look whether the database runs, at the network, and at store.ca_file", err}
 	}
 	return err
 }

@@ -100,6 +100,8 @@ func TestPostgresGoesOnAfterACrashAndAFailover(t *testing.T) {
   PERFORM pg_sleep(0.05), pg_stat_clear_snapshot(); END LOOP; END $$`)
 	primary.Stop()
 	standby.Promote()
+	testbed.Until(t, "the end of the lease", func() bool { return errors.Is(db.Check(), store.ErrTakenOver) })
+	db, _ = openAs(t, cfg, "a")
 	commit("third")
 	if n := alerts(t, db); n != 3 {
 		t.Errorf("%d of 3 alerts are there", n)

@@ -113,6 +113,8 @@ func (e *engine) Dialect(schema string) string {
 // Fence has nothing to do: the folder's lock keeps other writers out.
 func (e *engine) Fence(context.Context, *sql.Tx) error { return nil }
 
+func (e *engine) Lease() store.Lease { return store.Lease{} }
+
 // Size leaves out free pages: SQLite reuses them, and the file does not shrink.
 func (e *engine) Size(ctx context.Context) (size int64, err error) {
 	err = e.reader.QueryRowContext(ctx, `SELECT (c.page_count - f.freelist_count) * s.page_size

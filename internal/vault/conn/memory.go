@@ -85,10 +85,13 @@ type SealerToken struct {
 	Misused  bool          `json:"misused,omitempty"` // it did what vault-seal never does, and is not taken for its token again
 }
 
+// MemoryFile is where it is kept.
+func MemoryFile(dir string) string { return filepath.Join(dir, "own-tokens.json") }
+
 // LoadMemory reads what earlier daemons left in dir. With readOnly it is never written. report takes it when something
 // new cannot be written.
 func LoadMemory(dir string, readOnly bool, report report.Func) (*Memory, error) {
-	path := filepath.Join(dir, "own-tokens.json")
+	path := MemoryFile(dir)
 	m := &Memory{report: report}
 	if !readOnly {
 		m.file = path

@@ -9,6 +9,7 @@ type Request struct {
 	Operation string // in Vault's words: read, update, list
 	Path      string
 	At        time.Time
+	Relayed   bool // another manager has sent it, so its audit record may be here first
 }
 
 // LogEntry is one step of a request: Sent before it leaves, or the answer.

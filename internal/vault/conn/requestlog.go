@@ -174,26 +174,31 @@ func (l *RequestLog) readSegments(now time.Time) (logged []LogEntry, err error) 
 
 // readSegment reads the new whole lines of a segment.
 func (l *RequestLog) readSegment(name string) (logged []LogEntry, err error) {
-	segment, err := os.OpenFile(filepath.Join(l.dir, name), os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
-	if errors.Is(err, fs.ErrPermission) {
-		return nil, nil // a command of root's ended before it gave the segment to us, and so before it asked
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read what was asked of vault: %w", err)
-	}
-	defer segment.Close()
-	text, err := io.ReadAll(io.NewSectionReader(segment, l.read[name], keepSize))
-	if err != nil {
-		return nil, fmt.Errorf("read what was asked of vault: %w", err)
-	}
-	text = text[:bytes.LastIndexByte(text, '\n')+1] // the last line may be under way
+	text, err := wholeLines(l.dir, name, l.read[name])
 	l.read[name] += int64(len(text))
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(text) {
 		if entry, ok := parseLine(strings.TrimSuffix(line, "\n")); ok {
 			logged = append(logged, entry)
 		}
 	}
-	return logged, nil
+	return logged, err
+}
+
+// wholeLines reads a segment from an offset on, without a last line that is still being written.
+func wholeLines(dir, name string, offset int64) (string, error) {
+	segment, err := os.OpenFile(filepath.Join(dir, name), os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
+	if errors.Is(err, fs.ErrPermission) {
+		return "", nil // a command of root's ended before it gave the segment to us, and so before it asked
+	}
+	if err != nil {
+		return "", fmt.Errorf("read what was asked of vault: %w", err)
+	}
+	defer segment.Close()
+	text, err := io.ReadAll(io.NewSectionReader(segment, offset, keepSize))
+	if err != nil {
+		return "", fmt.Errorf("read what was asked of vault: %w", err)
+	}
+	return string(text[:bytes.LastIndexByte(text, '\n')+1]), nil
 }
 
 // saveSince replaces the file in one step, so that a crash leaves the old one or the new one.

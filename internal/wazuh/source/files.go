@@ -42,11 +42,20 @@ type Config struct {
 // Sources returns alerts.json, which is complete, and then the journal, which is quicker. Their cursors are the stored
 // form of follow.Bookmark.
 func (f *Files) Sources(cfg Config) []Source {
+	var sources []Source
+	for _, r := range f.Readers(cfg) {
+		sources = append(sources, r)
+	}
+	return sources
+}
+
+// Readers returns the same for a caller that passes lines on.
+func (f *Files) Readers(cfg Config) []Reader {
 	alerts := &file{Files: f, cfg: cfg, name: Alerts, path: cfg.AlertsFile, open: follow.OpenAlerts, unread: follow.UnreadAlerts}
 	if cfg.NoHook {
-		return []Source{alerts}
+		return []Reader{alerts}
 	}
-	return []Source{alerts, &file{Files: f, cfg: cfg, name: Journal, path: cfg.JournalDir, open: follow.OpenJournal, unread: follow.UnreadJournal}}
+	return []Reader{alerts, &file{Files: f, cfg: cfg, name: Journal, path: cfg.JournalDir, open: follow.OpenJournal, unread: follow.UnreadJournal}}
 }
 
 // file is a follow.Follower as a Source.
@@ -109,29 +118,31 @@ func (f *file) Open(from Start) (Cursor, error) {
 }
 
 func (f *file) Next(ctx context.Context) (Batch, error) {
+	raw, err := f.Read(ctx)
+	return raw.Parse(f.name), err
+}
+
+func (f *file) Read(ctx context.Context) (raw Raw, err error) {
 	if f.name == Journal {
 		f.prune(ctx)
 	}
 	got, err := f.follower.Next(ctx, follow.Limits{Lines: MaxLines, Bytes: MaxBytes})
 	if err != nil {
-		return Batch{}, err
+		return raw, err
 	}
-	var lines []Line
-	var gaps []Gap
 	for _, item := range got.Items {
 		if gap := item.Gap; gap != nil {
 			lost := event.Gap{Source: f.name, File: gap.File, Reason: string(gap.Reason), Bytes: gap.Bytes}
-			gaps = append(gaps, Gap{Gap: lost, Offset: gap.Offset, Behind: Cursor(item.After.String())})
+			raw.Gaps = append(raw.Gaps, Gap{Gap: lost, Offset: gap.Offset, Behind: Cursor(item.After.String())})
 		} else {
-			lines = append(lines, Line{File: item.File, Offset: item.Offset, Text: item.Text})
+			raw.Lines = append(raw.Lines, Line{File: item.File, Offset: item.Offset, Text: item.Text})
 		}
 	}
-	batch := Parse(f.name, lines...)
-	batch.Gaps, batch.Since, batch.Until = gaps, got.Since, got.Until
+	raw.Since, raw.Until = got.Since, got.Until
 	if cursor := Cursor(got.After.String()); cursor != f.last || len(got.Items) > 0 {
-		batch.Cursor, f.last = cursor, cursor
+		raw.Cursor, f.last = cursor, cursor
 	}
-	return batch, nil
+	return raw, nil
 }
 
 func (f *file) Lag(behind Cursor) (int64, error) {

@@ -1,5 +1,5 @@
 // Package source is where alerts come from. A Source yields parsed alerts in order, each with its key, and a cursor
-// from which it can resume. Two sources are files (see Files); no caller depends on that.
+// from which it can resume. Two sources are files (see Files), and one is the inbox of several managers.
 //
 // Delivery is at least once. The caller stores a batch's cursor in the same transaction as what the batch led to, and
 // dedupes by alert.Key, across sources too.
@@ -33,6 +33,28 @@ type Source interface {
 	Lag(behind Cursor) (int64, error)
 	// Close releases what Open has taken. Open may follow again.
 	Close() error
+}
+
+// Reader is a source that can also yield its lines as they are.
+type Reader interface {
+	Source
+	// Read is Next without parsing.
+	Read(ctx context.Context) (Raw, error)
+}
+
+// Raw is a Batch whose lines are not parsed yet.
+type Raw struct {
+	Cursor       Cursor
+	Lines        []Line
+	Gaps         []Gap
+	Since, Until time.Time
+}
+
+// Parse makes the batch of a source.
+func (r Raw) Parse(source string) Batch {
+	b := Parse(source, r.Lines...)
+	b.Cursor, b.Gaps, b.Since, b.Until = r.Cursor, r.Gaps, r.Since, r.Until
+	return b
 }
 
 // Start says where a source begins.

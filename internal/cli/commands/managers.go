@@ -1,0 +1,42 @@
+package commands
+
+import (
+	"github.com/spf13/cobra"
+
+	"custom-vault/internal/cli"
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/managers"
+	"custom-vault/internal/store/sqlite"
+)
+
+// sharing is for a command that may halt, or ask Vault with the daemon's token. On one of several managers it then tells the others,
+// unless a daemon runs that does.
+func sharing(opts *cli.Options, command *cobra.Command) *cobra.Command {
+	run := command.RunE
+	command.RunE = func(cmd *cobra.Command, args []string) error {
+		defer func() {
+			cfg, err := config.Load(opts.Config)
+			if err != nil || cfg.Store.URL == "" || sqlite.InUse(cfg.Store.Dir) {
+				return
+			}
+			if err := managers.Share(cmd.Context(), cfg); err != nil {
+				cli.Warn(cmd.ErrOrStderr(), "the other managers know nothing of what this command has done: "+err.Error())
+			}
+		}()
+		return run(cmd, args)
+	}
+	return command
+}
+
+func newStoreRetire(opts *cli.Options) *cobra.Command {
+	return &cobra.Command{
+		Use: "retire MANAGER", Short: "Stop waiting for a manager that shared the store, and is gone for good", Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			cfg, err := opts.Load()
+			if err != nil {
+				return err
+			}
+			return sayDone(cmd, managers.Retire(cmd.Context(), cfg, args[0]), "nobody waits for %s any more; it joins again if its daemon starts", args[0])
+		},
+	}
+}

@@ -1,0 +1,84 @@
+package managers
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/watch"
+	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/wazuh/manager"
+)
+
+// localState is how this manager's own files stood lately.
+type localState struct {
+	role   string
+	unread int64
+	faults []health.Fault
+}
+
+// lookAround keeps localState up to date until ctx ends. The leader inspects its manager by itself.
+func (m *Member) lookAround(ctx context.Context) {
+	host, _ := manager.Inspect(m.config().Wazuh.Home) // a container may not see ossec.conf
+	for next := time.Duration(0); wait.For(ctx, next); next = health.RefreshEvery {
+		r := &catalog.Report{Now: time.Now(), Started: m.started, Loaded: m.started}
+		unread := m.reportFiles(r)
+		if m.term.Load() == nil {
+			m.inspection.Refresh(ctx, m.config(), time.Minute)
+			m.inspection.Report(r)
+		}
+		m.local.Store(&localState{host.Cluster.Role, unread, health.FaultsOf(r.Now, r.Found)})
+	}
+}
+
+func (m *Member) reportFiles(r *catalog.Report) (unread int64) {
+	cfg := m.config()
+	watch.ReportJournal(r, cfg.Wazuh.JournalDir())
+	return m.collector.Report(r)
+}
+
+func (m *Member) armed() bool { return m.config().Decide.ArmedNode == m.name }
+
+const maxCardFaults = 10
+
+func (m *Member) card() card {
+	local := m.local.Load()
+	c := card{
+		V: cardVersion, Role: local.role, Version: m.options.Version, Sums: m.settings.Load().sums, Armed: m.armed(),
+		Unable: *cmp.Or(m.unable.Load(), new("")), Clock: time.Now(), Unread: local.unread,
+	}
+	for _, f := range append(m.faults.Faults(), local.faults...) {
+		if f.Severity != catalog.Info && f.Code != catalog.NoLeader && len(c.Faults) < maxCardFaults {
+			c.Faults = append(c.Faults, cardFault{string(f.Code), f.Text})
+		}
+	}
+	return c
+}
+
+// watch has the member's own monitor tell this manager's Wazuh what no leader can: that there is none, or no database.
+func (m *Member) watch(cfg config.Config) {
+	m.faults.Use(health.Scope{
+		Place: health.Place{Config: cfg, File: m.options.ConfigPath}, Report: m.reportOwn,
+		Inspect: func(context.Context, time.Duration) {},
+		Publish: func(ctx context.Context, e event.Event) error { return health.SendDirect(ctx, cfg.Wazuh, e) },
+	})
+}
+
+func (m *Member) reportOwn(_ context.Context, r *catalog.Report) {
+	if m.term.Load() != nil {
+		return
+	}
+	if err := cmp.Or(m.troubles.sync.Load(), m.troubles.collect.Load()); err != nil {
+		r.Add(catalog.StoreFailing, "", "manager %s cannot use the store: %s", m.name, *err)
+	} else if !m.roster.Load().Leads {
+		text := "none of the managers leads"
+		if why := m.unable.Load(); why != nil {
+			text += "; this one cannot: " + *why
+		}
+		r.Add(catalog.NoLeader, "", "%s", text)
+	}
+}

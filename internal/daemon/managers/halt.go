@@ -1,0 +1,98 @@
+package managers
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"custom-vault/internal/config"
+	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/respond/halt"
+	"custom-vault/internal/store/postgres"
+)
+
+// The daemon looks at files alone to see whether it is halted, also when the database is away. Each member keeps them in line with
+// table halts: its own two files go there, and all other rows come back as config.SharedHaltFile.
+
+// Sync reads the roster, and makes a halt of this manager count on all, and theirs here.
+func (m *Member) Sync(ctx context.Context) error {
+	m.syncing.Lock()
+	defer m.syncing.Unlock()
+	return m.sync(ctx)
+}
+
+func (m *Member) sync(ctx context.Context) error {
+	cfg := m.config()
+	why, commanded := readHalt(cfg.DaemonHaltFile())
+	if commanded {
+		if err := m.db.Halt(ctx, postgres.Halt{Why: why}); err != nil {
+			return err
+		}
+	}
+	stored, err := m.db.Roster(ctx)
+	if err != nil {
+		return err
+	}
+	if err := shareHaltFile(ctx, m.db, cfg, stored); err != nil {
+		return err
+	}
+	r := readRoster(stored, m.roster.Load())
+	if at := slices.IndexFunc(r.Halts, func(h postgres.Halt) bool { return h.Manager != m.db.ID }); at < 0 {
+		_, err = halt.End(cfg.SharedHaltFile())
+	} else {
+		_, err = halt.Begin(cfg.SharedHaltFile(), r.explain(r.Halts[at]), time.Now())
+	}
+	if err == nil && commanded {
+		_, err = halt.End(cfg.DaemonHaltFile())
+	}
+	m.roster.Store(r)
+	return err
+}
+
+// shareHaltFile has the manager's row say whether the file is there that people make.
+func shareHaltFile(ctx context.Context, db *postgres.Shared, cfg config.Config, r postgres.Roster) error {
+	why, there := readHalt(cfg.Decide.HaltFile)
+	switch stored := slices.ContainsFunc(r.Halts, func(h postgres.Halt) bool { return h.Manager == db.ID }); {
+	case there && !stored:
+		return db.Halt(ctx, postgres.Halt{Manager: db.ID, Why: why})
+	case stored && !there:
+		return db.Unhalt(ctx)
+	}
+	return nil
+}
+
+// readHalt does not count a file of which it cannot tell. That holds back this manager alone, and is its fault.
+func readHalt(path string) (why string, there bool) {
+	if there, _ = halt.On(path); there {
+		text, _ := smallfile.Read(path, smallfile.Want{What: "halt file", Most: 4096}) // that there is one is enough
+		why = strings.TrimSpace(string(text))
+	}
+	return why, there
+}
+
+func (r *roster) explain(h postgres.Halt) string {
+	if h.Manager == "" {
+		return h.Why
+	}
+	return "manager " + r.nameOf(h.Manager) + " has a halt file: " + h.Why
+}
+
+// Resume ends the halt on all managers, and names those on which a halt file is left.
+func (m *Member) Resume(ctx context.Context) (ended bool, left []string, err error) {
+	m.syncing.Lock()
+	defer m.syncing.Unlock()
+	err = m.sync(ctx)
+	if err == nil {
+		ended, err = m.db.Resume(ctx)
+	}
+	if err != nil {
+		return false, nil, err
+	}
+	err = m.sync(ctx)
+	r := m.roster.Load()
+	for _, h := range r.Halts {
+		left = append(left, r.nameOf(h.Manager))
+	}
+	return ended, left, err
+}
