@@ -144,9 +144,26 @@ build/postgres/bin:
 	@command -v micromamba >/dev/null || { echo 'PostgreSQL is missing: apt-get install postgresql, or name its programs with POSTGRES_BIN=DIR' >&2; exit 2; }
 	micromamba create -q -y -p '$(CURDIR)/build/postgres' -c conda-forge postgresql
 
+WITH_POSTGRES = POSTGRES_BIN='$(abspath $(or $(POSTGRES_BIN),build/postgres/bin))'
+
+.PHONY: lab-postgres
+lab-postgres: $(if $(POSTGRES_BIN),,build/postgres/bin)
+	@:
+
 .PHONY: test-postgres
-test-postgres: $(if $(POSTGRES_BIN),,build/postgres/bin) ## run the store's suite and the daemon on a real PostgreSQL: [POSTGRES_BIN=DIR]
-	POSTGRES_BIN='$(abspath $(or $(POSTGRES_BIN),$<))' $(GO_TEST) -count=1 -run '^TestPostgres' ./internal/store/postgres ./internal/daemon
+test-postgres: lab-postgres build vaultserver ## run the store's suite, the daemon and several managers on a real PostgreSQL: [POSTGRES_BIN=DIR]
+	$(WITH_POSTGRES) $(GO_TEST) -count=1 -parallel 4 -run '^TestPostgres' ./internal/store/postgres ./internal/daemon
+	export $(WITH_POSTGRES); $(LAB_TEST) -run '^TestPostgres' ./scenario/managers
+
+.PHONY: demo-cluster
+demo-cluster: lab-postgres build lab-vault ## a theft across three managers on a real PostgreSQL, whose leader is killed halfway
+	@cd lab && go build -o ../$(BIN)/managers ./cmd/managers
+	@$(WITH_POSTGRES) $(BIN)/managers
+
+.PHONY: torture-cluster
+torture-cluster: lab-postgres build lab-vault ## break three managers, their network and their database for 10 minutes: [SEED=] [MINUTES=] [BREAK=lease|fence|dedupe]
+	@cd lab && go build -o ../$(BIN)/managers ./cmd/managers
+	@$(WITH_POSTGRES) $(BIN)/managers -torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
 
 KUBE_BIN ?= build/kube/bin
 KUBE_PACKAGES := kubernetes-server etcd kubernetes-client kubernetes-helm docker-compose

@@ -341,7 +341,7 @@ func checkHostileCounts(t *testing.T, m *machine, all []hostileAlert) {
 		`custom_vault_lines_refused_total{reason="no-rule"}`:                            wanted[noRule],
 		`custom_vault_lines_refused_total{reason="too-long"}`:                           0,
 		`custom_vault_lines_refused_total{reason="other"}`:                              0,
-		`custom_vault_lines_total{outcome="refused",source="alerts"}`:                   wanted[notJSON] + wanted[noRule],
+		`custom_vault_lines_total{outcome="refused",source="` + m.firstSource() + `"}`:  wanted[notJSON] + wanted[noRule],
 		`custom_vault_gaps_total{reason="overlong",source="alerts"}`:                    wanted[overlong],
 		`custom_vault_event_faults_total{destination="analysisd",fault="bad-agent-id"}`: 0, // such an alert belongs to no agent
 		`custom_vault_verdicts_total{verdict="echo"}`:                                   wanted[ownEcho],
@@ -360,7 +360,7 @@ func checkHostileCounts(t *testing.T, m *machine, all []hostileAlert) {
 	}
 }
 
-var refusedAt = regexp.MustCompile(`msg="accept: a line cannot be read[^"]*".* bytes=(\d+) .*file=(\S+) offset=(\d+) reason=(\S+) source=alerts`)
+var refusedAt = regexp.MustCompile(`msg="accept: a line cannot be read[^"]*".* bytes=(\d+) .*file=(?:"[^:]*:)?([^\s"]+)"? offset=(\d+) reason=(\S+) source=(?:alerts|inbox)`)
 
 // checkHostileLog holds that the log has one entry a line, that nothing in it acts, and that each refused line is where
 // the log says.

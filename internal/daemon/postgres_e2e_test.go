@@ -24,6 +24,14 @@ func (m *machine) storeKeys() string {
 	return fmt.Sprintf("url: %q, password_file: %s, ca_file: %s, manager: %q, ", d.URL, d.PasswordFile, d.CAFile, d.Manager)
 }
 
+// firstSource is the name of the source that has all alerts.
+func (m *machine) firstSource() string {
+	if m.database.URL != "" {
+		return "inbox"
+	}
+	return "alerts"
+}
+
 // moveStore takes what a test has put into SQLite to the machine's database, if it has one.
 func (m *machine) moveStore() {
 	if m.database.URL != "" {

@@ -1,6 +1,6 @@
 // Command brokenserve is enrich serve with one promise taken out, so that the torture can be seen to notice:
 //
-//	brokenserve dedupe|bookmark|torn serve --config FILE
+//	brokenserve dedupe|bookmark|torn|fence|keys serve --config FILE
 //
 // It runs the product's daemon on a wrapped store or source. With the way alone it only checks that there is such a
 // one.
@@ -9,6 +9,8 @@ package main
 import (
 	"context"
 	"crypto/rand"
+	"database/sql"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -21,6 +23,7 @@ import (
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/pipeline"
+	"custom-vault/internal/platform/process"
 	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/source"
 )
@@ -33,7 +36,8 @@ func main() {
 }
 
 func run(args []string) error {
-	ways := map[string]daemon.Seams{"dedupe": withoutDedupe(), "bookmark": withEarlyCursor(), "torn": withJournalAlone()}
+	ways := map[string]daemon.Seams{"dedupe": withoutDedupe(), "bookmark": withEarlyCursor(), "torn": withJournalAlone(),
+		"fence": withoutFence(), "keys": withoutKeys()}
 	seams, ok := ways[append(args, "")[0]]
 	if !ok {
 		return fmt.Errorf("the ways to break the product are %s", slices.Sorted(maps.Keys(ways)))
@@ -47,7 +51,36 @@ func run(args []string) error {
 	signal.Notify(reload, syscall.SIGHUP)
 	path := args[len(args)-1]
 	load := func() (config.Config, error) { return config.Load(path) }
-	return daemon.Serve(ctx, reload, daemon.Options{Load: load, ConfigPath: path, Version: "broken", Stderr: os.Stderr, Seams: seams})
+	return daemon.Serve(ctx, reload, daemon.Options{
+		Load: load, ConfigPath: path, Version: "broken", Stderr: os.Stderr, Seams: seams, Manager: process.SystemdAt(os.Getenv("NOTIFY_SOCKET")),
+	})
+}
+
+// withoutFence lets a leader write, and its orders last, whatever has become of its lease.
+func withoutFence() daemon.Seams {
+	return daemon.Seams{Engine: func(e store.Engine) store.Engine { return unfenced{e} }}
+}
+
+type unfenced struct{ store.Engine }
+
+func (unfenced) Check() error { return nil }
+
+func (u unfenced) Fence(ctx context.Context, tx *sql.Tx) error {
+	if err := u.Engine.Fence(ctx, tx); !errors.Is(err, store.ErrTakenOver) {
+		return err
+	}
+	return nil
+}
+
+func (u unfenced) Lease() store.Lease { return store.Lease{Fence: u.Engine.Lease().Fence} }
+
+// withoutKeys takes each copy of an alert for a new one.
+func withoutKeys() daemon.Seams {
+	return daemon.Seams{Sources: editing(func(_ context.Context, b *source.Batch) {
+		for _, a := range b.Alerts {
+			a.Key = alert.KeyOf([]byte(rand.Text()))
+		}
+	})}
 }
 
 // withoutDedupe knows no alert from before, and publishes an event again that the outbox has already.

@@ -34,6 +34,8 @@ var logs = []Text{
 		"the log goes to the journal of systemd only", "check log.file: its folder, owner and space"),
 	log("lookup", "Vault cannot be asked who acted, or the daemon's own token has trouble",
 		"only the audit log names actors", "run enrich status: it says what to do about the token"),
+	log("managers", "this manager cannot hand over its alerts or cannot lead, or it has stopped leading",
+		"its alerts wait, or another manager has to decide", "run enrich status; the error names the cause"),
 	log("notify", "people or systems in notify are not told of events",
 		"they learn of an attack too late, or not at all", "run enrich status: it names the destination and says why"),
 	log("pipeline", "alerts could not be written to the store",

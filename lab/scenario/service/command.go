@@ -16,7 +16,12 @@ type Output struct {
 
 // Run runs a command of enrich beside the daemon, with its configuration.
 func (s *Service) Run(ctx context.Context, args ...string) (Output, error) {
-	cmd := exec.CommandContext(ctx, s.Enrich(), append(args, "--config", s.config)...)
+	return s.RunWith(ctx, s.config, args...)
+}
+
+// RunWith is Run with another configuration file.
+func (s *Service) RunWith(ctx context.Context, config string, args ...string) (Output, error) {
+	cmd := exec.CommandContext(ctx, s.Enrich(), append(args, "--config", config)...)
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr

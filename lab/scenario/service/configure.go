@@ -11,6 +11,11 @@ import (
 // Configure writes the configuration with changes, one after the other: sections are merged key by key, clusters one by
 // one in their order; every other list is replaced; null takes a key away. The daemon is not told.
 func (s *Service) Configure(changes ...map[string]any) error {
+	return s.ConfigureAt(s.config, changes...)
+}
+
+// ConfigureAt is Configure for another daemon's file.
+func (s *Service) ConfigureAt(path string, changes ...map[string]any) error {
 	values := s.base
 	for _, change := range changes {
 		values = merged(values, change)
@@ -19,7 +24,7 @@ func (s *Service) Configure(changes ...map[string]any) error {
 	if err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
-	return os.WriteFile(s.config, text, 0o640)
+	return os.WriteFile(path, text, 0o640)
 }
 
 func readYAML(path string) (map[string]any, error) {

@@ -34,7 +34,8 @@ type Daemon struct {
 	from    int64         // where its log begins
 }
 
-func newDaemon(program, config, log, notify string) (*Daemon, error) {
+// NewDaemon makes one that does not run yet. notify is the path of its service manager's socket.
+func NewDaemon(program, config, log, notify string) (*Daemon, error) {
 	manager, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: notify, Net: "unixgram"})
 	if err != nil {
 		return nil, fmt.Errorf("listen as a service manager: %w", err)
@@ -157,6 +158,9 @@ func (d *Daemon) Kill() error {
 	<-d.ended
 	return nil
 }
+
+// Signal sends one to the daemon that was started last. Unlike the other methods it may be called beside them.
+func (d *Daemon) Signal(signal syscall.Signal) error { return d.process.Process.Signal(signal) }
 
 // Reload sends SIGHUP, and returns when the daemon says that it is done, whether it took the configuration or not.
 func (d *Daemon) Reload(ctx context.Context) error {

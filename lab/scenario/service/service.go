@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"custom-vault/lab/scenario/site"
-	"custom-vault/lab/wazuh/manager"
 )
 
 // Config says what to run.
@@ -22,6 +21,8 @@ type Config struct {
 	Site site.Config
 	// Settings of the configuration; the store's folder is filled in.
 	Settings site.Settings
+	// OnAlert, if set, is told each line of alerts.json, too.
+	OnAlert func(line []byte)
 }
 
 // Service is a site with a daemon that can be started and stopped.
@@ -47,7 +48,9 @@ func Start(ctx context.Context, cfg Config) (*Service, error) {
 	c := cfg.Site
 	c.Dir, c.Repository, c.Bin, c.AgentPoll = cfg.Dir, cfg.Repository, bin, agentPoll
 	c.Manager.FlushEvery, c.Manager.IntegratorPoll = flush, agentPoll
-	s.listen(&c.Manager)
+	if c.Manager.OnEvent, c.Manager.OnAlert = s.taken, s.alerted; cfg.OnAlert != nil {
+		c.Manager.OnAlert = func(line []byte) { s.alerted(line); cfg.OnAlert(line) }
+	}
 	var err error
 	if s.Site, err = site.Start(ctx, c); err != nil {
 		return nil, err
@@ -57,8 +60,6 @@ func Start(ctx context.Context, cfg Config) (*Service, error) {
 	}
 	return s, nil
 }
-
-func (s *Service) listen(m *manager.Config) { m.OnEvent, m.OnAlert = s.taken, s.alerted }
 
 func (s *Service) prepare(cfg Config) (err error) {
 	settings := cfg.Settings
@@ -76,7 +77,7 @@ func (s *Service) prepare(cfg Config) (err error) {
 	if err := s.Configure(); err != nil {
 		return err
 	}
-	s.Daemon, err = newDaemon(s.Enrich(), s.config, s.Path("enrich.log"), s.Path("notify.sock"))
+	s.Daemon, err = NewDaemon(s.Enrich(), s.config, s.Path("enrich.log"), s.Path("notify.sock"))
 	return err
 }
 

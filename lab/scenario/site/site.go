@@ -80,6 +80,7 @@ type Site struct {
 	Vault   *vault.Server  // the only node, or the one that led the cluster at first
 	Story   *story.Stage
 	Manager *manager.Manager
+	workers []*manager.Manager
 }
 
 // Start starts Vault, installs, and starts the manager and its agent. What was started is ended when it fails.
@@ -194,13 +195,7 @@ func (s *Site) install(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := errors.Join(
-		// On a manager the hook belongs to root and integratord is wazuh, so integratord cannot write it. Here both may
-		// be one user.
-		os.Chmod(filepath.Join(s.ManagerHome(), "integrations", "custom-vault"), 0o550),
-		// The journal belongs to the user whom integratord runs the hook as, which here is ours and on a manager wazuh.
-		os.Chown(s.Journal(), os.Geteuid(), -1),
-	); err != nil || s.cfg.Installed == nil {
+	if err := adaptHook(s.ManagerHome()); err != nil || s.cfg.Installed == nil {
 		return err
 	}
 	return s.cfg.Installed(s)
@@ -354,6 +349,9 @@ func (s *Site) Stop() error {
 		s.Manager.Stop()
 	}
 	s.StopSealServices()
+	for _, worker := range s.workers {
+		worker.Stop()
+	}
 	var err error
 	for _, h := range s.hosts {
 		err = errors.Join(err, h.service.end())

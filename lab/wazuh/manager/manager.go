@@ -87,6 +87,8 @@ type Config struct {
 	OnProgram func(integration string, pid int)
 	// Tamper, if set, replaces each message for an execd, as an attacker on the way would.
 	Tamper func(message []byte) []byte
+	// Balance, if set, names the node of a cluster that gets an agent's next event; nil: this one. Orders still leave from here.
+	Balance func() *Manager
 	// OnProgramEnd is told each integration that has ended, or could not be started.
 	OnProgramEnd func(integratord.Run)
 }
@@ -400,6 +402,9 @@ func (m *Manager) Alerts() *alertlog.Writer {
 	defer m.mu.Unlock()
 	return m.alerts
 }
+
+// Home is the manager's.
+func (m *Manager) Home() string { return m.cfg.Home }
 
 // URL is the server API's.
 func (m *Manager) URL() string { return m.api.URL() }

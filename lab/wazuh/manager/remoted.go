@@ -25,6 +25,12 @@ const (
 // forward puts an agent's event on analysisd's queue. While analysisd is down it waits, and the agent with it, for as
 // long as that takes: nothing of an agent is lost (remoted/secure.c, HandleSecureMessage).
 func (m *Manager) forward(frame []byte) {
+	if m.cfg.Balance != nil {
+		if node := m.cfg.Balance(); node != nil && node != m {
+			node.forward(frame)
+			return
+		}
+	}
 	err := m.remoted.send(frame)
 	if err == nil {
 		return

@@ -1,0 +1,19 @@
+package managers
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"custom-vault/lab/testbed"
+)
+
+func TestPostgresATheftAcrossManagersHasOneResponse(t *testing.T) {
+	if os.Getenv("POSTGRES_BIN") == "" {
+		t.Skip("needs PostgreSQL: make test-postgres")
+	}
+	var out strings.Builder
+	if err := Demo(t.Context(), "../../..", testbed.Home(t), &out); err != nil {
+		t.Fatalf("%v\n%s", err, &out)
+	}
+}
