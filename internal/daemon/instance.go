@@ -180,6 +180,9 @@ func (inst *instance) workers() error {
 	}
 	inst.carriers = &carriers.Watch{Set: ways, Token: inst.vaults.NoteService}
 	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.api}
+	if inst.term != nil {
+		inst.agents.Nodes = inst.term.WazuhNodes
+	}
 	failed := slices.ContainsFunc(inst.monitor.faults.Faults(), func(f health.Fault) bool { return f.Code.OfCanary() })
 	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.api, inst.progress.alertsReadUntil, failed)
 	if inst.api != nil {

@@ -22,14 +22,14 @@ func (inst *instance) newCarrier() response.Carrier {
 	api := inst.cfg.Wazuh.API
 	signer := orderkey.Signer{File: api.OrderKeyFile, Report: inst.report}
 	return activeresponse.New(inst.api, activeresponse.Commands{Seal: api.Command, Drill: api.DrillCommand}, func(o order.Order) string {
-		return signer.Sign(inst.forNodeClock(o))
+		return signer.Sign(inst.expiring(o))
 	})
 }
 
 // newDirectCarrier returns the way to the services of nodes.
 func (inst *instance) newDirectCarrier() response.Carrier {
 	carrier := directcarrier.New(directcarrier.Config{
-		Services: inst.carriers.Services, Adjust: inst.forNodeClock,
+		Services: inst.carriers.Services, Adjust: inst.expiring,
 		Hear: func(from directcarrier.Node, plan string, said direct.Report) {
 			inst.vaults.NoteService(from.Cluster, from.Name, said.Accessor)
 			inst.responder.Hear(response.Report{Plan: plan, Node: from.Name, Level: said.Level, Text: said.Text})
@@ -39,11 +39,16 @@ func (inst *instance) newDirectCarrier() response.Carrier {
 	return carrier
 }
 
-// forNodeClock moves an order's expiry by the clock offset that its nodes have last reported.
-func (inst *instance) forNodeClock(o order.Order) order.Order {
-	if lease := inst.store.Lease(); lease.Over(o.Expires) { // nobody obeys a manager that may have been replaced
+// expiring ends an order with the lease at the latest: nobody is to obey a manager that may have been replaced.
+func (inst *instance) expiring(o order.Order) order.Order {
+	if lease := inst.store.Lease(); lease.Over(o.Expires) {
 		o.Expires = lease.Until
 	}
+	return inst.forNodeClock(o)
+}
+
+// forNodeClock moves an order's expiry by the clock offset that its nodes have last reported.
+func (inst *instance) forNodeClock(o order.Order) order.Order {
 	var nodes []string
 	for _, cluster := range inst.cfg.Clusters {
 		for _, node := range cluster.Nodes {

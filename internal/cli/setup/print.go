@@ -87,8 +87,8 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 	if cfg, err := s.configured(); err == nil && !cfg.CanSeal() && !s.Direct {
 		step("custom-vault cannot seal Vault without a user of the Wazuh API. To make one:", "enrich setup --api-password-file FILE\n")
 	}
-	if m.Cluster.Role != "" {
-		step("If the daemon runs on several managers, set peers and armed_node: see \"Several managers\" in docs/configure.md.", "")
+	if cfg, err := s.configured(); err == nil && m.Cluster.Role != "" && cfg.Store.URL == "" {
+		step("Agents move between the nodes of a cluster. Give the daemons of all nodes one PostgreSQL (store.url): see docs/managers.md.", "")
 	}
 	if !isWorker(m) {
 		step("Install custom-vault-agent on each Vault node, and copy its files there:", s.copyCommands(clusters))

@@ -181,7 +181,7 @@ func TestAPeerIsThePersonWhoLoggedIn(t *testing.T) {
 		{unixhttp.Peer{UID: 1000, Login: unixhttp.NoLogin, Hidden: true}, access.Person{UID: 1000}},
 		{unixhttp.Peer{UID: 1001, Login: 1000}, access.Person{UID: 1001, Login: 1000, Known: true}},
 	} {
-		if got := new(UnixAuth).Principal(c.peer).Person; got != c.want {
+		if got := new(UnixAuth).principal(c.peer, func(uint32) string { return "" }).Person; got != c.want {
 			t.Errorf("%+v is %+v, want %+v", c.peer, got, c.want)
 		}
 	}

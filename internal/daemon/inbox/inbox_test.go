@@ -19,6 +19,13 @@ import (
 	"custom-vault/test/testbed"
 )
 
+// TestMain has zstd make its channels outside of every bubble of synctest.
+func TestMain(m *testing.M) {
+	parcel, _ := pack(source.Raw{})
+	_, _ = unpack(parcel)
+	m.Run()
+}
+
 // memoryDB is the inbox's tables. A handover is that of its first manager.
 type memoryDB struct {
 	mu      sync.Mutex

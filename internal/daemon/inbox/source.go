@@ -37,6 +37,10 @@ const readAhead = 2 * source.MaxBytes
 
 // Source is the alerts of all managers, the oldest first. It implements source.Source.
 type Source struct {
+	// Reachable is since when the database has answered without a pause; zero: since now. A manager that has been silent since is not
+	// waited for.
+	Reachable time.Time
+
 	db       Database
 	onStatus func(source string, err error)
 
@@ -137,6 +141,9 @@ func (s *Source) poll(ctx context.Context) error {
 
 func (s *Source) begin(head postgres.Stream) *stream {
 	one := &stream{at: s.from[head.Manager], moved: time.Now()}
+	if head.Seen > postgres.SilentAfter && !s.Reachable.IsZero() {
+		one.moved = s.Reachable
+	}
 	if trimmed := positionAt(head.Trimmed); one.at.before(trimmed) {
 		one.at = trimmed
 	}

@@ -11,19 +11,16 @@ import (
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/wait"
-	"custom-vault/internal/wazuh/manager"
 )
 
 // localState is how this manager's own files stood lately.
 type localState struct {
-	role   string
 	unread int64
 	faults []health.Fault
 }
 
 // lookAround keeps localState up to date until ctx ends. The leader inspects its manager by itself.
 func (m *Member) lookAround(ctx context.Context) {
-	host, _ := manager.Inspect(m.config().Wazuh.Home) // a container may not see ossec.conf
 	for next := time.Duration(0); wait.For(ctx, next); next = health.RefreshEvery {
 		r := &catalog.Report{Now: time.Now(), Started: m.started, Loaded: m.started}
 		unread := m.reportFiles(r)
@@ -31,7 +28,7 @@ func (m *Member) lookAround(ctx context.Context) {
 			m.inspection.Refresh(ctx, m.config(), time.Minute)
 			m.inspection.Report(r)
 		}
-		m.local.Store(&localState{host.Cluster.Role, unread, health.FaultsOf(r.Now, r.Found)})
+		m.local.Store(&localState{unread, health.FaultsOf(r.Now, r.Found)})
 	}
 }
 
@@ -48,7 +45,7 @@ const maxCardFaults = 10
 func (m *Member) card() card {
 	local := m.local.Load()
 	c := card{
-		V: cardVersion, Role: local.role, Version: m.options.Version, Sums: m.settings.Load().sums, Armed: m.armed(),
+		V: cardVersion, Node: m.cluster.Node, Role: m.cluster.Role, Version: m.options.Version, Sums: m.settings.Load().sums, Armed: m.armed(),
 		Unable: *cmp.Or(m.unable.Load(), new("")), Clock: time.Now(), Unread: local.unread,
 	}
 	for _, f := range append(m.faults.Faults(), local.faults...) {

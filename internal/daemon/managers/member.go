@@ -67,6 +67,7 @@ type Member struct {
 	options   Options
 	started   time.Time
 	name      string
+	cluster   manager.Cluster // of Wazuh
 	db        *postgres.Shared
 	collector *inbox.Collector
 	auth      api.UnixAuth
@@ -105,7 +106,7 @@ func join(ctx context.Context, o Options) (_ *Member, err error) {
 	if m.unlock, err = engines.LockFolder(ctx, cfg.Store); err != nil {
 		return nil, err
 	}
-	m.name = nameOf(cfg)
+	m.name, m.cluster = nameOf(cfg), clusterOf(cfg)
 	id, err := identify(cfg)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err = smallfile.Replace(idFile(cfg), []byte(rand.Text())); err == nil {
@@ -167,11 +168,15 @@ func (m *Member) use(next *settings) {
 	}
 }
 
+func clusterOf(cfg config.Config) manager.Cluster {
+	host, _ := manager.Inspect(cfg.Wazuh.Home) // a container may not see ossec.conf
+	return host.Cluster
+}
+
 // nameOf is what people call this manager.
 func nameOf(cfg config.Config) string {
-	host, _ := manager.Inspect(cfg.Wazuh.Home) // a container may not see ossec.conf
 	hostname, _ := os.Hostname()
-	return cmp.Or(cfg.Store.Manager, host.Cluster.Node, hostname)
+	return cmp.Or(cfg.Store.Manager, clusterOf(cfg).Node, hostname)
 }
 
 // identify gives the id under which the database has this manager's cursors. It goes with the daemon's folder, not with a host name,
@@ -181,8 +186,7 @@ func identify(cfg config.Config) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	host, _ := manager.Inspect(cfg.Wazuh.Home)
-	return fmt.Sprintf("%.8x", sha256.Sum256(append(random, cmp.Or(cfg.Store.Manager, host.Cluster.Node)...))), nil
+	return fmt.Sprintf("%.8x", sha256.Sum256(append(random, cmp.Or(cfg.Store.Manager, clusterOf(cfg).Node)...))), nil
 }
 
 func idFile(cfg config.Config) string { return filepath.Join(cfg.Store.Dir, "manager.id") }

@@ -23,6 +23,7 @@ const cardVersion = 1
 // card is what a manager says of itself. Fields are only ever added.
 type card struct {
 	V       int               `json:"v"`
+	Node    string            `json:"node,omitempty"`
 	Role    string            `json:"role,omitempty"`
 	Version string            `json:"version"`
 	Sums    map[string]string `json:"sums"` // of what all managers should have alike, by its name for people
@@ -47,7 +48,7 @@ func sumsOf(cfg config.Config, rules string) map[string]string {
 	}
 	return map[string]string{
 		"rules": rules, "clusters": sumOf(cfg.Clusters), "lookup": sumOf(cfg.Lookup), "declared": sumOf(cfg.Declared), "decide": sumOf(cfg.Decide),
-		"publish": sumOf(cfg.Publish), "notify": sumOf(cfg.Notify), "access": sumOf(cfg.Access), "console": sumOf(cfg.Console),
+		"publish": sumOf(cfg.Publish), "notify": sumOf(cfg.Notify), "access": sumOf(cfg.Access),
 		"Vault tokens": sumOf(tokens), "order key": secretSum(cfg.Wazuh.API.OrderKeyFile),
 	}
 }
@@ -115,7 +116,7 @@ func (r *roster) view(with string) (all []service.Manager) {
 		}
 		c := r.cards[m.ID]
 		one := service.Manager{
-			Name: m.Name, Role: c.Role, Version: c.Version, Leads: r.Leads && r.Holder == m.ID, Silent: m.Silent(),
+			Name: m.Name, Node: c.Node, Role: c.Role, Version: c.Version, Leads: r.Leads && r.Holder == m.ID, Silent: m.Silent(),
 			Seen: r.read.Add(-m.Seen).Round(time.Millisecond), Unread: c.Unread,
 		}
 		if c.V > 0 && ours.V > 0 && m.ID != with {

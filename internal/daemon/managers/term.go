@@ -96,6 +96,7 @@ func (e expiring) Check() error {
 // Source makes the only source of a leader. onStatus is as in source.Config.
 func (t *Term) Source(onStatus func(string, error)) source.Source {
 	s := inbox.NewSource(t.db, onStatus)
+	s.Reachable = t.roster.Load().since
 	t.inbox.Store(s)
 	return s
 }
@@ -132,6 +133,9 @@ func (t *Term) Failing() error {
 func (t *Term) Managers(ctx context.Context) (self string, all []service.Manager) {
 	return t.name, t.current(ctx).view(t.db.ID)
 }
+
+// WazuhNodes are those whose alerts the leader gets.
+func (t *Term) WazuhNodes() []string { return service.WazuhNodes(t.roster.Load().view(t.db.ID)) }
 
 // current is the roster of now, where the database answers.
 func (t *Term) current(ctx context.Context) *roster {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/notify/analysisd"
@@ -52,7 +53,11 @@ func (i *Installation) api(ctx context.Context) (found []catalog.Finding, err er
 	clock, err := client.Clock(ctx)
 	if err == nil {
 		found = i.judgeAPI(clock, time.Now())
-		ready, err = watch.CheckAgents(ctx, watch.LookoutAt(i.Config, client), i.Config.Clusters)
+		lookout := watch.LookoutAt(i.Config, client)
+		if i.Config.Store.URL != "" {
+			lookout.Nodes = service.WazuhNodes(i.status.Managers)
+		}
+		ready, err = watch.CheckAgents(ctx, lookout, i.Config.Clusters)
 		i.agentsSeen.Store(ready.Checked)
 	}
 	if err != nil {

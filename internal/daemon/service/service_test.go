@@ -44,7 +44,7 @@ func newWorld(t *testing.T) (w *world, approvalID string) {
 		approvals: map[string]approval.Approval{asked.ID: asked},
 	}}
 	cfg := config.Config{Clusters: []config.Cluster{{Name: "prod"}}}
-	cfg.Decide.HaltFile = filepath.Join(t.TempDir(), "halt")
+	cfg.Decide.HaltFile, cfg.Store.Dir = filepath.Join(t.TempDir(), "halt"), t.TempDir()
 	w.Service = service.New(service.Deps{
 		Config: cfg, Store: w.store, Silences: w.store, Records: w.store,
 		Approvals: approval.NewDesk(approval.Config{

@@ -50,6 +50,7 @@ type Status struct {
 // Manager is one of those that share the store.
 type Manager struct {
 	Name    string    `json:"name"`
+	Node    string    `json:"node,omitempty"` // its name in the Wazuh cluster
 	Role    string    `json:"role,omitempty"` // master or worker
 	Version string    `json:"version"`
 	Leads   bool      `json:"leads"`
@@ -57,6 +58,17 @@ type Manager struct {
 	Seen    time.Time `json:"seen"`
 	Unread  int64     `json:"unread_bytes"`      // of its alerts.json
 	Differs []string  `json:"differs,omitempty"` // from the leader: version, rules, sections of the configuration, secrets, clock
+}
+
+// WazuhNodes lists the nodes of these managers; nil if one does not know its own, as a sidecar.
+func WazuhNodes(managers []Manager) (nodes []string) {
+	for _, m := range managers {
+		if m.Node == "" {
+			return nil
+		}
+		nodes = append(nodes, m.Node)
+	}
+	return nodes
 }
 
 // Source is a file of alerts, and how much of it was not read yet.

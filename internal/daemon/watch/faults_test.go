@@ -50,6 +50,9 @@ type check func(t *testing.T, r *catalog.Report)
 
 const prod = "prod"
 
+// ofManagers are the faults that the tests of package managers show. They are known at once, from the database.
+var ofManagers = []string{"no-leader", "manager-silent", "manager-differs", "manager-faulty"}
+
 // ofCarriers are the faults that the tests of package carriers show, and find kept after a restart.
 var ofCarriers = []string{"direct-away", "direct-refuses", "scale-impossible", "liveness-unseals", "scale-undone", "scale-without-volumes"}
 
@@ -341,7 +344,7 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 	}
 	// The tests of Sealers, health.Watchdog and revoke.Desk show these, and the daemon sets the last three itself.
 	shown := []string{"sealer-token-expiring", "sealer-not-renewed", "worker-stuck", "entity-overdue", "store-failing", "configuration-refused", "not-listening"}
-	shown = append(shown, ofCarriers...)
+	shown = slices.Concat(shown, ofCarriers, ofManagers)
 	for want, checks := range cases {
 		shown = append(shown, strings.Fields(want)...)
 		for i, c := range checks {
@@ -385,7 +388,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 	for _, f := range catalog.Faults() {
 		kept := slices.ContainsFunc([]string{"", prod, "alerts", "pager", "agent 001"}, func(of string) bool { kept, _ := started.Keeps(f.Code, of); return kept })
 		kept = kept || slices.Contains(ofCarriers, string(f.Code))
-		if (!f.Probed || f.Code == catalog.VaultFailing) && kept == slices.Contains(atOnce, f.Code) {
+		if (!f.Probed || f.Code == catalog.VaultFailing) && kept == (slices.Contains(atOnce, f.Code) || slices.Contains(ofManagers, string(f.Code))) {
 			t.Errorf("%s: either its component keeps it after a restart, or this test lists it as known at once", f.Code)
 		}
 	}

@@ -40,13 +40,13 @@ type Unready struct {
 	activeresponse.Unready
 }
 
-// LookoutAt also finds agents that report to another node of this manager's Wazuh cluster, if this one is to decide, and
-// shares its store with none.
+// LookoutAt also finds agents that report to another node of this manager's Wazuh cluster, if this one is to decide. With a shared
+// store the caller sets the nodes that share it.
 func LookoutAt(cfg config.Config, client *wazuhapi.Client) *activeresponse.Lookout {
 	lookout := activeresponse.NewLookout(client, time.Now)
 	host, _ := manager.Inspect(cfg.Wazuh.Home) // a manager that cannot be read counts as the only one
-	if armed := cfg.Decide.ArmedNode; cfg.Store.URL == "" && (armed == "" || armed == host.Cluster.Node) {
-		lookout.Node = host.Cluster.Node
+	if node, armed := host.Cluster.Node, cfg.Decide.ArmedNode; cfg.Store.URL == "" && node != "" && (armed == "" || armed == node) {
+		lookout.Nodes = []string{node}
 	}
 	return lookout
 }
@@ -143,6 +143,7 @@ func (s Readiness) again(every time.Duration) time.Duration {
 type Agents struct {
 	Config config.Config
 	API    *wazuhapi.Client // nil: none is configured
+	Nodes  func() []string  // of the Wazuh cluster, that share the store; nil: none does
 
 	last atomic.Pointer[Readiness]
 }
@@ -155,6 +156,9 @@ func (a *Agents) Run(ctx context.Context) {
 		return
 	}
 	for lookout := LookoutAt(a.Config, a.API); ; {
+		if a.Nodes != nil {
+			lookout.Nodes = a.Nodes()
+		}
 		found := CheckReadiness(ctx, a.API, lookout, a.Config.Clusters)
 		if ctx.Err() != nil {
 			return

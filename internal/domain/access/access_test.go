@@ -136,3 +136,13 @@ func TestAnAccountIsAnotherPersonOnlyWhereThatIsSure(t *testing.T) {
 		}
 	}
 }
+
+func TestOnAnotherManagerAPersonMayHaveAnotherNumber(t *testing.T) {
+	t.Parallel()
+	there := func(name string) Person {
+		return table.Principal(user(4242), func(uint32) string { return name }).Person
+	}
+	if here := table.Principal(user(alice), nameOf).Person; there("alice").Differs(here) || !there("bob").Differs(here) {
+		t.Errorf("%+v beside %+v", here, there("alice"))
+	}
+}

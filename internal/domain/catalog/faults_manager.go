@@ -200,8 +200,9 @@ var (
 		Code: "manager-not-restarted", Severity: Warning,
 		What: "ossec.conf, or a decoder or rule of custom-vault, has changed since the manager started",
 		Why:  "the change may have no effect yet",
-		Do:   "check the files, and restart the manager; a worker does not load the rules that it has received by itself",
-		Run:  "{home}/bin/wazuh-analysisd -t && systemctl restart wazuh-manager",
+		Do: "check the files, and restart the manager; a worker loads the rules that it has received only then, or after PUT " +
+			"/cluster/analysisd/reload at the master's API",
+		Run: "{home}/bin/wazuh-analysisd -t && systemctl restart wazuh-manager",
 	})
 	AnalysisdDrops = manager.fault(Fault{
 		Code: "analysisd-drops", Severity: Warning,

@@ -40,8 +40,8 @@ var (
 		Code: "agent-elsewhere", Severity: Error,
 		What: "the agent of a Vault node reports to another node of the Wazuh cluster",
 		Why:  "only that manager gets its audit records, so this daemon would not see an attack, and Vault would stay open",
-		Do: "give the agent this manager's own address in <server>, and not a load balancer's; or run a daemon on the other manager, " +
-			"and name that one in decide.armed_node",
+		Do: "run a daemon on each manager that takes agents, all with one store.url; or give the agent this " +
+			"manager's own address in <server>, and not a load balancer's",
 		Run: "ssh root@{node} grep -w address /var/ossec/etc/ossec.conf",
 	})
 	AgentDisabled = orders.fault(Fault{

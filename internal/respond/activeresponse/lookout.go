@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/domain/wazuh"
@@ -51,8 +52,8 @@ const (
 
 // Lookout finds out which agents would not carry out an order, before one is needed. It is for one goroutine.
 type Lookout struct {
-	// Node is this manager's name in its Wazuh cluster; empty: it is in none, or it does not matter where agents report.
-	Node string
+	// Nodes are those of the Wazuh cluster whose alerts this daemon gets; empty: it does not matter where agents report.
+	Nodes []string
 
 	manager Manager
 	now     func() time.Time
@@ -127,8 +128,9 @@ func (l *Lookout) judge(ctx context.Context, agent wazuhapi.Agent, rights wazuha
 	case agent.OlderThan("4.2"):
 		return TooOld, "runs " + agent.Version
 	}
-	if obstacle, why = l.ask(ctx, agent.ID); obstacle == "" && l.Node != "" && agent.Node != "" && agent.Node != l.Node {
-		return Elsewhere, fmt.Sprintf("reports to manager %s, and this is %s", display.Word(agent.Node, maxNode), display.Word(l.Node, maxNode))
+	if obstacle, why = l.ask(ctx, agent.ID); obstacle == "" && len(l.Nodes) > 0 && agent.Node != "" && !slices.Contains(l.Nodes, agent.Node) {
+		return Elsewhere, fmt.Sprintf("reports to manager %s, and this daemon gets the alerts of %s", display.Word(agent.Node, maxNode),
+			display.Line(strings.Join(l.Nodes, ", "), 10*maxNode))
 	}
 	return obstacle, why
 }

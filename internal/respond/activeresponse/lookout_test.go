@@ -129,7 +129,7 @@ func TestAnAgentAtAnotherManagerIsFound(t *testing.T) {
 		policies: may, config: map[string]string{"001": "no", "002": "no"},
 		agents: []row{{"001", "active", "Wazuh v4.14.4", in, time.Now()}, {"002", "active", "Wazuh v4.14.4", in, time.Now()}},
 	}, time.Now)
-	lookout.Node = "manager-001"
+	lookout.Nodes = []string{"manager-001"}
 	unready, err := lookout.Check(t.Context(), []wazuh.AgentID{"001", "002"})
 	if err != nil || len(unready) != 1 || unready[0].Agent != "002" || unready[0].Obstacle != Elsewhere {
 		t.Errorf("%+v, %v", unready, err)

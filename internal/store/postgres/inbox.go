@@ -14,6 +14,7 @@ type Stream struct {
 	CaughtUp time.Duration // how long ago its alerts.json had nothing more
 	Head     Mark          // behind the last parcel
 	Trimmed  Mark          // behind the last one that was deleted
+	Seen     time.Duration // the age of its last heartbeat
 	Retired  bool
 }
 
@@ -26,8 +27,8 @@ type Mark struct {
 // Streams reads all of them.
 func (s *Shared) Streams(ctx context.Context) ([]Stream, error) {
 	return list(ctx, s, "read the inbox", func(t *Stream) []any {
-		return []any{&t.Manager, &t.Cursors, &t.CaughtUp, &t.Head.Seq, &t.Head.Bytes, &t.Trimmed.Seq, &t.Trimmed.Bytes, &t.Retired}
-	}, `SELECT manager, cursors, `+ageOf("caught_up")+`, head, total, trimmed, trimmed_total, retired
+		return []any{&t.Manager, &t.Cursors, &t.CaughtUp, &t.Head.Seq, &t.Head.Bytes, &t.Trimmed.Seq, &t.Trimmed.Bytes, &t.Seen, &t.Retired}
+	}, `SELECT manager, cursors, `+ageOf("caught_up")+`, head, total, trimmed, trimmed_total, `+ageOf("seen")+`, retired
   FROM streams JOIN managers ON id=manager ORDER BY manager`)
 }
 

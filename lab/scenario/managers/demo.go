@@ -91,7 +91,7 @@ func (g *group) proveOneResponse(ctx context.Context, asked *node, say func(stri
 	if err != nil {
 		return err
 	}
-	incidents := gjson.Get(listed, `@dig:highest|#(=="seal")#`).Array()
+	incidents := gjson.Get(listed, `incidents.#(name%"*mallory*")#`).Array()
 	g.record.mu.Lock()
 	defer g.record.mu.Unlock()
 	seen := g.record.perNode

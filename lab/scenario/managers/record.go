@@ -5,7 +5,6 @@ import (
 	"maps"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
@@ -20,7 +19,6 @@ type record struct {
 	lines     map[string][][]byte        // the last alerts of each manager
 	perNode   map[string]int             // reads
 	frequency int                        // alerts in which Wazuh itself has counted a theft
-	incidents map[string]bool            // in which a seal was decided
 	ended     map[string]string          // plan → its last state
 	accusing  []string                   // events that take one of our managers for an intruder
 }
@@ -28,17 +26,14 @@ type record struct {
 func newRecord() *record {
 	return &record{
 		reads: make(map[string]map[string]bool), lines: make(map[string][][]byte), perNode: make(map[string]int),
-		incidents: make(map[string]bool), ended: make(map[string]string),
+		ended: make(map[string]string),
 	}
 }
 
-// Rules of the pack.
 const (
-	exfiltration = "100617"
+	exfiltration = "100617" // the rule of the pack that counts reads
 	keptLines    = 40
 )
-
-var accusations = []string{"100650", "100651"}
 
 // at takes the alerts of one manager.
 func (r *record) at(manager string) func(line []byte) {
@@ -47,7 +42,7 @@ func (r *record) at(manager string) func(line []byte) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if event := a.Get("data.custom_vault"); event.Exists() {
-			r.event(a, event)
+			r.event(event)
 			return
 		}
 		if !strings.HasPrefix(a.Get("data.request.path").Str, "secret/") {
@@ -64,18 +59,15 @@ func (r *record) at(manager string) func(line []byte) {
 	}
 }
 
-func (r *record) event(a, event gjson.Result) {
+func (r *record) event(event gjson.Result) {
 	switch kind := event.Get("event").Str; {
 	case kind == "response" && event.Get("response.action").Str == "seal" && event.Get("response.state").Str != "dispatched":
 		r.ended[event.Get("response.plan").Str] = event.Get("response.state").Str
-	case kind == "other-manager", slices.Contains(accusations, a.Get("rule.id").Str):
+	case kind == "other-manager", kind == "intruder":
 		r.accusing = append(r.accusing, event.Get("sentence").Str)
 	case kind == "enriched":
 		if events := r.reads[event.Get("manager").Str+" "+event.Get("alert_id").Str]; events != nil {
 			events[event.Get("event_id").Str] = true
-		}
-		if event.Get("decision.action").Str == "seal" {
-			r.incidents[event.Get("incident").String()] = true
 		}
 	}
 }
