@@ -37,11 +37,12 @@ type Config struct {
 
 // Wazuh says where the manager's files and its API are.
 type Wazuh struct {
-	Home    string   `yaml:"home" doc:"Home of the Wazuh manager; alerts.json, the journal and the queue socket are found below it."`
-	Version string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones."`
-	API     WazuhAPI `yaml:"api" doc:"The Wazuh server API, through which agents are told to seal. Without addresses, orders reach only nodes with direct."`
-	Sidecar bool     `yaml:"sidecar" doc:"true: the daemon runs in a container beside the manager's, and sees only its logs and its queue. It needs no hook, makes store.dir itself, and logs to stderr alone. enrich check skips what a container cannot have."`
-	Journal string   `yaml:"-"` // in place of the folder below Home, where a sidecar may not write
+	Home      string   `yaml:"home" doc:"Home of the Wazuh manager; alerts.json, the journal and the queue socket are found below it."`
+	Version   string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones."`
+	API       WazuhAPI `yaml:"api" doc:"The Wazuh server API, through which agents are told to seal. Without addresses, orders reach only nodes with direct."`
+	Sidecar   bool     `yaml:"sidecar" doc:"true: the daemon runs in a container beside the manager's, and sees only its logs and its queue. It needs no hook, makes store.dir itself, and logs to stderr alone. enrich check skips what a container cannot have."`
+	Dashboard string   `yaml:"dashboard" doc:"Address of Wazuh's dashboard, such as https://wazuh.example.com. Messages link to an incident's events there, unless there is a console.url."`
+	Journal   string   `yaml:"-"` // in place of the folder below Home, where a sidecar may not write
 }
 
 // WazuhAPI is the server API and the user that may command the Vault agents.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 type Notify struct {
 	Name string `yaml:"name" doc:"Name of the destination, as commands, metrics and the log show it." required:"true"`
 	Kind string `yaml:"kind" doc:"One of {kinds}: docs/notify.md describes each." required:"true"`
-	URL  string `yaml:"url" doc:"The address that messages are sent to, such as https://siem.example.com/vault. Use url_file if whoever knows the address may write there. Slack with a channel, PagerDuty and Opsgenie have one by default."`
+	URL  string `yaml:"url" doc:"The address that messages are sent to, such as https://siem.example.com/vault. Use url_file if whoever knows the address may write there. Slack with a channel, PagerDuty, Jira Service Management and Opsgenie have one by default."`
 
 	URLFile string `yaml:"url_file" doc:"File with the address, mode 0400 or 0600. It is read again for each message."`
 
@@ -95,7 +96,13 @@ func (n *Notify) Secrets() (files map[string]string, fits map[string]func(secret
 	return files, fits
 }
 
+// dashboardURL has nothing that would end a link in a message.
+var dashboardURL = regexp.MustCompile(`^https://(?:[\w.-]+|\[[0-9a-fA-F:]+\])(?::\d{1,5})?(?:/[\w./-]*)?$`)
+
 func (cfg *Config) checkNotify(c *checker) {
+	if address := cfg.Wazuh.Dashboard; address != "" && !dashboardURL.MatchString(address) {
+		c.fail("$.wazuh.dashboard", "%q is not an address such as https://wazuh.example.com", address)
+	}
 	names := make(map[string]bool)
 	for i, n := range cfg.Destinations() {
 		at := fmt.Sprintf("$.notify[%d]", i)

@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"custom-vault/internal/platform/strictyaml"
@@ -18,6 +19,7 @@ type NotifyKind struct {
 	DefaultURL func(Notify) string        // nil or empty: url or url_file is required
 	CheckURL   func(address string) error // nil: https, which may also stand in url_file
 	Check      func(Notify, FailFunc)     // further checks; may be nil
+	Doubt      func(Notify) string        // what works today and will not; may be nil, or give nothing
 }
 
 // NotifyKey is a key that only some kinds of destinations have: a text, or a list of texts.
@@ -68,6 +70,16 @@ func (n *Notify) kind() NotifyKind {
 		return notifyKinds[i]
 	}
 	return NotifyKind{}
+}
+
+// notifyDoubts name the destinations whose service ends what they rely on.
+func (cfg *Config) notifyDoubts() (doubts []string) {
+	for i, to := range cfg.Destinations() {
+		if doubt := to.kind().Doubt; doubt != nil && doubt(to) != "" {
+			doubts = append(doubts, fmt.Sprintf("notify[%d]: %s", i, doubt(to)))
+		}
+	}
+	return doubts
 }
 
 // Text is the value of a kind's own key; empty if it is not set.

@@ -85,7 +85,7 @@ func (cfg *Config) Doubts() []string {
 		}
 		doubts = append(doubts, missingSources(i, cluster)...)
 	}
-	return append(doubts, sameAddress(cfg.Clusters)...)
+	return slices.Concat(doubts, sameAddress(cfg.Clusters), cfg.notifyDoubts())
 }
 
 // sameAddress names nodes that are asked at the address of another one, which a copied line leads to.

@@ -23,6 +23,7 @@ func checkChannel(to config.Notify, fail config.FailFunc) {
 type Place struct {
 	Channel string // empty: the webhook knows
 	Thread  string // of an earlier message, as the chat calls it; empty: the message begins one
+	Calls   bool   // a reply has to be seen in the channel
 }
 
 // saysOK checks the answer of a chat's incoming webhook, which is "ok". A wrong address gets a web page, with status

@@ -31,6 +31,8 @@ type Destination struct {
 	cfg     config.Notify
 	kind    kind
 	web     *web
+	site    Site
+	access  accessToken
 	threads Threads
 	bursts  bursts
 	report  report.Func
@@ -58,7 +60,7 @@ type Threads interface {
 }
 
 // New makes a destination from its settings. cas are the certificates in its ca_file. It sends nothing.
-func New(cfg config.Notify, cas []byte, threads Threads, reports report.Func) (*Destination, error) {
+func New(cfg config.Notify, cas []byte, site Site, threads Threads, reports report.Func) (*Destination, error) {
 	web, err := newWeb(cfg, cas)
 	if err != nil {
 		return nil, fmt.Errorf("notify: %s: %w", cfg.Name, err)
@@ -67,7 +69,7 @@ func New(cfg config.Notify, cas []byte, threads Threads, reports report.Func) (*
 	if problem != nil {
 		return nil, fmt.Errorf("notify: %s: %w", cfg.Name, problem)
 	}
-	return &Destination{cfg: cfg, kind: k, web: web, threads: threads, bursts: make(bursts), report: reports}, nil
+	return &Destination{cfg: cfg, kind: k, web: web, site: site, threads: threads, bursts: make(bursts), report: reports}, nil
 }
 
 // Name is that in the configuration.

@@ -3,7 +3,6 @@ package notify
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"custom-vault/internal/config"
 )
@@ -18,6 +17,7 @@ var kinds = register(
 	teamsKind(),
 	pagerDutyKind(),
 	opsgenieKind(),
+	jsmKind(),
 	theHiveKind(),
 	mailKind(),
 	templateKind(),
@@ -33,9 +33,8 @@ type kind struct {
 	open func(config.Notify) (sendFunc, *config.Problem)
 }
 
-// sendFunc sends a notice. thread is what an earlier message about the same incident has left, and left that of this
-// one, if it is to be kept.
-type sendFunc func(d *Destination, ctx context.Context, n Notice, thread string) (a answer, left string, f *Failure)
+// sendFunc sends a notice. before is what earlier messages about the same incident have left, and after is what to keep.
+type sendFunc func(d *Destination, ctx context.Context, n Notice, before thread) (a answer, after thread, f *Failure)
 
 // register tells package config of the kinds, as a driver tells database/sql: config lies below notify, and cannot
 // import it.
@@ -76,21 +75,4 @@ func (k kind) notices(items []Item) []Notice {
 		single[i] = items[i : i+1]
 	}
 	return single
-}
-
-// sendInThread sends a notice, and returns what the destination says. If the store does not know where the incident's
-// earlier messages are, or cannot keep it, people are told all the same: in a new place.
-func (d *Destination) sendInThread(ctx context.Context, n Notice) (string, *Failure) {
-	incident, thread := n[0].Incident, ""
-	if incident != "" {
-		thread, _ = d.threads.Thread(ctx, incident)
-	}
-	a, left, f := d.kind.send(d, ctx, n, thread)
-	if thread != "" && f != nil && f.Outcome == Rejected { // what it belongs to may be gone
-		a, left, f = d.kind.send(d, ctx, n, "")
-	}
-	if f == nil && incident != "" && left != "" && left != thread {
-		_ = d.threads.KeepThread(ctx, incident, left, time.Now())
-	}
-	return a.said, f
 }

@@ -23,11 +23,15 @@ import (
 func mailKind() kind {
 	return kind{
 		NotifyKind: config.NotifyKind{
-			Name: "mail", Needs: []string{"from", "to"}, Takes: []string{"user", "token_file"}, Check: checkMail, CheckURL: checkMailServer,
+			Name: "mail", Needs: []string{"from", "to"}, Takes: []string{"user", "token_file", "oauth_url", "oauth_client_id", "oauth_scope"},
+			Check: checkMail, CheckURL: checkMailServer, Doubt: doubtMail,
 			Keys: []config.NotifyKey{
 				{Name: "from", Doc: "For mail: the address that mails come from."},
 				{Name: "to", List: true, Doc: "For mail: the addresses that they go to."},
 				{Name: "user", Doc: "For mail: the user at the mail server, with the password in token_file. Empty: the server wants none."},
+				{Name: "oauth_url", Doc: "For mail by OAuth 2: the token endpoint, such as https://login.microsoftonline.com/TENANT/oauth2/v2.0/token. token_file then holds the client secret."},
+				{Name: "oauth_client_id", Doc: "For mail by OAuth 2: the id of the application."},
+				{Name: "oauth_scope", Doc: "For mail by OAuth 2: the scope to ask for; that of Exchange Online if empty."},
 			},
 		},
 		perMinute: 30, together: true, send: (*Destination).sendMail,
@@ -47,9 +51,25 @@ func checkMail(to config.Notify, fail config.FailFunc) {
 	for _, address := range to.List("to") {
 		check("to", address)
 	}
-	if to.Proxy != "" {
+	switch provider := to.Text("oauth_url"); {
+	case provider == "" && to.Text("oauth_client_id")+to.Text("oauth_scope") != "":
+		fail("oauth_url", "is missing: it names who gives the tokens")
+	case provider == "" && to.Proxy != "":
 		fail("proxy", "mail has no use for it")
+	case provider == "":
+	case config.CheckURL(provider) != nil:
+		fail("oauth_url", "%v", config.CheckURL(provider))
+	case to.Text("oauth_client_id") == "" || to.Text("user") == "":
+		fail("oauth_url", "needs oauth_client_id, user and token_file, too")
 	}
+}
+
+func doubtMail(to config.Notify) string {
+	address, err := url.Parse(to.URL)
+	if err != nil || !strings.EqualFold(address.Hostname(), "smtp.office365.com") || to.Text("user") == "" || to.Text("oauth_url") != "" {
+		return ""
+	}
+	return "Exchange Online turns passwords off by default at the end of 2026. Log in by OAuth 2: oauth_url (docs/notify.md)"
 }
 
 // checkMailServer says what is wrong with the address of a mail server.
@@ -72,13 +92,8 @@ type Letter struct {
 // Mail writes a letter. known says that there was one about the same incident.
 func Mail(n Notice, known bool) Letter {
 	s := n.story()
-	form := form{words: inert, command: func(text string) string { return "`" + text + "`" }}
-	text := []string{form.write(4000, words(s.text))}
-	if next := s.whatNext(); next != nil {
-		text = append(text, form.write(4000, next...))
-	}
-	letter := Letter{Subject: "Vault: " + plain.write(150, words(s.title)), Text: strings.Join(append(text, form.write(1000,
-		s.facts()...)), "\n\n") + "\n", ID: n.Thread()}
+	text := s.plainText(form{words: inert, command: backticks}, 4000)
+	letter := Letter{Subject: "Vault: " + s.shortTitle(150), Text: text + "\n", ID: n.Thread()}
 	if known {
 		letter.ID, letter.Thread = n.Key(), n.Thread()
 	}
@@ -86,8 +101,9 @@ func Mail(n Notice, known bool) Letter {
 }
 
 // sendMail sends a letter. Those about one incident are one conversation: they name the first one.
-func (d *Destination) sendMail(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
-	letter, taken := Mail(n, thread != ""), answer{said: "the mail server has taken the message"}
+func (d *Destination) sendMail(ctx context.Context, n Notice, before thread) (answer, thread, *Failure) {
+	known := thread{At: n.Thread()}
+	letter, taken := Mail(n, before.At != ""), answer{said: "the mail server has taken the message"}
 	f := d.mailTo(ctx, letter, d.cfg.List("to")...)
 	if f == nil || f.Outcome != NotFound || len(d.cfg.List("to")) == 1 {
 		return taken, known, f
@@ -100,11 +116,11 @@ func (d *Destination) sendMail(ctx context.Context, n Notice, thread string) (an
 		case f.Outcome == NotFound:
 			refused = append(refused, fmt.Sprintf("to[%d]", i))
 		default:
-			return answer{}, "", f
+			return answer{}, before, f
 		}
 	}
 	if len(refused) == len(d.cfg.List("to")) {
-		return answer{}, "", f
+		return answer{}, before, f
 	}
 	if len(refused) > 0 {
 		taken.said += ", but not for " + strings.Join(refused, ", ")
@@ -139,7 +155,10 @@ func (d *Destination) mailTo(ctx context.Context, letter Letter, to ...string) *
 	message.Subject(letter.Subject)
 	message.SetBodyString(mail.TypeTextPlain, letter.Text)
 	if err := client.DialAndSendWithContext(ctx, message); err != nil && !message.IsDelivered() {
-		return mailFailure(cmp.Or(ctx.Err(), err))
+		if f = mailFailure(cmp.Or(ctx.Err(), err)); f.Outcome == Unauthorized {
+			d.access.forget() // it may have been revoked
+		}
+		return f
 	}
 	return nil
 }
@@ -178,12 +197,16 @@ func (d *Destination) mailClient(ctx context.Context) (*mail.Client, *Failure) {
 	options := []mail.Option{mail.WithPort(port), mail.WithTLSPolicy(policy), mail.WithTLSConfig(trusted),
 		mail.WithTimeout(2 * d.cfg.Timeout), mail.WithDialContextFunc(dial), mail.WithoutNoop()}
 	if d.cfg.Text("user") != "" {
+		mechanism := mail.SMTPAuthAutoDiscover
 		password, f := d.token()
+		if d.cfg.Text("oauth_url") != "" {
+			mechanism = mail.SMTPAuthXOAUTH2
+			password, f = d.accessToken(ctx)
+		}
 		if f != nil {
 			return nil, f
 		}
-		options = append(options, mail.WithSMTPAuth(mail.SMTPAuthAutoDiscover), mail.WithUsername(d.cfg.Text("user")),
-			mail.WithPassword(password))
+		options = append(options, mail.WithSMTPAuth(mechanism), mail.WithUsername(d.cfg.Text("user")), mail.WithPassword(password))
 	}
 	client, err := mail.NewClient(address.Hostname(), options...)
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"strings"
 
 	"custom-vault/internal/config"
 )
@@ -19,20 +18,25 @@ func mattermostKind() kind {
 }
 
 // sendMattermost posts to a channel, where one is named: later messages about the same incident become replies
-// (https://developers.mattermost.com/api-documentation).
-func (d *Destination) sendMattermost(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
-	message, err := Mattermost(n, Place{Channel: d.cfg.Text("channel"), Thread: thread})
+// (https://developers.mattermost.com/api-documentation). Collapsed threads show a reply only to their followers, so what
+// needs a person begins a new one.
+func (d *Destination) sendMattermost(ctx context.Context, n Notice, before thread) (answer, thread, *Failure) {
+	to := Place{Channel: d.cfg.Text("channel"), Thread: before.At}
+	if n.callsAnew(before) {
+		to.Thread = ""
+	}
+	message, err := Mattermost(n, to)
 	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
-	if f != nil || d.cfg.Text("channel") == "" || thread != "" {
-		return a, thread, cmp.Or(f, saysOK(a))
+	if f != nil || to.Channel == "" || to.Thread != "" {
+		return a, before, cmp.Or(f, saysOK(a))
 	}
 	var post struct {
 		ID string `json:"id"`
 	}
 	if json.Unmarshal(a.body, &post) != nil || post.ID == "" {
-		return a, "", failure(BadAnswer, "this is no answer of Mattermost: %s", a.said)
+		return a, before, failure(BadAnswer, "this is no answer of Mattermost: %s", a.said)
 	}
-	return a, post.ID, nil
+	return a, thread{At: post.ID}, nil
 }
 
 // maxMattermost is well below the longest post, of 16,383 characters
@@ -42,12 +46,7 @@ const maxMattermost = 8000
 // Mattermost writes a message for an incoming webhook (https://developers.mattermost.com/integrate/webhooks/incoming),
 // or a post where a channel is named (https://developers.mattermost.com/api-documentation, Create a post).
 func Mattermost(n Notice, to Place) (Message, error) {
-	s := n.story()
-	text := []string{markdown.write(maxMattermost/2, words(s.text))}
-	if next := s.whatNext(); next != nil {
-		text = append(text, markdown.write(maxMattermost/3, next...))
-	}
-	whole := strings.Join(append(text, markdown.write(1000, s.facts()...)), "\n\n")
+	whole := n.story().markdownText(maxMattermost / 3)
 	if to.Channel == "" {
 		return jsonMessage(map[string]string{"text": whole})
 	}

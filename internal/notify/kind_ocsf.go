@@ -3,6 +3,7 @@ package notify
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
@@ -18,7 +19,7 @@ func ocsfKind() kind {
 }
 
 // sendOCSF sends one event, signed, in the schema of OCSF.
-func (d *Destination) sendOCSF(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+func (d *Destination) sendOCSF(ctx context.Context, n Notice, _ thread) (answer, thread, *Failure) {
 	return d.sendEvent(ctx, n, OCSF)
 }
 
@@ -51,7 +52,13 @@ type (
 		Group    *ocsfGroup    `json:"assignee_group,omitempty"`
 		Command  string        `json:"command_uid,omitempty"`
 
-		Unmapped map[string]json.RawMessage `json:"unmapped"`
+		Observables []ocsfObservable           `json:"observables,omitempty"`
+		Unmapped    map[string]json.RawMessage `json:"unmapped"`
+	}
+	ocsfObservable struct {
+		Name  string `json:"name"`
+		Type  int    `json:"type_id"`
+		Value string `json:"value"`
 	}
 	ocsfMetadata struct {
 		Version     string      `json:"version"`
@@ -68,6 +75,7 @@ type (
 		Title   string   `json:"title"`
 		Text    string   `json:"desc,omitempty"`
 		Created int64    `json:"created_time,omitempty"`
+		Link    string   `json:"src_url,omitempty"`
 		Types   []string `json:"types"`
 	}
 	ocsfGroup struct {
@@ -84,7 +92,11 @@ func OCSF(t Item) (Message, error) {
 		Metadata: ocsfMetadata{Version: ocsfVersion, Product: ocsfProduct{source, source}, UID: t.ID, Correlation: t.Incident},
 		Unmapped: map[string]json.RawMessage{"custom_vault": t.Body},
 	}
-	finding := ocsfFinding{UID: t.ID, Title: s.title, Text: s.text, Created: e.Time, Types: []string{string(t.Kind)}}
+	finding := ocsfFinding{UID: t.ID, Title: s.title, Text: s.text, Created: e.Time, Link: s.link, Types: []string{string(t.Kind)}}
+	for _, o := range t.observables() {
+		kind := [...]int{aUser: 4, anAddress: 2, aResource: 10}[o.what] // User Name, IP Address, Resource UID
+		e.Observables = append(e.Observables, ocsfObservable{"unmapped.custom_vault." + o.field, kind, o.value})
+	}
 	switch {
 	case t.Response != nil:
 		e.remediate(t.Response)
@@ -104,17 +116,20 @@ func OCSF(t Item) (Message, error) {
 	return jsonMessage(e)
 }
 
-// remediate says what a response does: a seal isolates, and an end of tokens and accounts evicts.
+// remediate says what a response does: a seal isolates, an end of tokens and accounts evicts, and the end of either restores.
 func (e *ocsfEvent) remediate(r *event.Response) {
 	e.Class, e.Command, e.Activity, e.Status = remediation, r.Plan, 2, r.State
-	if r.Action == "seal" {
+	switch {
+	case slices.Contains([]string{"enabled", "overtaken", "left", "prolonged", "released"}, r.State):
+		e.Activity = 3
+	case r.Action == "seal":
 		e.Activity = 1
 	}
 	if e.Command == "" {
 		e.Command = e.Metadata.UID // it was held back before there was a plan
 	}
 	switch r.State {
-	case "sealed", "proved":
+	case "sealed", "proved", "enabled":
 		e.StatusID = 1 // success
 	case "failed":
 		e.StatusID = 2 // failure

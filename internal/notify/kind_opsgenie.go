@@ -3,30 +3,43 @@ package notify
 import (
 	"context"
 	"fmt"
+	"net/url"
+	"strings"
 
 	"custom-vault/internal/config"
 )
 
 func opsgenieKind() kind {
+	k := alertAPIKind("opsgenie", "https://api.opsgenie.com/v2/alerts")
+	k.Doubt = func(to config.Notify) string {
+		if address, err := url.Parse(to.URL); err != nil || !strings.HasSuffix(address.Hostname(), ".opsgenie.com") {
+			return ""
+		}
+		return "Opsgenie's API ends on 5 April 2027, and then nobody is paged. Move to Jira Service Management: kind jsm (docs/notify.md)"
+	}
+	return k
+}
+
+func jsmKind() kind {
+	return alertAPIKind("jsm", "https://api.atlassian.com/jsm/ops/integration/v2/alerts")
+}
+
+// alertAPIKind speaks Opsgenie's Alert API, which Jira Service Management has taken over.
+func alertAPIKind(name, address string) kind {
 	return kind{
-		NotifyKind: config.NotifyKind{
-			Name: "opsgenie", Needs: []string{"token_file"},
-			DefaultURL: func(config.Notify) string { return "https://api.opsgenie.com/v2/alerts" },
-		},
-		perMinute: 120, together: true, send: (*Destination).sendOpsgenie,
+		NotifyKind: config.NotifyKind{Name: name, Needs: []string{"token_file"}, DefaultURL: func(config.Notify) string { return address }},
+		perMinute:  120, together: true, send: (*Destination).sendOpsgenie,
 	}
 }
 
-func (d *Destination) sendOpsgenie(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
-	requests, err := Opsgenie(n, thread != "")
-	var a answer
-	var f *Failure
+func (d *Destination) sendOpsgenie(ctx context.Context, n Notice, before thread) (a answer, after thread, f *Failure) {
+	requests, after, err := opsgenieRequests(n, before)
 	for _, request := range requests {
 		if a, f = d.ask(ctx, "GenieKey", request, err); f != nil {
 			break
 		}
 	}
-	return a, known, f
+	return a, after, f
 }
 
 type opsgenieAlert struct {
@@ -40,29 +53,40 @@ type opsgenieAlert struct {
 	Details     map[string]string `json:"details"`
 }
 
-// Opsgenie writes requests for the Alert API, which Jira Service Management has, too. The alert there follows our
-// incident. known says that there is one. A message has at most 130 characters, and a description 15,000
+// opsgenieRequests tell the Alert API of a notice. A message has at most 130 characters, and a description 15,000
 // (https://docs.opsgenie.com/docs/alert-api).
 //
 // A second alert with the same alias only raises a count
 // (https://support.atlassian.com/opsgenie/docs/what-is-alert-de-duplication), so its text goes into a note. The alert
 // is sent all the same: it calls people if they have closed the first one.
-func Opsgenie(n Notice, known bool) ([]Request, error) {
+func opsgenieRequests(n Notice, before thread) (requests []Request, after thread, err error) {
 	s := n.story()
-	text := plain.write(14_000, append([]piece{words(s.text + "\n\n")}, s.whatNext()...)...)
-	var requests []Request
-	if s.step == calls || s.step == goesOn && !known {
-		m, err := jsonMessage(opsgenieAlert{
-			Message: plain.write(130, words(s.title)), Alias: n.Thread(), Description: text,
-			Entity: plain.write(200, words(s.cluster)), Source: source, Priority: grade(s.level, "P1", "P2", "P3", "P5"), Tags: []string{source,
-				string(n[0].Kind)},
-			Details: map[string]string{"incident": s.incident, "level": fmt.Sprint(s.level), "belongs to": plain.write(1000, s.facts()...)},
-		})
-		if requests = append(requests, Request{Message: m}); err != nil || !known {
-			return requests, err
+	text := s.plainText(plain, 3000)
+	alias, settle, after := n.page(before)
+	if s.step == goesOn && before.Over {
+		after = before // a note opens nothing
+	}
+	add := func(path string, body any) {
+		m, failed := jsonMessage(body)
+		if requests = append(requests, Request{Message: m, Path: path}); failed != nil {
+			err = failed
 		}
 	}
-	m, err := jsonMessage(map[string]string{"source": source, "note": text})
-	action := map[step]string{calls: "notes", goesOn: "notes", acknowledged: "acknowledge", over: "close"}[s.step]
-	return append(requests, Request{m, "/" + n.Thread() + "/" + action + "?identifierType=alias"}), err
+	act := func(alias, action string) {
+		add("/"+url.PathEscape(alias)+"/"+action+"?identifierType=alias", map[string]string{"source": source, "note": text})
+	}
+	if alias != "" && (s.step == calls || before.At == "") {
+		add("", opsgenieAlert{
+			Message: s.shortTitle(130), Alias: alias, Description: text, Entity: plain.write(200, words(s.cluster)), Source: source,
+			Priority: grade(s.level, "P1", "P2", "P3", "P5"), Tags: []string{source, string(n[0].Kind)},
+			Details: map[string]string{"incident": s.incident, "level": fmt.Sprint(s.level), "belongs to": plain.write(1000, s.facts()...)},
+		})
+	}
+	if alias != "" && alias == before.At {
+		act(alias, "notes")
+	}
+	for _, open := range settle {
+		act(open, map[bool]string{true: "acknowledge", false: "close"}[s.step == acknowledged])
+	}
+	return requests, after, err
 }

@@ -36,13 +36,16 @@ var slackErrors = map[string]Outcome{
 	"restricted_action": Unauthorized, "restricted_action_read_only_channel": Unauthorized,
 	"channel_not_found": NotFound, "not_in_channel": NotFound, "is_archived": NotFound,
 	"no_text": Rejected, "msg_too_long": Rejected, "invalid_blocks": Rejected, "invalid_blocks_format": Rejected,
-	"cannot_reply_to_message": Rejected,
+	"msg_blocks_too_long": Rejected, "restricted_action_thread_only_channel": Unauthorized,
+	// After these the message is posted anew, outside of the thread.
+	"cannot_reply_to_message": Rejected, "restricted_action_thread_locked": Rejected, "restricted_action_non_threadable_channel": Rejected,
+	"thread_not_found": Rejected,
 }
 
 // sendSlack posts to a channel, where one is named: later messages about the same incident become replies. An incoming
 // webhook does not say where its message is.
-func (d *Destination) sendSlack(ctx context.Context, n Notice, thread string) (answer, string, *Failure) {
-	message, err := Slack(n, Place{Channel: d.cfg.Text("channel"), Thread: thread})
+func (d *Destination) sendSlack(ctx context.Context, n Notice, before thread) (answer, thread, *Failure) {
+	message, err := Slack(n, Place{Channel: d.cfg.Text("channel"), Thread: before.At, Calls: n.callsAnew(before)})
 	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
 	var says struct {
 		OK    bool   `json:"ok"`
@@ -52,23 +55,19 @@ func (d *Destination) sendSlack(ctx context.Context, n Notice, thread string) (a
 	_ = json.Unmarshal(a.body, &says) // an answer that is no JSON does not say ok
 	switch outcome, known := slackErrors[says.Error]; {
 	case known && f != nil && a.status == http.StatusOK:
-		return a, "", &Failure{Outcome: outcome, Text: "Slack refuses the message: " + a.said, After: f.After}
+		return a, before, &Failure{Outcome: outcome, Text: "Slack refuses the message: " + a.said, After: f.After}
 	case f != nil || d.cfg.Text("channel") == "":
-		return a, "", cmp.Or(f, saysOK(a))
+		return a, before, cmp.Or(f, saysOK(a))
 	case !says.OK:
-		return a, "", failure(BadAnswer, "this is no answer of Slack: %s", a.said)
+		return a, before, failure(BadAnswer, "this is no answer of Slack: %s", a.said)
 	}
-	if thread != "" {
-		return a, thread, nil // a reply has a time of its own
-	}
-	return a, says.At, nil
+	return a, thread{At: cmp.Or(before.At, says.At)}, nil // a reply has a time of its own
 }
 
 // Slack's text: https://docs.slack.dev/messaging/formatting-message-text
-var mrkdwn = form{
-	words:   func(text string) string { return slackText(inert(text)) },
-	command: func(text string) string { return "`" + slackText(text) + "`" },
-}
+var mrkdwn = form{words: coding(slackText, slackCode), command: slackCode}
+
+func slackCode(text string) string { return backticks(slackText(text)) }
 
 // slackText escapes what begins a link or a mention.
 func slackText(text string) string {
@@ -81,6 +80,7 @@ type (
 		Thread      string       `json:"thread_ts,omitempty"`
 		Broadcast   bool         `json:"reply_broadcast,omitempty"` // a reply alone reaches only those who follow the thread
 		Text        string       `json:"text"`                      // for notifications, and for who cannot see blocks
+		Styled      bool         `json:"mrkdwn"`                    // of Text
 		Blocks      []slackBlock `json:"blocks"`
 		UnfurlLinks bool         `json:"unfurl_links"`
 		UnfurlMedia bool         `json:"unfurl_media"`
@@ -106,15 +106,20 @@ const maxSlack = 3000
 // (https://docs.slack.dev/reference/methods/chat.postMessage).
 func Slack(n Notice, to Place) (Message, error) {
 	s := n.story()
-	text := func(most int, all ...piece) slackWords { return slackWords{"mrkdwn", mrkdwn.write(most, all...), true} }
-	said := text(maxSlack, words(s.text))
-	m := slackMessage{Channel: to.Channel, Thread: to.Thread, Text: mrkdwn.write(300, words(s.title)),
-		Blocks: []slackBlock{{Type: "section", Text: &said}}}
-	m.Broadcast = to.Thread != "" && n.Calls() && (n[0].Approval != nil || n[0].Response != nil)
-	if next := s.whatNext(); next != nil {
-		do := text(maxSlack, next...)
-		m.Blocks = append(m.Blocks, slackBlock{Type: "section", Text: &do})
+	m := slackMessage{Channel: to.Channel, Thread: to.Thread, Broadcast: to.Calls, Text: slackText(s.shortTitle(300))}
+	section := func(text string) {
+		m.Blocks = append(m.Blocks, slackBlock{Type: "section", Text: &slackWords{"mrkdwn", text, true}})
 	}
-	m.Blocks = append(m.Blocks, slackBlock{Type: "context", Elements: []slackWords{text(maxSlack, s.facts()...)}})
+	if s.headline != "" {
+		section("*" + mrkdwn.write(1000, words(s.title)) + "*")
+	}
+	paragraphs := s.paragraphs()
+	for _, paragraph := range paragraphs[:len(paragraphs)-1] {
+		section(mrkdwn.write(maxSlack, paragraph...))
+	}
+	if s.link != "" {
+		section("<" + slackText(s.link) + "|" + s.linkText() + ">")
+	}
+	m.Blocks = append(m.Blocks, slackBlock{Type: "context", Elements: []slackWords{{"mrkdwn", mrkdwn.write(maxSlack, s.facts()...), true}}})
 	return jsonMessage(m)
 }

@@ -24,7 +24,7 @@ func teamsKind() kind {
 var teamsError = regexp.MustCompile(`(?i)returned HTTP error (\d{3})`)
 
 // sendTeams hands a card to a workflow, which does not say where it has put it.
-func (d *Destination) sendTeams(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+func (d *Destination) sendTeams(ctx context.Context, n Notice, _ thread) (answer, thread, *Failure) {
 	message, err := Teams(n)
 	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
 	if said := teamsError.FindSubmatch(a.body); f == nil && said != nil {
@@ -33,7 +33,7 @@ func (d *Destination) sendTeams(ctx context.Context, n Notice, _ string) (answer
 			f = failure(BadAnswer, "%s", a.said)
 		}
 	}
-	return a, "", f
+	return a, thread{}, f
 }
 
 type (
@@ -47,11 +47,17 @@ type (
 		Content     teamsCard `json:"content"`
 	}
 	teamsCard struct {
-		Schema  string       `json:"$schema"`
-		Type    string       `json:"type"`
-		Version string       `json:"version"`
-		Body    []teamsBlock `json:"body"`
-		Teams   teamsWidth   `json:"msteams"`
+		Schema  string        `json:"$schema"`
+		Type    string        `json:"type"`
+		Version string        `json:"version"`
+		Body    []teamsBlock  `json:"body"`
+		Actions []teamsAction `json:"actions,omitempty"`
+		Teams   teamsWidth    `json:"msteams"`
+	}
+	teamsAction struct {
+		Type  string `json:"type"`
+		Title string `json:"title"`
+		URL   string `json:"url"`
 	}
 	teamsWidth struct {
 		Width string `json:"width"`
@@ -88,20 +94,21 @@ func Teams(n Notice) (Message, error) {
 		}
 		return b
 	}
-	title, rest := s.text, ""
-	if s.title != s.text {
-		title, rest = s.title, s.text[len(s.title):]
+	paragraphs := s.paragraphs()
+	if s.headline == "" { // the event's own beginning is the title
+		paragraphs[0] = []piece{words(strings.TrimSpace(s.text[len(s.title):]))}
 	}
 	card := teamsCard{Schema: "http://adaptivecards.io/schemas/adaptive-card.json", Type: "AdaptiveCard", Version: "1.4",
 		Teams: teamsWidth{"Full"}}
-	card.Body = append(card.Body, block(teamsRun{Weight: "Bolder"}, words(title)))
-	if rest != "" {
-		card.Body = append(card.Body, block(teamsRun{}, words(strings.TrimSpace(rest))))
+	card.Body = append(card.Body, block(teamsRun{Weight: "Bolder"}, words(s.title)))
+	for i, paragraph := range paragraphs {
+		if paragraph[0].text != "" {
+			card.Body = append(card.Body, block(teamsRun{Subtle: i == len(paragraphs)-1}, paragraph[:min(len(paragraph), 12)]...))
+		}
 	}
-	if next := s.whatNext(); next != nil {
-		card.Body = append(card.Body, block(teamsRun{}, next[:min(len(next), 12)]...))
+	if s.link != "" {
+		card.Actions = []teamsAction{{"Action.OpenUrl", s.linkText(), s.link}}
 	}
-	card.Body = append(card.Body, block(teamsRun{Subtle: true}, s.facts()...))
 	return jsonMessage(teamsMessage{Type: "message",
 		Attachments: []teamsAttachment{{ContentType: "application/vnd.microsoft.card.adaptive", Content: card}}})
 }

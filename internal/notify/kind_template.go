@@ -39,13 +39,13 @@ func openTemplate(to config.Notify) (sendFunc, *config.Problem) {
 	if err != nil {
 		return nil, &config.Problem{Path: "template_file", Text: err.Error()}
 	}
-	return func(d *Destination, ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+	return func(d *Destination, ctx context.Context, n Notice, _ thread) (answer, thread, *Failure) {
 		message, err := form.Write(n)
 		if err != nil {
-			return answer{}, "", failure(Rejected, "the message cannot be written: %v", err)
+			return answer{}, thread{}, failure(Rejected, "the message cannot be written: %v", err)
 		}
 		a, f := d.signed(ctx, n.Key(), message)
-		return a, "", f
+		return a, thread{}, f
 	}, nil
 }
 
@@ -56,6 +56,7 @@ type Template struct{ template *template.Template }
 // templateData is what a template can name. Title, Text and Next are for people: they call nobody and hold no link.
 type templateData struct {
 	Title, Text, Next, Cluster safe
+	Link                       safe // to the console or the dashboard; may be empty
 	Kind, Incident             string
 	Key                        string // the same in each repeat
 	Thread                     string // the same for all that belongs together
@@ -171,8 +172,8 @@ const maxTemplated = 1 << 20
 func (t *Template) Write(n Notice) (Message, error) {
 	s, e := n.story(), n[0]
 	to := templateData{
-		Title: safe(plain.write(300, words(s.title))), Text: safe(plain.write(4000, words(s.text))), Next: safe(plain.write(4000, s.next...)),
-		Kind: string(e.Kind), Cluster: safe(s.cluster), Incident: s.incident,
+		Title: safe(s.shortTitle(300)), Text: safe(plain.write(4000, words(s.text))), Next: safe(plain.write(4000, s.next...)),
+		Kind: string(e.Kind), Cluster: safe(s.cluster), Incident: s.incident, Link: safe(s.link),
 		Key: n.Key(), Thread: n.Thread(), Severity: grade(s.level, "critical", "error", "warning", "info"), Level: s.level, Count: len(n),
 		Time: e.At.UTC().Format(time.RFC3339),
 	}

@@ -24,10 +24,10 @@ func ntfyKind() kind {
 			},
 		},
 		perMinute: 6,
-		send: func(d *Destination, ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+		send: func(d *Destination, ctx context.Context, n Notice, _ thread) (answer, thread, *Failure) {
 			message, err := jsonMessage(map[string]string{"topic": d.cfg.Text("topic"), "id": n.Key()})
 			a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
-			return a, "", f
+			return a, thread{}, f
 		},
 	}
 }
@@ -59,7 +59,7 @@ func TestANewKindIsOneFileAndOneRow(t *testing.T) {
 		t.Fatal(err)
 	}
 	var counted []any // by the metrics
-	d, err := New(cfg.Destinations()[0], s.ca(), make(threads), func(what any) { counted = append(counted, what) })
+	d, err := New(cfg.Destinations()[0], s.ca(), Site{}, make(threads), func(what any) { counted = append(counted, what) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ func webhookKind() kind {
 }
 
 // sendWebhook sends one event as a signed CloudEvent.
-func (d *Destination) sendWebhook(ctx context.Context, n Notice, _ string) (answer, string, *Failure) {
+func (d *Destination) sendWebhook(ctx context.Context, n Notice, _ thread) (answer, thread, *Failure) {
 	return d.sendEvent(ctx, n, CloudEvent)
 }
 

@@ -26,6 +26,7 @@ type mailServer struct {
 
 	mu    sync.Mutex
 	mails []string
+	auth  func(line string) string // answers AUTH, if it is set
 }
 
 func serveMail(t *testing.T, secured bool, answers map[string]string) *mailServer {
@@ -65,7 +66,7 @@ func (s *mailServer) talk(conn net.Conn) {
 		}
 		verb := strings.ToUpper(strings.Fields(line + " -")[0])
 		answer := map[string]string{
-			"EHLO": "250-mail.example.com\r\n250-STARTTLS\r\n250-AUTH PLAIN\r\n250 8BITMIME", "STARTTLS": "220 go on", "AUTH": "235 welcome", "DATA": "354 go on", "QUIT": "221 bye",
+			"EHLO": "250-mail.example.com\r\n250-STARTTLS\r\n250-AUTH PLAIN XOAUTH2\r\n250 8BITMIME", "STARTTLS": "220 go on", "AUTH": "235 welcome", "DATA": "354 go on", "QUIT": "221 bye",
 		}[verb]
 		if verb == "EHLO" && s.secured {
 			answer = strings.Replace(answer, "250-STARTTLS\r\n", "", 1)
@@ -76,6 +77,11 @@ func (s *mailServer) talk(conn net.Conn) {
 		if other, ok := s.answers[verb]; ok {
 			answer = other
 		}
+		s.mu.Lock()
+		if verb == "AUTH" && s.auth != nil {
+			answer = s.auth(strings.TrimSpace(line))
+		}
+		s.mu.Unlock()
 		if verb == "RCPT" && strings.Contains(line, "<gone@") {
 			answer = "550 no such user"
 		}
@@ -222,7 +228,7 @@ func TestATemplateMakesTheMessage(t *testing.T) {
 	if err := os.WriteFile(path, []byte(`{"text": {{.Text}}}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := New(config.Notify{Name: "x", Kind: "template", Own: strictyaml.Extra{"template_file": {Text: path}}}, nil, make(threads), nil); err == nil || !strings.Contains(err.Error(), "does not make JSON") {
+	if _, err := New(config.Notify{Name: "x", Kind: "template", Own: strictyaml.Extra{"template_file": {Text: path}}}, nil, Site{}, make(threads), nil); err == nil || !strings.Contains(err.Error(), "does not make JSON") {
 		t.Errorf("a broken template is taken: %v", err)
 	}
 }

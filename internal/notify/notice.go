@@ -13,6 +13,10 @@ type Item struct {
 	event.Event
 	At   time.Time       // when it was put into the outbox
 	Body json.RawMessage // custom_vault, as Wazuh gets it
+
+	// These are filled in when the message is sent.
+	Summary Summary // of its incident; zero: there is none
+	Link    string  // where people see more; empty: nowhere
 }
 
 // Notice is one message. It shows its first event, and counts the others, which repeat it.

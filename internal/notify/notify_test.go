@@ -42,6 +42,7 @@ type request struct {
 	path   string
 	header http.Header
 	body   string
+	method string
 }
 
 func serve(t *testing.T, answer http.HandlerFunc) *service {
@@ -50,7 +51,7 @@ func serve(t *testing.T, answer http.HandlerFunc) *service {
 	s.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		s.mu.Lock()
-		s.got = append(s.got, request{r.URL.RequestURI(), r.Header, string(body)})
+		s.got = append(s.got, request{r.URL.RequestURI(), r.Header, string(body), r.Method})
 		s.mu.Unlock()
 		s.answer(w, r)
 	}))
@@ -109,7 +110,7 @@ func to(t *testing.T, s *service, change func(*config.Notify)) (*Destination, *[
 		change(&cfg)
 	}
 	var attempts []Attempt
-	d, err := New(cfg, s.ca(), make(threads), func(what any) { attempts = append(attempts, what.(Attempt)) })
+	d, err := New(cfg, s.ca(), Site{}, make(threads), func(what any) { attempts = append(attempts, what.(Attempt)) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -75,7 +75,7 @@ func TestEachEventIsAsTheSchemaWantsIt(t *testing.T) {
 	classes := make(map[string]bool)
 	for _, e := range []event.Event{
 		bob(), event.Sample("alice", at), event.Lost(event.Gap{Reason: "gone"}, "x"), event.Asked(question), event.Asked(answer), event.Undeliverable("chat", at),
-		event.Closed(incident.Incident{ID: "inc-1"}, incident.Attack, "alice", "x", at), response("dispatched", "seal"), response("sealed", "seal"), response("partly", "seal"), response("failed", "seal"), response("proved", "revoke"), response("held", "disable"),
+		event.Closed(incident.Incident{ID: "inc-1"}, incident.Attack, "alice", "x", at), response("dispatched", "seal"), response("sealed", "seal"), response("partly", "seal"), response("failed", "seal"), response("proved", "revoke"), response("held", "disable"), response("enabled", "disable"),
 	} {
 		m, err := OCSF(told(t, e)[0])
 		if err != nil {
@@ -108,7 +108,7 @@ func TestEachEventIsAsTheSchemaWantsIt(t *testing.T) {
 		}
 		for name, a := range table {
 			of, path, _ := strings.Cut(name, " ")
-			if a.required && (of == "all" || of == class) && !met[path] {
+			if a.required && (of == "all" || of == class) && !met[path] && (met["observables"] || !strings.HasPrefix(path, "observables.")) {
 				t.Errorf("%s %s: %s is missing", class, e.Kind, path)
 			}
 		}

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"flag"
 	"os"
@@ -88,9 +89,10 @@ func messages(t *testing.T, n Notice) map[string][]byte {
 	add("mattermost", m, err)
 	m, err = Teams(n)
 	add("teams", m, err)
-	m, err = PagerDuty(n, "ROUTING-KEY")
+	events, _ := pagerDutyEvents(n, "ROUTING-KEY", thread{})
+	m, err = jsonMessage(events[0])
 	add("pagerduty", m, err)
-	requests, err := Opsgenie(n, false)
+	requests, _, err := opsgenieRequests(n, thread{})
 	add("opsgenie", requests[0].Message, err)
 	r, err := TheHiveAlert(n)
 	add("thehive", r.Message, err)
@@ -120,18 +122,21 @@ func pageTemplate(t *testing.T) string {
 
 // looks is how a person sees a message.
 func looks(n Notice) string {
-	s := n.story()
-	var out strings.Builder
-	for _, part := range [][]piece{{words(s.text)}, s.whatNext(), s.facts()} {
-		out.WriteString("> " + markdown.write(2000, part...) + "\n>\n")
-	}
-	return strings.ReplaceAll(strings.TrimSuffix(out.String(), ">\n"), gap, "")
+	return "> " + strings.ReplaceAll(strings.ReplaceAll(n.story().markdownText(2000), "\n\n", "\n>\n> "), gap, "") + "\n"
+}
+
+// aboutBob is the notice that the manual shows.
+func aboutBob(t *testing.T) Notice {
+	site := Site{Console: "https://vault-console.example.com", Summary: func(context.Context, string) (Summary, error) {
+		return Summary{Headline: "bob read 32 secrets within 20 minutes from 10.40.3.7", Actor: "bob", Addresses: []string{"10.40.3.7"}}, nil
+	}}
+	return site.complete(t.Context(), told(t, bob()), true)
 }
 
 // Each page shows the message that custom-vault really sends.
 func TestThePagesShowTheMessages(t *testing.T) {
 	t.Parallel()
-	for kind, body := range messages(t, told(t, bob())) {
+	for kind, body := range messages(t, aboutBob(t)) {
 		sample := indented(t, body)
 		page := "../../docs/notify.md"
 		text, err := os.ReadFile(page)
@@ -148,10 +153,10 @@ func TestThePagesShowTheMessages(t *testing.T) {
 		switch kind {
 		case "webhook", "template", "ocsf":
 		case "mail":
-			letter := Mail(told(t, bob()), false)
+			letter := Mail(aboutBob(t), false)
 			want = strings.ReplaceAll("```text\nSubject: "+letter.Subject+"\n\n"+letter.Text+"```\n", gap, "")
 		default:
-			want = looks(told(t, bob())) + "\nThe request:\n\n" + want
+			want = looks(aboutBob(t)) + "\nThe request:\n\n" + want
 		}
 		if *update {
 			if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o644); err != nil {

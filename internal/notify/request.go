@@ -12,7 +12,8 @@ import (
 // Request is a message that goes to an address below the one that is configured.
 type Request struct {
 	Message
-	Path string // with the query
+	Path   string // with the query
+	Method string // empty: POST
 }
 
 const jsonType = "application/json; charset=utf-8"
@@ -37,9 +38,6 @@ func grade[T any](level int, from14, from12, from8, below T) T {
 
 // source is who tells, where a service wants to know.
 const source = "custom-vault"
-
-// known is the thread of an alert that has no id but ours.
-const known = "known"
 
 // header is that of a request, with the token behind a word such as Bearer. It is read from its file each time, so that
 // a new one needs no reload.
@@ -74,13 +72,13 @@ func (d *Destination) ask(ctx context.Context, scheme string, request Request, e
 }
 
 // sendEvent sends a notice of one event, signed, in the form that write gives it.
-func (d *Destination) sendEvent(ctx context.Context, n Notice, write func(Item) (Message, error)) (answer, string, *Failure) {
+func (d *Destination) sendEvent(ctx context.Context, n Notice, write func(Item) (Message, error)) (answer, thread, *Failure) {
 	message, err := write(n[0])
 	if err != nil {
-		return answer{}, "", failure(Rejected, "the event cannot be written: %v", err)
+		return answer{}, thread{}, failure(Rejected, "the event cannot be written: %v", err)
 	}
 	a, f := d.signed(ctx, n.Key(), message)
-	return a, "", f
+	return a, thread{}, f
 }
 
 // signed sends a message with an idempotency key, the token and a signature by each key.

@@ -70,7 +70,7 @@ func of(t *testing.T, s *service, kind, channel string) (*Destination, *[]Attemp
 	t.Helper()
 	return to(t, s, func(cfg *config.Notify) {
 		cfg.Kind, cfg.Own, cfg.SignKeyFiles = kind, strictyaml.Extra{"channel": {Text: channel}}, nil
-		if kind == "opsgenie" || kind == "thehive" { // there are paths below their addresses
+		if kind == "opsgenie" || kind == "jsm" || kind == "thehive" { // there are paths below their addresses
 			cfg.URLFile, cfg.URL = "", s.URL
 		}
 	})
@@ -160,10 +160,11 @@ func TestAnAlertThatTheHiveHasAlreadyIsFound(t *testing.T) {
 	if err := send(t, d, sample); err != nil {
 		t.Fatal(err)
 	}
-	if got := s.requests(); len(got) != 3 || got[2].path != "/api/v1/alert/~4/comment" || gjson.Get(got[1].body, "query.1._value").String() != "inc-1" {
+	// Nobody knows how grave it was, so it is raised and reopened before the comment.
+	if got := s.requests(); len(got) != 5 || got[4].path != "/api/v1/alert/~4/comment" || gjson.Get(got[1].body, "query.1._value").String() != "inc-1" {
 		t.Errorf("%+v", got)
 	}
-	if err := send(t, d, sample); err != nil || len(s.requests()) != 4 {
+	if err := send(t, d, sample); err != nil || len(s.requests()) != 6 {
 		t.Errorf("the id is not kept: %v", err)
 	}
 }
@@ -183,7 +184,7 @@ func TestALostThreadIsBegunAnew(t *testing.T) {
 	}
 	d, _ := of(t, s, "mattermost", "c1")
 	d.threads = threads{"inc-1": "gone"}
-	if err := send(t, d, sample); err != nil || d.threads.(threads)["inc-1"] != "new" {
+	if err := send(t, d, sample); err != nil || parseThread(d.threads.(threads)["inc-1"], "inc-1").At != "new" {
 		t.Errorf("%v, %v", err, d.threads)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"custom-vault/internal/domain/event"
-	"custom-vault/internal/domain/incident"
 )
 
 // evil is what somebody may call himself who wants to speak through our messages.
@@ -24,7 +23,9 @@ func hostile(t *testing.T, text string) Notice {
 	t.Helper()
 	e := bob()
 	e.Sentence, e.Cluster, e.Do = "bob read "+text+". Why: "+text+". Next: "+e.Do+".", text, "ask \"x` rm -rf / `\", then: `vault token revoke -accessor abc`"
-	return told(t, e, e)
+	n := told(t, e, e)
+	n[0].Summary = Summary{Headline: text + " read much", Addresses: []string{text, "10.0.0.1"}}
+	return n
 }
 
 // leaves calls do with each text in a value.
@@ -58,6 +59,11 @@ func decoded(t *testing.T, body []byte) (value any) {
 // acts finds what calls somebody or becomes a link, in any of the services.
 var acts = regexp.MustCompile(`@(here|channel|all|everyone|U1)|<[!@#h]|https?://[a-z]|www\.e|evil\.e|[^\\]\]\(|\{\{|&commat;|mailto:x|tel:\\?\+`)
 
+// styled reports whether a service reads Markdown, or the like, in a field.
+func styled(kind, path string) bool {
+	return kind == "mattermost" || kind == "slack" && strings.HasPrefix(path, ".blocks") || kind == "thehive" && path == ".description"
+}
+
 func TestAHostileNameCallsNobodyAndDrawsNoLink(t *testing.T) {
 	t.Parallel()
 	commands := regexp.MustCompile("`([^`]*)`")
@@ -70,10 +76,17 @@ func TestAHostileNameCallsNobodyAndDrawsNoLink(t *testing.T) {
 			if strings.HasSuffix(path, ".$schema") {
 				return
 			}
-			if found := acts.FindString(text); found != "" {
+			live := text
+			if styled(kind, path) {
+				live = commands.ReplaceAllString(text, "") // code is shown as it is
+			}
+			if found := acts.FindString(live); found != "" {
 				t.Errorf("%s: %s has %q: %s", kind, path, found, text)
 			}
 			for _, command := range commands.FindAllStringSubmatch(text, -1) {
+				if styled(kind, path) && !strings.Contains(command[1], " ") { // one word
+					continue
+				}
 				if seen++; !strings.HasPrefix(command[1], "vault token revoke ") && !strings.HasPrefix(command[1], "enrich incident show ") {
 					t.Errorf("%s: %s has the command %q", kind, path, command[1])
 				}
@@ -137,45 +150,6 @@ func TestTheLongestEventFitsIntoEachService(t *testing.T) {
 	}
 }
 
-// An incident at the pager follows ours.
-func TestWhatBecomesOfAnIncident(t *testing.T) {
-	t.Parallel()
-	const alertAndNote = " /inc-1/notes?identifierType=alias"
-	n := incident.Incident{ID: "inc-1", Name: "bob", Cluster: "production"}
-	question := func(state string, answers ...string) event.Event {
-		return event.Asked(event.Question{Approval: event.Approval{ID: "apr-1", State: state, Answers: answers}, Incident: "inc-1", Cluster: "production", By: "alice", Until: at})
-	}
-	for name, c := range map[string]struct {
-		e              event.Event
-		pager, opsPath string
-	}{
-		"an alert":       {event.Event{Kind: event.KindEnriched, ID: "e", Incident: "inc-1"}, "trigger", alertAndNote},
-		"a question":     {question(event.ApprovalWaiting), "trigger", alertAndNote},
-		"one yes of two": {question(event.ApprovalWaiting, "alice: yes"), "trigger", alertAndNote},
-		"no answer":      {question(event.ApprovalLapsed), "trigger", alertAndNote},
-		"a failed seal":  {event.Event{Kind: event.KindResponse, ID: "e", Incident: "inc-1", Response: &event.Response{State: "failed"}}, "trigger", alertAndNote},
-		"an answer":      {question(event.ApprovalApproved), "acknowledge", "/inc-1/acknowledge?identifierType=alias"},
-		"the outcome":    {event.Event{Kind: event.KindResponse, ID: "e", Incident: "inc-1"}, "trigger", "/inc-1/notes?identifierType=alias"},
-		"the verdict":    {event.Closed(n, incident.Benign, "alice", "a test", at), "resolve", "/inc-1/close?identifierType=alias"},
-		"of no incident": {event.Lost(event.Gap{Reason: "gone"}, "x"), "trigger", ""},
-	} {
-		told := told(t, c.e)
-		m, err := PagerDuty(told, "key")
-		requests, failed := Opsgenie(told, c.e.Incident != "")
-		if err != nil || failed != nil {
-			t.Fatal(err, failed)
-		}
-		var paths []string
-		for _, r := range requests {
-			paths = append(paths, r.Path)
-		}
-		got, _ := decoded(t, m.Body).(map[string]any)
-		if got["event_action"] != c.pager || got["dedup_key"] != told.Thread() || strings.Join(paths, " ") != c.opsPath {
-			t.Errorf("%s: %v, and %q", name, got, paths)
-		}
-	}
-}
-
 // The message holds the exact command, and nothing that approves by itself.
 func TestAnApprovalIsAskedForWithTheCommand(t *testing.T) {
 	t.Parallel()
@@ -217,20 +191,8 @@ func TestABurstIsOneMessage(t *testing.T) {
 // end.
 func TestACountHidesNoApprovalAndNoOutcome(t *testing.T) {
 	t.Parallel()
-	response := func(state string) event.Event {
-		return event.Event{Kind: event.KindResponse, ID: state, Incident: "inc-1", Response: &event.Response{State: state}}
-	}
-	question := event.Asked(event.Question{Approval: event.Approval{ID: "apr-1", State: event.ApprovalWaiting}, Incident: "inc-1"})
-	var inChannel []bool
-	for _, n := range Together(told(t, event.Event{Kind: event.KindEnriched, ID: "e", Incident: "inc-1", Level: 15}, question, response("stuck"), response("sealed"))) {
-		m, err := Slack(n, Place{Channel: "C1", Thread: "1.2"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		inChannel = append(inChannel, strings.Contains(string(m.Body), `"reply_broadcast":true`))
-	}
-	if want := []bool{false, true, true, false}; !slices.Equal(inChannel, want) {
-		t.Errorf("replies that the channel sees, too: %v, want %v", inChannel, want)
+	if got := Together(told(t, alertOf("e", 15), question(event.ApprovalWaiting), responseOf("stuck"), responseOf("sealed"))); len(got) != 4 {
+		t.Errorf("%d messages", len(got))
 	}
 }
 

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -82,14 +83,18 @@ type piece struct {
 
 // story is what people are told, before a service's form is given to it.
 type story struct {
-	step     step
-	level    int
-	title    string  // who did what, in one line
-	text     string  // that and all else that is known
-	next     []piece // what to do
-	besides  int     // events that are items of by their number only
-	cluster  string
-	incident string
+	step      step
+	level     int
+	headline  string   // what the incident is; empty: the event has none
+	state     string   // what is new about it, in a word or two; may be empty
+	title     string   // the headline and the state, or else what the event says first
+	text      string   // all that the event says, but for next
+	addresses []string // of the incident, if it has several
+	link      string
+	next      []piece // what to do
+	besides   int     // events that are items of by their number only
+	cluster   string
+	incident  string
 }
 
 func (n Notice) story() story {
@@ -100,8 +105,73 @@ func (n Notice) story() story {
 		s.text = s.text[:at]
 	}
 	s.title, _, _ = strings.Cut(s.text, " Why: ")
-	s.next = pieces(display.Visible(e.Do))
+	s.next, s.link = pieces(display.Visible(e.Do)), e.Link
+	if s.headline = strings.TrimSuffix(display.Visible(e.Summary.Headline), "."); s.headline != "" {
+		s.state = stateOf(e.Event)
+		s.title = s.headline + s.state
+	}
+	if all := e.Summary.Addresses; len(all) > 1 {
+		s.addresses = all
+	}
 	return s
+}
+
+// stateOf tells two messages with the same headline apart, on a locked phone. It has only words of ours.
+func stateOf(e event.Event) string {
+	switch {
+	case e.Approval != nil && e.Approval.State == event.ApprovalWaiting:
+		return " (approval needed)"
+	case e.Approval != nil:
+		return " (approval " + e.Approval.State + ")"
+	case e.Response != nil:
+		return " (" + e.Response.Action + ": " + e.Response.State + ")"
+	case e.Kind == event.KindClosed:
+		return " (closed)"
+	}
+	return ""
+}
+
+// shortTitle is the title as plain text of at most so many bytes. The state is not cut off.
+func (s story) shortTitle(most int) string {
+	return plain.write(most-len(s.state), words(cmp.Or(s.headline, s.title))) + s.state
+}
+
+// paragraphs are what follows the headline.
+func (s story) paragraphs() [][]piece {
+	all := [][]piece{{words(s.text)}}
+	if shown := s.addresses[:min(len(s.addresses), maxAddresses)]; len(shown) > 0 {
+		more := ""
+		if len(s.addresses) > len(shown) {
+			more = fmt.Sprintf(" and %d more", len(s.addresses)-len(shown))
+		}
+		all = append(all, []piece{words("Requests came from " + display.Words(shown, 64) + more + ".")})
+	}
+	if next := s.whatNext(); next != nil {
+		all = append(all, next)
+	}
+	return append(all, s.facts())
+}
+
+// plainText is a whole message without styles, with at most so many bytes in each paragraph.
+func (s story) plainText(f form, most int) string {
+	var text []string
+	if s.headline != "" {
+		text = append(text, f.write(1000, words(s.title)))
+	}
+	for _, paragraph := range s.paragraphs() {
+		text = append(text, f.write(most, paragraph...))
+	}
+	if s.link != "" {
+		text = append(text, s.linkText()+": "+s.link)
+	}
+	return strings.Join(text, "\n\n")
+}
+
+func (s story) linkText() string {
+	if s.incident == "" {
+		return "See more"
+	}
+	return "Open the incident"
 }
 
 // facts are lines that say what the notice belongs to.
@@ -214,23 +284,6 @@ func (f form) write(most int, all ...piece) string {
 
 // plain is the form of a service that shows text as it is.
 var plain = form{words: inert, command: func(text string) string { return text }}
-
-// escaping escapes characters by a backslash, as Markdown does.
-func escaping(special string) func(string) string {
-	return func(text string) string {
-		var out strings.Builder
-		for _, r := range inert(text) {
-			if strings.ContainsRune(special, r) {
-				out.WriteByte('\\')
-			}
-			out.WriteRune(r)
-		}
-		return out.String()
-	}
-}
-
-// markdown is the form of CommonMark (https://spec.commonmark.org/0.31.2/#backslash-escapes).
-var markdown = form{words: escaping(`\*_{}[]()<>#+!|~`), command: func(text string) string { return "`" + text + "`" }}
 
 // words are pieces without a command.
 func words(text string) piece { return piece{text: text} }

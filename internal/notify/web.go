@@ -65,6 +65,14 @@ func newWeb(cfg config.Notify, cas []byte) (*web, error) {
 	}}, nil
 }
 
+// at is for a second server of the destination, with the same authorities and proxy.
+func (w *web) at(address string) *web {
+	other, client := web{cfg: config.Notify{URL: address}, transport: w.transport.Clone()}, *w.client
+	other.transport.TLSClientConfig.ServerName, other.transport.TLSClientConfig.Certificates = "", nil
+	client.Transport, other.client = other.transport, &client
+	return &other
+}
+
 // ownCertificate reads that with which we show who we are.
 func ownCertificate(cfg config.Notify) (tls.Certificate, error) {
 	certificate, err := smallfile.Read(cfg.CertificateFile, smallfile.Want{What: "certificate file", Most: secret.MaxFile})
@@ -131,7 +139,7 @@ func (w *web) post(ctx context.Context, out outgoing) (answer, *Failure) {
 	if out.Path != "" {
 		where = strings.TrimSuffix(where, "/") + out.Path
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, where, bytes.NewReader(out.Body))
+	request, err := http.NewRequestWithContext(ctx, cmp.Or(out.Method, http.MethodPost), where, bytes.NewReader(out.Body))
 	if err != nil {
 		return answer{}, failure(Misconfigured, "the address cannot be used")
 	}

@@ -33,6 +33,7 @@ import (
 func main() { os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)) }
 
 type options struct {
+	export          string // file; empty: none
 	alerts, pack    string
 	hashed, verbose bool
 	undeclared      bool
@@ -68,6 +69,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.StringVar(&opts.keep, "keep", "", "`folder` in which each story leaves a store")
 	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
 	flags.BoolVar(&opts.busy, "busy", false, "with -parity: Wazuh has the rules of the profile for busy sites, in place of -pack")
+	flags.StringVar(&opts.export, "export", "", "with -parity: `file` for all alerts and events, as alerts.json would have them")
 	names := flags.String("rules", rules.Default, "sets and files of rules, with commas between them")
 	if flags.Parse(args) != nil {
 		return 2

@@ -83,6 +83,11 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	if err := errors.Join(err, <-ended, d.Close()); err != nil {
 		return nil, err
 	}
+	if opts.export != "" {
+		if err := export(context.WithoutCancel(ctx), opts, cfg); err != nil {
+			return nil, err
+		}
+	}
 	return decisions, cost.measure(context.WithoutCancel(ctx), cfg, fake, alerts)
 }
 

@@ -41,6 +41,8 @@ type Incident struct {
 	Deeds  []string `json:"-"` // what happened, the worst first
 	Others int      `json:"-"` // requests that are none of the deeds
 	UsedBy string   `json:"-"` // who probably used the login
+	// Addresses are those of Places, and then those of the requests that led up to the incident: a thief may have come first.
+	Addresses []string `json:"-"`
 
 	activities []event.Activity
 	misused    bool // the login was probably used by somebody who should not have it

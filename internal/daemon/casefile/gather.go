@@ -35,6 +35,11 @@ func gather(m material, now time.Time) *Incident {
 		ID: m.row.ID, Cluster: m.row.Cluster, Subject: m.row.Subject, Asked: m.row.Highest, Begin: m.row.Opened.UTC(), End: m.row.Last.UTC(), Alerts: m.row.Alerts,
 		Actor: Actor{Name: m.row.Name}, Places: placesOf(own), Tokens: familyOf(requests), Timeline: timelineOf(m, requests),
 	}
+	for _, place := range slices.Concat(n.Places, placesOf(requests)) {
+		if place.Address != "" && !slices.Contains(n.Addresses, place.Address) {
+			n.Addresses = append(n.Addresses, place.Address)
+		}
+	}
 	n.Paths, n.Requests = pathsOf(own)
 	told := make([]event.Call, len(own))
 	for i := range own {

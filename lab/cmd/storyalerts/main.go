@@ -3,12 +3,14 @@
 package main
 
 import (
+	"bufio"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"custom-vault/lab/scenario/recorded"
 	"custom-vault/lab/wazuh/analysisd"
@@ -17,7 +19,8 @@ import (
 const usage = `usage: storyalerts [-hashed] PACK STORY
 
 PACK is a folder with decoders/ and rules/, such as ossec-snippets. STORY is a folder as
-lab/scenario/recorded/README.md describes it.
+lab/scenario/recorded/README.md describes it, or - for lines on stdin, each a time (RFC 3339),
+a blank, and a message for analysisd's queue.
 `
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
@@ -43,6 +46,8 @@ func run(args []string, stdout, stderr io.Writer) int {
 	})
 	if err != nil {
 		err = fmt.Errorf("load the pack: %w: %s", err, strings.Join(log, "; "))
+	} else if flags.Arg(1) == "-" {
+		err = fromFrames(stdout, rules, os.Stdin)
 	} else {
 		err = recorded.Alerts(stdout, rules, flags.Arg(1), *hashed)
 	}
@@ -51,4 +56,21 @@ func run(args []string, stdout, stderr io.Writer) int {
 		return 1
 	}
 	return 0
+}
+
+func fromFrames(w io.Writer, rules *analysisd.Ruleset, frames io.Reader) error {
+	engine, lines := analysisd.NewEngine(rules, analysisd.Options{NoArchive: true}), bufio.NewScanner(frames)
+	for lines.Buffer(nil, 1<<20); lines.Scan(); {
+		stamp, frame, _ := strings.Cut(lines.Text(), " ")
+		at, err := time.Parse(time.RFC3339, stamp)
+		if err != nil {
+			return err
+		}
+		if alert := engine.Process([]byte(frame), at).Alert; len(alert) > 0 {
+			if _, err := fmt.Fprintf(w, "%s\n", alert); err != nil {
+				return err
+			}
+		}
+	}
+	return lines.Err()
 }
