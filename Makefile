@@ -81,6 +81,13 @@ demo-ha: ## bob's story on a raft cluster: [NODES=3] [RUNS=10] [KEEP=1]. RESTART
 	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demo ./cmd/demo
 	@$(BIN)/demo -nodes $(NODES) -runs $(RUNS) -carrier $(CARRIER) $(if $(filter 0,$(RESTART)),-restart=false) $(if $(filter-out 0,$(FREEZE)),-freeze) $(if $(filter-out 0,$(KILL)),-kill) $(if $(filter-out 0,$(KEEP)),-keep)
 
+.PHONY: demo-console
+demo-console: ## play a theft and more in mode approve, and serve the web console until Ctrl-C
+	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
+	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
+	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/democonsole ./cmd/democonsole
+	@$(BIN)/democonsole
+
 .PHONY: quickstart
 quickstart: vaultserver
 	@cd lab && go build -o ../$(BIN)/quickstart ./cmd/quickstart
@@ -175,6 +182,27 @@ test-deploy: ## try the files for Kubernetes and Docker on a real kube-apiserver
 		{ echo "$$tool is missing: micromamba create -p build/kube -c conda-forge $(KUBE_PACKAGES), or name a folder with KUBE_BIN=DIR" >&2; exit 2; }; done
 	$(foreach dir,KUBE_BIN VAULT_CHART WAZUH_KUBERNETES WAZUH_DOCKER,$(dir)='$(abspath $($(dir)))') \
 		$(GO_TEST) -count=1 -p 1 -v -run '^TestDeploy.*$(RUN)' $$(grep -rl --include='*_test.go' '^func TestDeploy' ./cmd ./internal ./test | xargs dirname | sort -u)
+
+CHROMIUM ?= chromium
+AXE_VERSION := 4.14.1
+AXE := build/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
+
+$(AXE):
+	@command -v npm >/dev/null || { echo 'npm is missing, which fetches axe-core: apt-get install npm' >&2; exit 2; }
+	npm install --silent --no-save --no-package-lock --ignore-scripts --prefix build/axe-$(AXE_VERSION) axe-core@$(AXE_VERSION)
+
+.PHONY: browser
+browser:
+	@command -v '$(CHROMIUM)' >/dev/null || { echo 'a browser is missing: apt-get install chromium, or name one with CHROMIUM=PATH' >&2; exit 2; }
+
+.PHONY: test-console
+test-console: browser $(AXE) build lab-vault ## drive the console in Chromium, with passkeys, a provider, a real Vault and axe-core: [SHOTS=DIR]
+	$(GO_TEST) ./internal/daemon/console/...
+	export CHROMIUM="$$(command -v '$(CHROMIUM)')" AXE='$(abspath $(AXE))'; $(LAB_TEST) ./scenario/console $(if $(SHOTS),-shots '$(abspath $(SHOTS))')
+
+.PHONY: bench-console
+bench-console: ## time each page of the console with 1,000 and with 100,000 incidents
+	$(GO_TEST) -run '^$$' -bench Pages -benchtime 30x ./internal/daemon/console
 
 .PHONY: test-all
 test-all: test test-race test-slow test-postgres test-vault ## run make test, the race detector, the slow tests, PostgreSQL, and the lab on a complete Vault from conda-forge

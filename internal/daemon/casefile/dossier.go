@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -18,12 +20,40 @@ import (
 type Dossier struct {
 	*Incident
 	State       State               `json:"state"`
+	Signs       []Sign              `json:"signs"`   // the gravest first
+	Misused     bool                `json:"misused"` // the login was probably used by somebody who should not have it
 	Responses   []response.Standing `json:"responses"`
 	Comparison  *Comparison         `json:"comparison,omitempty"` // nil: nothing is learned of the actor
 	Checklist   Checklist           `json:"checklist"`            // of the kept requests; Vault was not asked
 	Earlier     []Earlier           `json:"earlier"`
 	Certificate string              `json:"certificate,omitempty"`
 	Declaration string              `json:"declaration,omitempty"` // YAML that would make this normal; empty: none would
+}
+
+// Sign is why a rule asked for something.
+type Sign struct {
+	Text  string            `json:"text"`
+	Asked escalation.Action `json:"asked"`
+}
+
+// signsOf gives the reason of each rule once, by its gravest alert, and leaves out what a graver one has said.
+func signsOf(alerts []seen) []Sign {
+	signs, told := []Sign{}, make(map[string]bool)
+	slices.Reverse(alerts) // among equals the last one knows most, as in gravestOf
+	slices.SortStableFunc(alerts, func(a, b seen) int {
+		return cmp.Or(cmp.Compare(b.decision.Wanted, a.decision.Wanted), cmp.Compare(b.decision.Severity, a.decision.Severity))
+	})
+	for i := range alerts {
+		s := &alerts[i]
+		if by := s.decision.Rule + " " + s.RuleID; s.decision.Wanted >= escalation.Watch && !told[by] && len(signs) <= maxSigns {
+			told[by] = true
+			text := meaning(s.because())
+			if !slices.ContainsFunc(signs, func(before Sign) bool { return strings.Contains(before.Text, text) }) && text != "" {
+				signs = append(signs, Sign{text, s.decision.Wanted})
+			}
+		}
+	}
+	return signs
 }
 
 // Earlier is another incident of the same actor or address.
@@ -48,7 +78,7 @@ func (b *Browser) Dossier(ctx context.Context, id string, usual Usual, now time.
 	}
 	n := gather(m, now)
 	n.Notes = append(notes, n.Notes...)
-	d = Dossier{Incident: n, State: stateOf(n.Asked, m.entries, now), Responses: []response.Standing{}}
+	d = Dossier{Incident: n, State: stateOf(n.Asked, m.entries, now), Signs: signsOf(m.ofActor()), Misused: n.misused, Responses: []response.Standing{}}
 	for _, g := range m.goals {
 		d.Responses = append(d.Responses, g.Standing)
 	}

@@ -165,7 +165,7 @@ func (t *theft) teach(ctx context.Context) error {
 		return err
 	}
 	history := t.Path("history.log")
-	if err := makeUpHistory(t.Story.AuditFile, t.token.EntityID, history); err != nil {
+	if err := makeUpHistory(t.Story.AuditFile, history, func(entity string, _ int) bool { return entity == t.token.EntityID }); err != nil {
 		return err
 	}
 	if err := t.enrich(ctx, "scan", "--learn", history); err != nil {

@@ -42,7 +42,7 @@ func (c Confirmation) head() head { return head{template: "confirm", Title: c.Ti
 func Effects(act escalation.Action, nodes []response.ProposedNode) []string {
 	switch act {
 	case escalation.Revoke:
-		return []string{"The token stops working for good, with all tokens and leases that were made with it", "Its owner can log in again"}
+		return []string{"The token ends for good, and so do its child tokens and leases", "Its owner can log in again"}
 	case escalation.Disable:
 		return []string{"Vault refuses all its tokens and logins, also those of its rightful owner", "This can be undone"}
 	default:

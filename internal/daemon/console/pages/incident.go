@@ -1,7 +1,6 @@
 package pages
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -10,7 +9,9 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/approval"
 )
 
 // Incident is one incident.
@@ -37,7 +38,7 @@ func actorName(a casefile.Actor, subject string) string {
 func (n Incident) Kind() string { return actorKind(n.Actor) }
 
 func actorKind(a casefile.Actor) string {
-	kind := map[string]string{"root": "may do everything in Vault", "person": "a person", "machine": "a machine"}[a.Kind]
+	kind := map[string]string{"root": "the highest privilege in Vault", "person": "a person", "machine": "a machine"}[a.Kind]
 	if entity := a.Identity.Entity; entity != nil && len(entity.Aliases) > 0 && entity.Aliases[0].MountType != "" {
 		kind += " (" + display.Word(entity.Aliases[0].MountType, 40) + " login)"
 	}
@@ -50,11 +51,13 @@ func (n Incident) Sure() string {
 	case n.Why.Rule == "":
 		return ""
 	case who.Rung == identity.RungNobody || who.Rung == identity.RungNone:
-		return "Not logged in, or not known: " + string(who.Why)
+		return capital(string(who.Why))
+	case n.Misused:
+		return "Probably used by somebody who should not have it"
 	case who.Confidence != identity.Confirmed:
 		return "Only the audit log says so"
 	}
-	return strings.TrimPrefix(n.UsedBy, ". ")
+	return ""
 }
 
 // StateChip is how the incident stands.
@@ -71,17 +74,17 @@ const firstScreen = 250
 // reasons are why an incident is unusual: those for the first screen, and the rest.
 type reasons struct{ First, Rest []string }
 
-// Reasons begins with that of the gravest rule, and adds signs while there is room.
+// Reasons adds signs to the gravest one while there is room. One that called nobody does not stand beside one that did.
 func (n Incident) Reasons() (r reasons) {
 	room := firstScreen
-	for i, text := range slices.Concat([]string{cmp.Or(n.Why.Because, "rule "+n.Why.Rule+" found it")}, n.Why.Signs) {
-		if !strings.HasPrefix(text, n.Actor.Name) {
-			text = capital(text)
+	for i, sign := range n.Signs {
+		if !strings.HasPrefix(sign.Text, n.Actor.Name) {
+			sign.Text = capital(sign.Text)
 		}
-		if i == 0 || len(text) <= room {
-			r.First, room = append(r.First, text), room-len(text)
+		if i == 0 || len(sign.Text) <= room && sign.Asked >= min(n.Asked, escalation.Notify) {
+			r.First, room = append(r.First, sign.Text), room-len(sign.Text)
 		} else {
-			r.Rest = append(r.Rest, text)
+			r.Rest = append(r.Rest, sign.Text)
 		}
 	}
 	return r
@@ -120,7 +123,7 @@ func (n Incident) Steps(reader Frame) (steps []step) {
 		s.Commands = nil
 		for _, command := range next.Commands {
 			offer, offered := casefile.OfferOf(command)
-			if offer.Act == "approve" {
+			if n.asks(offer) && len(next.Commands) == 1 || offer.Act == "approve" {
 				s = step{}
 				break
 			}
@@ -133,11 +136,19 @@ func (n Incident) Steps(reader Frame) (steps []step) {
 				s.Commands = append(s.Commands, command)
 			}
 		}
+		if len(s.Buttons) == 1 && strings.HasPrefix(s.Buttons[0].Text, "Revoke") {
+			s.Buttons[0].Text = "Revoke the token…" // there is none to tell it from
+		}
 		if s.Text != "" {
 			steps = append(steps, s)
 		}
 	}
 	return steps
+}
+
+// asks reports whether an approval waits for the very same revocation.
+func (n Incident) asks(offer casefile.Offer) bool {
+	return offer.Act == "revoke" && slices.ContainsFunc(n.Approvals, func(a approval.Approval) bool { return a.Question().Token == offer.Of })
 }
 
 func (n Incident) button(offer casefile.Offer, command string) (button, access.Right) {
@@ -206,6 +217,14 @@ func (n Incident) Ticked() (done int) {
 		}
 	}
 	return done
+}
+
+// Unrotated is how many are left after an attack.
+func (n Incident) Unrotated() int {
+	if n.Verdict == nil || n.Verdict.Is != string(incident.Attack) {
+		return 0
+	}
+	return len(n.Checklist.Items) - n.Ticked()
 }
 
 // MostSecrets is the scale of the comparison.

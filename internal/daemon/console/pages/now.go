@@ -23,18 +23,26 @@ func (n Now) head() head {
 	return h
 }
 
+// Stopped says that Vault is sealed, or responses are halted; empty: neither.
+func (n Now) Stopped() string {
+	if sealed := slices.IndexFunc(n.Clusters, func(c service.Vitals) bool { return c.Sealed }); sealed >= 0 {
+		return "Vault cluster " + n.Clusters[sealed].Name + " is sealed"
+	}
+	if n.Halted {
+		return "All responses are halted"
+	}
+	return ""
+}
+
 // Headline is the most urgent thing.
 func (n Now) Headline() string {
-	sealed := slices.IndexFunc(n.Clusters, func(c service.Vitals) bool { return c.Sealed })
 	switch {
 	case len(n.Approvals) == 1:
 		return "One response waits for approval"
 	case len(n.Approvals) > 1:
 		return fmt.Sprintf("%d responses wait for approval", len(n.Approvals))
-	case sealed >= 0:
-		return "Vault cluster " + n.Clusters[sealed].Name + " is sealed"
-	case n.Halted:
-		return "All responses are halted"
+	case n.Stopped() != "":
+		return n.Stopped()
 	case n.Missing != "":
 		return "Not everything is known"
 	case len(n.Open) > 0:
@@ -45,8 +53,9 @@ func (n Now) Headline() string {
 	return "Nothing waits for you"
 }
 
+// isTrouble leaves out that approvals wait: their cards say so.
 func isTrouble(f health.Fault) bool {
-	return f.Severity == catalog.Error || f.Severity == catalog.Warning
+	return (f.Severity == catalog.Error || f.Severity == catalog.Warning) && f.Code != catalog.ApprovalWaiting
 }
 
 // Troubles are the faults that make the daemon unhealthy.

@@ -13,11 +13,15 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-//go:embed templates static
-var files embed.FS
+var (
+	//go:embed templates
+	files embed.FS
+	//go:embed static
+	static embed.FS
+)
 
 // Static serves what is below /static/.
-func Static() http.Handler { return http.FileServerFS(files) }
+func Static() http.Handler { return http.FileServerFS(static) }
 
 // Content is the data of one page.
 type Content interface{ head() head }
