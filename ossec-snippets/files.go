@@ -3,7 +3,7 @@ package snippets
 
 import "embed"
 
-// Files holds the folders decoders, rules, declared, ossec.conf, indexer and vault-policies.
+// Files holds the folders decoders, rules, declared, ossec.conf, indexer, dashboard and vault-policies.
 //
-//go:embed decoders/*.xml rules/*.xml declared/*.xml ossec.conf/*.xml vault-policies/*.hcl indexer/*
+//go:embed decoders/*.xml rules/*.xml declared/*.xml ossec.conf/*.xml vault-policies/*.hcl indexer/* dashboard/*
 var Files embed.FS

@@ -47,13 +47,19 @@ type Answers struct {
 	ScaleToZero    bool   `yaml:"scale_to_zero"`
 	StoreURL       string `yaml:"store_url"` // of the site's own PostgreSQL
 	StoreCA        string `yaml:"store_ca"`  // PEM file
+
+	Dashboard         string `yaml:"dashboard"`    // address of Wazuh's dashboard; with it setup only imports saved objects
+	DashboardCA       string `yaml:"dashboard_ca"` // PEM file; empty: the operating system's
+	DashboardUser     string `yaml:"dashboard_user"`
+	DashboardPassword string `yaml:"dashboard_password_file"`
+	DashboardTenant   string `yaml:"dashboard_tenant"`
 }
 
 // Default is what holds where nobody has given another answer.
 func Default() Answers {
 	return Answers{
 		Home: "/var/ossec", Cluster: "vault", AuditLog: "/var/log/vault_audit.log", APIUser: "wazuh",
-		VaultReplicas: 3, VaultTLSSecret: "vault-tls",
+		VaultReplicas: 3, VaultTLSSecret: "vault-tls", DashboardUser: "admin",
 		// HashiCorp's unit logs to the journal, which agents read by default from 4.9 on.
 		ServerLogs: []string{"/var/log/vault/vault.log", "journald"},
 	}

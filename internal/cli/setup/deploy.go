@@ -187,6 +187,7 @@ func (s *Setup) deploySteps(site deploy.Site) string {
 		step(true, "Start it, which restarts the manager:",
 			"docker compose -f docker-compose.yml -f %s/compose.yml up -d\ndocker compose -f docker-compose.yml -f %[1]s/compose.yml exec custom-vault enrich check\n", dir)
 	}
+	step(true, "For ready-made views in Wazuh's dashboard, import them:", importCommand)
 	if site.Chart == nil && !site.API {
 		out.WriteString("\nWithout --api-ca, custom-vault cannot tell the agents to seal Vault.\n")
 	}

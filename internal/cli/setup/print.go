@@ -102,6 +102,9 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 			"enrich ruleset install --profile busy\n")
 	}
 	step("The Wazuh indexer refuses many alerts about Vault without this template. Its administrator installs it once:", catalog.InstallTemplate+"\n")
+	if !isWorker(m) {
+		step("For ready-made views in Wazuh's dashboard, import them (docs/queries.md):", importCommand)
+	}
 	if s.starts() == nil {
 		step("Start the daemon with your service manager, as user custom-vault, or restart it:", "enrich serve --config "+s.Config+"\n")
 	} else if inVault != "" {

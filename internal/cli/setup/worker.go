@@ -22,6 +22,10 @@ const workerMark = "CUSTOM_VAULT_SETUP_WORKER"
 // says which.
 func (s *Setup) Run(ctx context.Context, undo bool, stderr io.Writer) error {
 	switch {
+	case s.Dashboard != "" && undo:
+		return exit.With(exit.Usage, errors.New("setup does not undo an import: delete the saved objects whose titles begin with \"Vault:\""))
+	case s.Dashboard != "":
+		return s.importDashboards(ctx)
 	case s.Deploy != "" && undo:
 		return exit.With(exit.Usage, errors.New("--deploy only writes a folder, so there is nothing to undo"))
 	case s.Deploy != "":
