@@ -238,7 +238,7 @@ test-vaults: ## the same on each supported version of Vault, from conda-forge
 .PHONY: docs
 docs: ## write the generated parts of the manual, and the table of rules for enrich scan
 	@# one test at a time: others read the pages that are being written
-	$(GO_TEST) -p 1 -parallel 1 ./internal/config ./internal/domain/catalog ./internal/domain/rules ./internal/notify -update
+	$(GO_TEST) -p 1 -parallel 1 ./internal/config ./internal/domain/catalog ./internal/domain/rules ./internal/notify ./internal/wazuh/dashboard -update
 	$(GO_TEST) -run Reference ./internal/cli/commands -update
 	cd lab && go test -run TestTheProductsTableIsThePack ./snippets -update
 
@@ -442,6 +442,19 @@ test-docs: host-packages quickstart ## run the commands of the documentation in 
 .PHONY: test-indexer
 test-indexer: ## try the index template on an empty OpenSearch: INDEXER=http://127.0.0.1:9200 WAZUH_FILES=DIR (wazuh-template.json, pipeline.json) ALERTS=FILE
 	go test -count=1 -v ./internal/daemon/probe -run RealIndexer -indexer $(INDEXER) -wazuh-files $(abspath $(WAZUH_FILES)) -alerts $(abspath $(ALERTS))
+
+OPENSEARCH ?= build/opensearch
+
+build/opensearch:
+	@command -v micromamba >/dev/null || { echo 'micromamba is missing: install it, or name a prefix with opensearch=2.19.1 and openjdk=21 by OPENSEARCH=DIR' >&2; exit 2; }
+	micromamba create -q -y -p '$(CURDIR)/$@' -c conda-forge opensearch=2.19.1 openjdk=21
+
+.PHONY: test-dashboard
+test-dashboard: $(OPENSEARCH) ## run each panel's query on a real OpenSearch that holds a company's alerts: COMPANY=DIR WAZUH_FILES=DIR [OPENSEARCH=DIR]
+	@test -n "$(COMPANY)" -a -n "$(WAZUH_FILES)" || { echo 'usage: make test-dashboard COMPANY=DIR WAZUH_FILES=DIR (wazuh-template.json, pipeline.json)' >&2; exit 2; }
+	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)" -export build/company-alerts.json'
+	bash tools/opensearch.sh '$(OPENSEARCH)' bash -c '$(GO_TEST) -count=1 -v ./internal/daemon/probe -run EachPanel -indexer $$INDEXER \
+		-wazuh-files "$(abspath $(WAZUH_FILES))" -alerts "$(CURDIR)/build/company-alerts.json"'
 
 .PHONY: test-same-bytes
 test-same-bytes: ## build the packages of the last commit in two clones, and compare them: [ARCH=amd64]

@@ -3,7 +3,7 @@
 set -euo pipefail
 prefix=$(realpath "$1") home=$(realpath "$1")/libexec/opensearch run=$(mktemp -d) port=$((20000 + RANDOM % 10000))
 shift
-trap '[ -z "${server-}" ] || { kill "$server" && wait "$server"; } || true; rm -rf "$run"' EXIT
+trap '[ -z "${server-}" ] || { kill "$server" 2>/dev/null && wait "$server"; } || true; rm -rf "$run"' EXIT
 mkdir -p "$home/plugins" "$run"/{conf,data,logs,tmp}
 cp "$home/config/log4j2.properties" "$run/conf/"
 grep -Ev 'gc\.log|HeapDump|ErrorFile' "$home/config/jvm.options" >"$run/conf/jvm.options"
