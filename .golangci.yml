@@ -55,7 +55,7 @@ linters:
           msg: "only package setup has an administrator's token"
         - pattern: ^wazuhapi\.Order$
           msg: "only package activeresponse orders an agent, and only what package response has decided"
-        - pattern: ^direct\.Client\.Order$
+        - pattern: ^direct\.Call\.Order$
           msg: "only package directcarrier orders a node's service, and only what package response has decided"
         - pattern: ^os\.Exit$
           msg: "only main may end the process: return an exit code"

@@ -73,7 +73,10 @@ func (s *serving) start(t *testing.T, args ...string) *serving {
 // send gives the reports about an order, each as "LEVEL - text".
 func (s *serving) send(t *testing.T, order string) string {
 	t.Helper()
-	call, err := s.client.Order(t.Context(), order)
+	call, err := s.client.Dial(t.Context())
+	if err == nil {
+		err = call.Order(t.Context(), order)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ func (inst *instance) newCarrier() response.Carrier {
 }
 
 // newDirectCarrier returns the way to the services of nodes.
-func (inst *instance) newDirectCarrier() response.Carrier {
+func (inst *instance) newDirectCarrier() *directcarrier.Carrier {
 	carrier := directcarrier.New(directcarrier.Config{
 		Services: inst.carriers.Services, Adjust: inst.expiring,
 		Hear: func(from directcarrier.Node, plan string, said direct.Report) {

@@ -30,7 +30,7 @@ const (
 // Failures are all of them.
 func Failures() []Failure { return []Failure{NoKey, Unreachable, Untrusted, KeyRefused, NoAnswer} }
 
-// Error is a failure with its cause. Each error of a Client is one.
+// Error is a failure with its cause. Each error of a Client and a Call is one.
 type Error struct {
 	Failure Failure
 	Address string
@@ -48,7 +48,7 @@ func (e *Error) Error() string {
 func (e *Error) Unwrap() error { return e.Err }
 
 const (
-	// callTime bounds a call until the service has sent its status.
+	// callTime bounds the handshake, and then the wait for the status.
 	callTime = 4 * time.Second
 	// workTime is longer than vault-seal works on an order.
 	workTime = 5 * time.Minute
@@ -64,49 +64,55 @@ type Client struct {
 
 // Status asks the service about itself.
 func (c Client) Status(ctx context.Context) (Status, error) {
-	call, err := c.call(ctx, Request{})
+	call, err := c.Dial(ctx)
 	if err != nil {
 		return Status{}, err
 	}
-	call.Close()
-	return call.Status, nil
+	defer call.Close()
+	err = call.ask(ctx, Request{})
+	return call.Status, err
 }
 
-// Order hands over a signed order. The caller closes the call.
-func (c Client) Order(ctx context.Context, signed string) (*Call, error) {
-	return c.call(ctx, Request{Order: signed})
-}
-
-// Call is a request that a service has taken.
+// Call is a connection for one request.
 type Call struct {
-	Status  Status
+	Status Status // once the service has taken the request
+
+	address string
 	conn    *tls.Conn
 	answers *bufio.Reader
 }
 
-func (c Client) call(ctx context.Context, request Request) (*Call, error) {
+// Dial makes the handshake, and asks nothing. The service waits some seconds for a request. The caller closes the call.
+func (c Client) Dial(ctx context.Context) (*Call, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTime)
 	defer cancel()
 	conn, err := c.connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	call := &Call{conn: conn, answers: bufio.NewReaderSize(conn, maxAnswer)}
-	stop := context.AfterFunc(ctx, call.Close)
+	return &Call{address: c.Address, conn: conn, answers: bufio.NewReaderSize(conn, maxAnswer)}, nil
+}
+
+// Order hands over a signed order, and returns when the service has it.
+func (c *Call) Order(ctx context.Context, signed string) error {
+	return c.ask(ctx, Request{Order: signed})
+}
+
+func (c *Call) ask(ctx context.Context, request Request) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, callTime)
+	defer cancel()
+	stop := context.AfterFunc(ctx, c.Close)
 	defer stop()
-	_, unwritten := io.WriteString(conn, request.line())
-	// With TLS 1.3 a client learns only by reading that its key was refused.
-	if call.Status, err = readAnswer[Status](call.answers); err == nil {
-		return call, nil
-	}
-	call.Close()
-	if isAlert(err) {
-		return nil, &Error{KeyRefused, c.Address, err}
-	}
-	if ctx.Err() != nil {
+	_, unwritten := io.WriteString(c.conn, request.line())
+	switch c.Status, err = readAnswer[Status](c.answers); {
+	case err == nil:
+		return nil
+	case isAlert(err): // with TLS 1.3 a client learns only by reading that its key was refused
+		return &Error{KeyRefused, c.address, err}
+	case ctx.Err() != nil:
 		err = ctx.Err()
 	}
-	return nil, &Error{NoAnswer, c.Address, errors.Join(unwritten, err)}
+	return &Error{NoAnswer, c.address, errors.Join(unwritten, err)}
 }
 
 func (c Client) connect(ctx context.Context) (*tls.Conn, error) {
@@ -145,6 +151,9 @@ func isAlert(err error) bool {
 
 // certificate wraps the key for TLS. Neither it nor a handshake can pass for an order, whose signed text begins otherwise.
 func (c Client) certificate() (tls.Certificate, error) {
+	if c.Key == nil {
+		return tls.Certificate{}, errors.New("none is configured")
+	}
 	key, err := c.Key()
 	if err != nil {
 		return tls.Certificate{}, err

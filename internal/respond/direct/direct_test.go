@@ -72,13 +72,23 @@ func serve(t *testing.T) *served {
 	return s
 }
 
+func send(ctx context.Context, c Client) (*Call, error) {
+	call, err := c.Dial(ctx)
+	if err == nil {
+		if err = call.Order(ctx, "v2:signed"); err != nil {
+			call.Close()
+		}
+	}
+	return call, err
+}
+
 func TestAnOrderArrivesAndItsReportsComeBack(t *testing.T) {
 	t.Parallel()
 	s := serve(t)
 	if status, err := s.Status(t.Context()); err != nil || status.Node != "vault-1" || s.obeyed.Load() != 0 {
 		t.Fatalf("%+v, %v", status, err)
 	}
-	call, err := s.Order(t.Context(), "v2:signed")
+	call, err := send(t.Context(), s.Client)
 	must(t, err)
 	defer call.Close()
 	var heard []Report
@@ -112,14 +122,14 @@ func TestEachFailureHasItsWordAndBringsNoOrder(t *testing.T) {
 	} {
 		client := s.Client
 		c.change(&client)
-		_, err := client.Order(t.Context(), "v2:signed")
+		_, err := send(t.Context(), client)
 		if failed, ok := errors.AsType[*Error](err); !ok || failed.Failure != c.want {
 			t.Errorf("%s: %v, want %s", name, err, c.want)
 		}
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err = s.Order(ended, "v2:signed")
+	_, err = send(ended, s.Client)
 	if failed, ok := errors.AsType[*Error](err); !ok || failed.Failure != Unreachable || s.obeyed.Load() != 0 {
 		t.Errorf("%v; %d orders arrived", err, s.obeyed.Load())
 	}

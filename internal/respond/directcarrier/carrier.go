@@ -5,8 +5,8 @@ package directcarrier
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
+	"time"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/platform/display"
@@ -26,7 +26,7 @@ type Config struct {
 	Hear func(from Node, plan string, said direct.Report)
 }
 
-// Carrier is a response.Carrier.
+// Carrier is safe for concurrent use.
 type Carrier struct {
 	Config
 	closed    context.Context
@@ -53,31 +53,69 @@ func Reasons() []string {
 	return reasons
 }
 
-// Carry implements response.Carrier. It returns when the service has the order; its reports follow.
-func (c *Carrier) Carry(ctx context.Context, o response.Order) (response.Receipt, error) {
-	return c.carry(ctx, o.Content())
+// freshFor is how long a connection may wait for its order. The service waits five seconds.
+const freshFor = 2 * time.Second
+
+// line is a connection that waits for its order.
+type line struct {
+	*Carrier
+	node   Node
+	call   *direct.Call // nil once it is used, or with an error
+	err    error
+	dialed time.Time
 }
 
-func (c *Carrier) carry(ctx context.Context, content order.Order) (response.Receipt, error) {
-	node := Node{content.Cluster, content.Node}
-	service, ok := c.Services[node]
-	if !ok {
-		return receipt(direct.Unreachable), fmt.Errorf("node %s of cluster %s has no service", node.Name, node.Cluster)
+// Dial makes the handshake with an order's service, and sends nothing of the order. The line carries that order only.
+func (c *Carrier) Dial(ctx context.Context, o response.Order) response.Line {
+	l := &line{Carrier: c, node: Node{o.Content().Cluster, o.Content().Node}}
+	l.dial(ctx)
+	return l
+}
+
+func (l *line) dial(ctx context.Context) {
+	l.Release()
+	l.call, l.err = l.Services[l.node].Dial(ctx)
+	l.dialed = time.Now()
+}
+
+// Release implements response.Line.
+func (l *line) Release() {
+	if l.call != nil {
+		l.call.Close()
+		l.call = nil
 	}
-	var signed string
+}
+
+// Carry implements response.Carrier. It returns when the service has the order; its reports follow.
+func (l *line) Carry(ctx context.Context, o response.Order) (response.Receipt, error) {
+	return l.carry(ctx, o.Content())
+}
+
+func (l *line) carry(ctx context.Context, content order.Order) (response.Receipt, error) {
+	if time.Since(l.dialed) > freshFor && l.err == nil {
+		l.dial(ctx)
+	}
+	if l.err == nil {
+		l.err = l.send(ctx, content)
+	}
+	if failed, ok := errors.AsType[*direct.Error](l.err); ok {
+		return receipt(failed.Failure), l.err
+	}
+	l.follow(l.call, l.node, content.Plan)
+	l.call = nil
+	return response.Receipt{Delivery: response.Sent, Reason: sent}, nil
+}
+
+func (l *line) send(ctx context.Context, content order.Order) error {
+	service, signed := l.Services[l.node], ""
 	key, err := service.Key()
 	if err == nil {
-		signed, err = c.Adjust(content).Sign(key)
+		signed, err = l.Adjust(content).Sign(key)
 	}
 	if err != nil {
-		return receipt(direct.NoKey), err
+		return &direct.Error{Failure: direct.NoKey, Address: service.Address, Err: err}
 	}
-	call, err := service.Order(ctx, signed)
-	if failed, ok := errors.AsType[*direct.Error](err); ok {
-		return receipt(failed.Failure), err
-	}
-	c.follow(call, node, content.Plan)
-	return response.Receipt{Delivery: response.Sent, Reason: sent}, nil
+	return l.call.Order(ctx, signed)
 }
 
 func receipt(failure direct.Failure) response.Receipt {

@@ -40,6 +40,12 @@ type Prober interface {
 	Words(cluster string) map[string]sealwatch.Word
 }
 
+// Dialer reaches the services of nodes.
+type Dialer interface {
+	// Dial connects within seconds, and sends nothing of the order. A failure shows in the line's receipt.
+	Dial(context.Context, response.Order) response.Line
+}
+
 // Kubernetes acts on the StatefulSets of clusters.
 type Kubernetes interface {
 	// Scale returns soon when ctx ends. The error says more than the receipt, for the log.
@@ -52,9 +58,10 @@ type Config struct {
 	Site  response.Site
 	Store Store
 	// Carrier takes orders to agents, and Direct to the services of nodes. Each may be nil where no node has that way.
-	Carrier, Direct response.Carrier
-	Kubernetes      Kubernetes // may be nil where no StatefulSet may be scaled
-	Prober          Prober
+	Carrier    response.Carrier
+	Direct     Dialer
+	Kubernetes Kubernetes // may be nil where no StatefulSet may be scaled
+	Prober     Prober
 	// Unlisted names the nodes that a cluster has beyond its target, each once. It returns within seconds. nil: none.
 	Unlisted func(ctx context.Context, cluster string) []string
 	// Vault answers the tasks about tokens, leases and entities.

@@ -27,6 +27,13 @@ func (r *Responder) run(ctx, acting context.Context, task response.Task, outputs
 		}
 		return
 	}
+	carrier := r.Carrier
+	order, orders := task.(response.Order)
+	if orders && order.Content().Node != "" { // the handshake takes as long as the store, so they go side by side
+		line := r.Direct.Dial(acting, order)
+		defer line.Release()
+		carrier = line
+	}
 	waits := ruleWaits
 	if act.ByHand() {
 		waits = personWaits
@@ -41,6 +48,10 @@ func (r *Responder) run(ctx, acting context.Context, task response.Task, outputs
 			return
 		}
 	}
+	if orders {
+		r.step(response.Delivered{Order: order, Receipt: r.carry(acting, carrier, order)})
+		return
+	}
 	r.step(r.do(acting, task))
 }
 
@@ -54,8 +65,6 @@ func (r *Responder) do(ctx context.Context, task response.Task) response.Fact {
 			found.Unlisted = r.Unlisted(ctx, task.Cluster)
 		}
 		return found
-	case response.Order:
-		return response.Delivered{Order: task, Receipt: r.carry(ctx, task)}
 	case response.ScaleToZero:
 		receipt, err := r.Kubernetes.Scale(ctx, task)
 		r.Report(response.Carried{Plan: task.About().Plan, To: task.About().ID, Receipt: receipt, Err: err})
@@ -80,14 +89,10 @@ func (r *Responder) probe(ctx context.Context, task response.ProbeNode) response
 	return seen
 }
 
-func (r *Responder) carry(ctx context.Context, order response.Order) response.Receipt {
+func (r *Responder) carry(ctx context.Context, carrier response.Carrier, order response.Order) response.Receipt {
 	ctx, cancel := context.WithTimeout(ctx, carryTime)
 	defer cancel()
 	plan, agent := order.Content().Plan, order.Content().Agent
-	carrier := r.Carrier
-	if agent == "" {
-		carrier = r.Direct
-	}
 	receipt, err := carrier.Carry(ctx, order)
 	if ctx.Err() != nil {
 		err = nil

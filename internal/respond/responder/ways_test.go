@@ -31,6 +31,9 @@ func (w *world) withServices() *services {
 	return s
 }
 
+func (s *services) Dial(context.Context, Order) Line { return s }
+func (s *services) Release()                         {}
+
 func (s *services) Carry(_ context.Context, o Order) (Receipt, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -14,6 +14,13 @@ type Carrier interface {
 	Carry(ctx context.Context, order Order) (Receipt, error)
 }
 
+// Line is a carrier that is connected for one order.
+type Line interface {
+	Carrier
+	// Release hangs up, unless the order has left.
+	Release()
+}
+
 // Delivery says whether an order went on its way to its agent.
 type Delivery string
 
