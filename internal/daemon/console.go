@@ -10,8 +10,12 @@ import (
 
 // newConsole makes the console of the instance's service; nil where none is configured.
 func (inst *instance) newConsole() (*console.Console, error) {
+	failing := func() error { return nil }
+	if inst.term != nil {
+		failing = inst.term.Failing
+	}
 	c, err := console.New(console.Deps{
-		Config: inst.cfg, Service: inst.service, Store: inst.store, Memory: &inst.consoleMemory, Report: inst.report,
+		Config: inst.cfg, Service: inst.service, Store: inst.store, Memory: &inst.consoleMemory, Report: inst.report, Failing: failing,
 	})
 	if err != nil {
 		return nil, &ConfigError{err}

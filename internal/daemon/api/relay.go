@@ -72,7 +72,7 @@ func (relay Relay) pass(r *http.Request, authenticate Authenticator) (Reply, err
 	if err != nil {
 		return Reply{}, errors.Join(service.ErrHeld, err)
 	}
-	return relay(r.Context(), Relayed{r.Method, r.URL.EscapedPath(), body, who})
+	return relay(r.Context(), Relayed{r.Method, r.URL.RequestURI(), body, who})
 }
 
 // Client calls the leader as a principal.

@@ -45,6 +45,9 @@ func signsOf(alerts []seen) []Sign {
 	})
 	for i := range alerts {
 		s := &alerts[i]
+		if i > 0 && s.in.Alert.Record == nil { // such as the report of our own seal
+			continue
+		}
 		if by := s.decision.Rule + " " + s.RuleID; s.decision.Wanted >= escalation.Watch && !told[by] && len(signs) <= maxSigns {
 			told[by] = true
 			text := meaning(s.because())

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"custom-vault/internal/daemon/casefile"
@@ -139,8 +140,8 @@ func (v *visit) planResume(r request) (p plan, err error) {
 	}}
 	p.do = func() (outcome, error) {
 		h, err := v.Service.Resume(v.ctx, v.who, service.Reason{Why: r["why"]})
-		if err == nil && h.Left != "" {
-			err = fmt.Errorf("%w: responses are still halted, since only root on the manager can remove %s", service.ErrHeld, h.Left)
+		if where := cmp.Or(strings.Join(h.Managers, ", "), "the manager"); err == nil && (h.Left != "" || len(h.Managers) > 0) {
+			err = fmt.Errorf("%w: responses are still stopped by a halt file: run enrich resume as root on %s", service.ErrHeld, where)
 		}
 		return said("custom-vault may respond again", "/", err)
 	}

@@ -34,6 +34,8 @@ type Deps struct {
 	Store   login.Store
 	Memory  *Memory
 	Report  report.Func
+	// Failing says why this manager, one of several, may not be the leader any more. Nothing but a halt is carried out then.
+	Failing func() error
 }
 
 // Console is the console under one configuration.
@@ -72,7 +74,7 @@ func New(deps Deps) (*Console, error) {
 		Origin: c.origin, Session: cfg.Session, Grants: f.grants, Store: deps.Store, Memory: &deps.Memory.logins,
 	})
 	c.pages, noPages = pages.Parse()
-	c.mux, c.api = c.newMux(), http.StripPrefix("/api", api.PublicHandler(deps.Service, bearerOf))
+	c.mux, c.api = c.newMux(), http.StripPrefix("/api", api.Unless(deps.Failing, api.PublicHandler(deps.Service, bearerOf)))
 	return c, cmp.Or(noGate, noPages)
 }
 

@@ -102,6 +102,9 @@ func (a act) carryOut(v *visit) error {
 	if err != nil {
 		return err
 	}
+	if err := v.Failing(); err != nil && a.right != access.Halt {
+		return err
+	}
 	assertion, err := v.gate.FinishProof(v.ctx, v.session, signed, []byte(v.form("credential")))
 	if err != nil {
 		return err

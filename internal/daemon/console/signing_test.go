@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
@@ -54,11 +55,12 @@ func TestOnlyAFreshProofForThisActIsTaken(t *testing.T) {
 		"that of a login": {spoil(func(s scene, form url.Values) {
 			form.Set("credential", s.ann.assert(s.ann.ok(s.ann.post("/login/challenge", url.Values{}))))
 		}), 403},
-		"without a PIN":     {before(func(s scene) { s.ann.flags = present }), 403},
-		"from another site": {before(func(s scene) { s.ann.origin = "https://console.example.org" }), 403},
-		"by another key":    {before(func(s scene) { s.ann.key = s.ben.key }), 403},
-		"by ben's passkey":  {before(func(s scene) { s.ann.key, s.ann.id, s.ann.handle = s.ben.key, s.ben.id, s.ben.handle }), 403},
-		"by a copy":         {before(func(s scene) { s.ann.counter = 0 }), 403},
+		"at a leader in doubt": {spoil(func(s scene, _ url.Values) { s.failing = api.ErrNoLeader }), 502},
+		"without a PIN":        {before(func(s scene) { s.ann.flags = present }), 403},
+		"from another site":    {before(func(s scene) { s.ann.origin = "https://console.example.org" }), 403},
+		"by another key":       {before(func(s scene) { s.ann.key = s.ben.key }), 403},
+		"by ben's passkey":     {before(func(s scene) { s.ann.key, s.ann.id, s.ann.handle = s.ben.key, s.ben.id, s.ben.handle }), 403},
+		"by a copy":            {before(func(s scene) { s.ann.counter = 0 }), 403},
 		"by a passkey that is gone": {spoil(func(s scene, _ url.Values) {
 			_, err := s.Service.RemoveCredentials(s.t.Context(), root, "ann")
 			must(s.t, err)

@@ -61,6 +61,7 @@ type world struct {
 	deps    service.Deps
 	target  response.Target
 	clients int
+	failing error
 }
 
 func folder(t testing.TB) string {
@@ -108,7 +109,10 @@ func (noVault) Drilled(context.Context, string) (time.Time, error) { return time
 
 func (w *world) reload(memory *Memory) {
 	var err error
-	w.Console, err = New(Deps{Config: w.deps.Config, Service: service.New(w.deps), Store: w.store, Memory: memory, Report: report.Nobody})
+	w.Console, err = New(Deps{
+		Config: w.deps.Config, Service: service.New(w.deps), Store: w.store, Memory: memory, Report: report.Nobody,
+		Failing: func() error { return w.failing },
+	})
 	must(w.t, err)
 }
 

@@ -7,16 +7,21 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/scenario/demo"
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/pki"
 	"custom-vault/lab/vault"
 )
 
@@ -92,12 +97,44 @@ func (n *night) alive(t *testing.T, token vault.Auth) bool {
 	return err == nil
 }
 
+var markdownLink = regexp.MustCompile(`\]\((https://[^)]+)\)`)
+
+// page starts a chat, and gives the link in its first message about the thief.
+func (n *night) page(t *testing.T) <-chan string {
+	links := make(chan string, 1)
+	chat := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // what is missing has no link
+		text := gjson.GetBytes(body, "text").Str
+		if link := markdownLink.FindStringSubmatch(text); link != nil && strings.Contains(text, "198.51.100.23") {
+			select {
+			case links <- link[1]:
+			default:
+			}
+		}
+	}))
+	var err error
+	chat.TLS, err = n.CA.ServerConfig(pki.Options{})
+	must(t, err)
+	chat.StartTLS()
+	t.Cleanup(chat.Close)
+	must(t, n.Change(t.Context(), map[string]any{"notify": []any{
+		map[string]any{"name": "chat", "kind": "mattermost", "url": chat.URL + "/hooks/x", "ca_file": n.Path("tls", "ca.pem")},
+	}}))
+	return links
+}
+
 func (n *night) approve(t *testing.T) {
+	links := n.page(t)
 	stolen, incident, err := n.Steal(t.Context(), "payments-api")
 	must(t, err)
 	n.theft = incident
 	ann := n.ann
-	ann.login(n.URL+"/incidents/"+incident, "ann")
+	select {
+	case link := <-links:
+		ann.login(link, "ann")
+	case <-time.After(patience):
+		t.Fatal("no message about the theft has a link")
+	}
 	for _, text := range []string{"payments-api read", "198.51.100.23", "Waits for approval", "2 tokens stop"} {
 		ann.sees(text)
 	}

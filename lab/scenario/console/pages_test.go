@@ -37,6 +37,7 @@ func (n *night) eachPage(t *testing.T) {
 
 // inspect has axe-core look at a page, at both widths and in both schemes.
 func (n *night) inspect(t *testing.T, p *phone, name, page string) {
+	defer p.look(390, "light")
 	axe, err := os.ReadFile(os.Getenv("AXE"))
 	must(t, err)
 	p.open(page)
@@ -44,6 +45,10 @@ func (n *night) inspect(t *testing.T, p *phone, name, page string) {
 	eval[bool](p, string(axe)+"; true")
 	for _, width := range []int64{1280, 390} {
 		for _, scheme := range []string{"dark", "light"} {
+			checked := (width == 390) == (scheme == "dark") // colours do not depend on the width, nor the layout on the scheme
+			if !checked && *shots == "" {
+				continue
+			}
 			p.look(width, scheme)
 			view := fmt.Sprintf("%s-%d-%s", name, width, scheme)
 			if eval[bool](p, `document.documentElement.scrollWidth > innerWidth`) {
@@ -51,7 +56,7 @@ func (n *night) inspect(t *testing.T, p *phone, name, page string) {
 			}
 			shoot(t, p, view, chromedp.FullScreenshot(100))
 			shoot(t, p, "first/"+view, chromedp.CaptureScreenshot())
-			if (width == 390) != (scheme == "dark") { // colours do not depend on the width, nor the layout on the scheme
+			if !checked {
 				continue
 			}
 			for _, fault := range eval[[]string](p, `axe.run({preload: false, resultTypes: ["violations"]}).then((found) =>

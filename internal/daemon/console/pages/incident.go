@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -69,19 +70,19 @@ func (n Incident) StateChip() chip {
 }
 
 // firstScreen is how many bytes of reasons fit beside the rest on a phone.
-const firstScreen = 250
+const firstScreen = 220
 
 // reasons are why an incident is unusual: those for the first screen, and the rest.
 type reasons struct{ First, Rest []string }
 
-// Reasons adds signs to the gravest one while there is room. One that called nobody does not stand beside one that did.
+// Reasons adds signs to the gravest one while there is room.
 func (n Incident) Reasons() (r reasons) {
-	room := firstScreen
+	room := firstScreen - len(n.Unusual())
 	for i, sign := range n.Signs {
 		if !strings.HasPrefix(sign.Text, n.Actor.Name) {
 			sign.Text = capital(sign.Text)
 		}
-		if i == 0 || len(sign.Text) <= room && sign.Asked >= min(n.Asked, escalation.Notify) {
+		if i == 0 || len(sign.Text) <= room && (len(r.First) < 2 || sign.Asked >= escalation.Notify) && i < 3 {
 			r.First, room = append(r.First, sign.Text), room-len(sign.Text)
 		} else {
 			r.Rest = append(r.Rest, sign.Text)
@@ -89,6 +90,31 @@ func (n Incident) Reasons() (r reasons) {
 	}
 	return r
 }
+
+// Unusual is the comparison with the baseline in a line; empty: nothing differs, or nothing is learned.
+func (n Incident) Unusual() string {
+	c := n.Comparison
+	if c == nil {
+		return ""
+	}
+	var parts []string
+	if c.UsualSecrets > 0 && c.Secrets > c.UsualSecrets {
+		parts = append(parts, fmt.Sprintf("%d secrets (usually up to %d)", c.Secrets, c.UsualSecrets))
+	}
+	for _, t := range c.Traits {
+		switch {
+		case len(t.Usual) == 0 || len(t.Unusual) == 0 || t.Class == "address": // the headline has that
+		case len(t.Unusual) == 1:
+			parts = append(parts, t.Class+" "+display.Word(t.Unusual[0], 30))
+		default:
+			parts = append(parts, display.Count(len(t.Unusual), "new "+t.Class))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Unanswered is how many requests Vault has refused, or failed at.
+func (n Incident) Unanswered() int { return n.Requests.Denied + n.Requests.Failed }
 
 // Undone says why nothing is stopped.
 func (n Incident) Undone() string {

@@ -48,4 +48,4 @@ metrics: {listen: ":9464", expose: true}
 # Whoever may run a command in the container is this user, and can read its secrets.
 access:
   people:
-    - {user: custom-vault, may: [halt, resume, silence, close, seal, revoke, drill], approve: seal}
+    - {user: custom-vault, may: [halt, resume, silence, close, seal, revoke, drill, invite], approve: seal}
