@@ -69,7 +69,7 @@ var refusals = map[int]string{
 func OpenAPI(base string) ([]byte, error) {
 	d := document{
 		OpenAPI: "3.0.3", Servers: []map[string]string{{"url": base}}, Security: []map[string][]string{{"token": {}}},
-		Info:  map[string]string{"title": "custom-vault", "version": "1", "description": "Fields are only ever added. x-right is what a token needs."},
+		Info:  map[string]string{"title": "custom-vault", "version": "1", "description": "x-right is the right that a token needs."},
 		Paths: make(map[string]map[string]operation),
 		Components: components{
 			Schemas: make(schemas), SecuritySchemes: map[string]map[string]string{"token": {"type": "http", "scheme": "bearer"}},

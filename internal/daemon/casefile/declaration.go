@@ -50,8 +50,8 @@ func declaredPaths(requests []request) (paths []string, readOnly bool) {
 	for i := range requests {
 		r := &requests[i]
 		record := r.in.Alert.Record
-		if r.Ended != event.CallAllowed || record.Login() || r.in.Place.Honey || strings.ContainsAny(r.Path, "*+") { // no wildcard of a stranger's
-			continue
+		if r.Ended != event.CallAllowed || record.Login() || r.in.Place.Honey || strings.ContainsAny(r.Path, "*+") {
+			continue // a stranger's wildcard would declare more than was done
 		}
 		path := record.Namespace + r.Path
 		if about := endpoint.Of(record); about.Kind == "secrets" && about.Verb != endpoint.List {

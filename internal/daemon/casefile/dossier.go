@@ -81,7 +81,8 @@ func (b *Browser) Dossier(ctx context.Context, id string, usual Usual, now time.
 	}
 	n := gather(m, now)
 	n.Notes = append(notes, n.Notes...)
-	d = Dossier{Incident: n, State: stateOf(n.Asked, m.entries, now), Signs: signsOf(m.ofActor()), Misused: n.misused, Responses: []response.Standing{}}
+	d = Dossier{Incident: n, State: stateOf(n.Asked, m.entries, now), Signs: signsOf(m.ofActor()), Misused: n.misused}
+	d.Responses = []response.Standing{}
 	for _, g := range m.goals {
 		d.Responses = append(d.Responses, g.Standing)
 	}

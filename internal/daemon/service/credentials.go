@@ -115,7 +115,8 @@ func (s *Service) IssueToken(ctx context.Context, who access.Principal, asked Is
 	secret := TokenPrefix + rand.Text()
 	c := newCredential(access.Token, secret, access.Account{Method: access.ByToken, ID: asked.Name, Name: asked.Name}, who, now, asked.Until)
 	c.May = slices.Compact(slices.Sorted(slices.Values(asked.May)))
-	return Issued{c.Short(), secret, c.Expires}, s.changeCredentials(ctx, who, nil, &c, fmt.Sprintf("has issued token %s, which may %v", asked.Name, c.May))
+	did := fmt.Sprintf("has issued token %s, which may %v", asked.Name, c.May)
+	return Issued{c.Short(), secret, c.Expires}, s.changeCredentials(ctx, who, nil, &c, did)
 }
 
 func newCredential(kind access.CredentialKind, secret string, of access.Account, by access.Principal, now, expires time.Time) access.Credential {

@@ -94,6 +94,7 @@ func (n *night) alive(t *testing.T, token vault.Auth) bool {
 	if err != nil && vault.StatusOf(err) != http.StatusForbidden {
 		t.Fatal(err)
 	}
+	must(t, n.Idle(t.Context())) // a use that the daemon read after an answer would be a new question
 	return err == nil
 }
 

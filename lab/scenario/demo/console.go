@@ -157,8 +157,10 @@ func (c *Console) serve(ctx context.Context) (err error) {
 		}},
 		"console": section{
 			"url": c.URL, "listen": fmt.Sprint("127.0.0.1:", port), "cert_file": files.Cert, "key_file": files.Key,
-			"oidc":   section{"issuer": c.provider.URL, "client_id": "custom-vault", "client_secret_file": clientSecret, "ca_file": files.CA},
-			"people": []any{section{"group": "on-call", "may": all, "approve": "seal"}, section{"group": "auditors"}, section{"name": "ida", "may": all}},
+			"oidc": section{"issuer": c.provider.URL, "client_id": "custom-vault", "client_secret_file": clientSecret, "ca_file": files.CA},
+			"people": []any{
+				section{"group": "on-call", "may": all, "approve": "seal"}, section{"group": "auditors"}, section{"name": "ida", "may": all},
+			},
 		},
 	}
 	if err := c.Configure(c.settings); err != nil {

@@ -32,7 +32,8 @@ func (Account) head() head { return head{template: "account", Title: "Your accou
 
 // Rights are the reader's, each once.
 func (Account) Rights(reader Frame) []access.Right {
-	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(reader.Who.Rights))), func(r access.Right) bool { return r == access.Look })
+	all := slices.Compact(slices.Sorted(slices.Values(reader.Who.Rights)))
+	return slices.DeleteFunc(all, func(r access.Right) bool { return r == access.Look })
 }
 
 // Refusal says why there is no page.
