@@ -20,8 +20,8 @@ func (i *Installation) carrierProbes() []probe {
 
 func (i *Installation) carriers(ctx context.Context) ([]catalog.Finding, error) {
 	set, unseen := carriers.New(i.Config)
-	defer set.Close()
-	all := set.Check(ctx, i.Config.Clusters)
+	all := set.Check(ctx, i.Config.Clusters) // also without some authority
+	set.Close()
 	for _, c := range all {
 		unseen = errors.Join(unseen, c.Unseen)
 	}

@@ -115,7 +115,7 @@ func (d *door) serve(ctx context.Context, raw net.Conn, entrant *entrant) error 
 		drain(raw)
 		return err
 	}
-	defer conn.Close()
+	defer func() { _ = conn.Close() }() // it says that all is said, to whoever still listens
 	select {
 	case d.served <- struct{}{}:
 		defer func() { <-d.served }()

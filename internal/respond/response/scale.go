@@ -64,7 +64,7 @@ func (n *Node) halted() bool {
 // canScale reports whether scaling is allowed, and could still change something.
 func (g *Goal) canScale() bool {
 	sc := &g.Work.Scale
-	return g.mayScale && !(sc.Undone && sc.Taken >= maxScales) && !g.anyNode((*Node).halted) &&
+	return g.mayScale && (!sc.Undone || sc.Taken < maxScales) && !g.anyNode((*Node).halted) &&
 		g.anyNode(func(n *Node) bool { return !n.Unlisted && n.Witness != ByKubernetes })
 }
 
