@@ -23,13 +23,17 @@ func (d *demo) docker() {
 	home, admin := d.folder("ossec", 0o755, 0, 0), serverapi.User{Name: "wazuh", Password: "Aa1!" + rand.Text(), Admin: true}
 	answers := []string{"--deploy", "docker", "--node", "001=https://localhost:8200"}
 	d.setup(answers...) // the manager needs the rules before it has a certificate
-	node := agent.Config{ID: "001", Name: "vault-1", Home: d.path("agent"), Files: d.logs(auditLog, "/var/log/vault/vault.log")}
+	node := agent.Config{
+		ID: "001", Name: "vault-1", Groups: []string{"vault"}, Home: d.path("agent"),
+		Files: d.logs(auditLog, "/var/log/vault/vault.log"),
+	}
 	d.startManager(home, node, admin)
 	d.setup(append(answers, "--api-ca", d.manager.CAFile())...)
 	d.must(os.Rename(d.files("config/config.yml.new"), d.files("config/config.yml")))
 	d.must(os.WriteFile(d.path("password"), []byte(admin.Password), 0o600))
 	d.run("bash", d.files("wazuh-api.sh"), d.path("password"))
 	d.prepareVault()
+	d.replace(d.files("config/config.yml"), `{agent: "001", location`, "{agent_group: vault, location") // the other act goes by name
 	d.installNode(node.Home)
 	d.own(d.files("config"), 65532, 0)
 	d.own(d.files("secrets"), 65532, 0)
