@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/groups"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
@@ -28,7 +29,7 @@ type Options struct {
 // Load reads the configuration.
 func (o *Options) Load() (config.Config, error) {
 	cfg, err := config.Load(o.Config)
-	return cfg, o.NotLoaded(err)
+	return groups.Resolving(cfg), o.NotLoaded(err)
 }
 
 // LoadAsDaemon is Load for a command that does as the daemon does: from then on this process has no more rights than

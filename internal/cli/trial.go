@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/groups"
 	"custom-vault/internal/pipeline/replay"
 )
 
@@ -21,6 +22,6 @@ func (o *Options) Trial(cmd *cobra.Command, sets []string) (replay.Trial, error)
 	if err != nil {
 		return replay.Trial{}, o.NotLoaded(err)
 	}
-	trial, err := replay.NewTrial(cfg, sets)
+	trial, err := replay.NewTrial(groups.Resolving(cfg), sets)
 	return trial, Usage(err)
 }

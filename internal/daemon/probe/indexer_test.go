@@ -98,7 +98,11 @@ func index(t *testing.T, prefix, alerts string) int {
 		message, _ := json.Marshal(strings.TrimSpace(line))
 		fmt.Fprintf(&bulk, "{\"index\":{\"_index\":\"x\",\"pipeline\":\"wazuh\"}}\n{\"message\":%s,\"fields\":{\"index_prefix\":%q}}\n", message, prefix)
 	}
-	return strings.Count(alerts, "\n") - bytes.Count(call(t, "POST", "/_bulk?refresh=true", bulk.String()), []byte(`"result":"created"`))
+	answer := call(t, "POST", "/_bulk?refresh=true", bulk.String())
+	if refusal := regexp.MustCompile(`"error":\{.{1,600}`).Find(answer); refusal != nil {
+		t.Logf("the first refusal: %s", refusal)
+	}
+	return strings.Count(alerts, "\n") - bytes.Count(answer, []byte(`"result":"created"`))
 }
 
 // make test-indexer runs this.

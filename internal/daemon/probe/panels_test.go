@@ -78,7 +78,7 @@ func TestEachPanelHasRowsOnARealIndexer(t *testing.T) {
 		}
 		if batch.Len() > 8<<20 || !more && batch.Len() > 0 {
 			if refused := index(t, "wazuh-alerts-4.x-", batch.String()); refused > 0 {
-				t.Fatalf("the indexer refuses %d alerts", refused)
+				t.Errorf("the indexer refuses %d alerts", refused)
 			}
 			batch.Reset()
 		}
