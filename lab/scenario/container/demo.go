@@ -147,9 +147,9 @@ func (d *demo) start(name string, s spec) (stop func()) {
 	return d.background(name, s.command(d.ctx), syscall.SIGTERM)
 }
 
-func (d *demo) probe(path string) {
+func (d *demo) probe(port int, path string) {
 	d.until("the probe "+path, func() bool {
-		answer, err := (&http.Client{Timeout: 5 * time.Second}).Get("http://127.0.0.1:9464" + path)
+		answer, err := (&http.Client{Timeout: 5 * time.Second}).Get(fmt.Sprint("http://127.0.0.1:", port, path))
 		return err == nil && answer.Body.Close() == nil && answer.StatusCode == http.StatusOK
 	})
 	d.say("%s answers 200", path)
@@ -171,7 +171,7 @@ func (d *demo) enrich(daemon spec, args ...string) {
 
 // story is the main job: a check, a drill, and bob's reads, which end in a seal that Vault confirms and Wazuh is told of.
 func (d *demo) story(daemon spec) {
-	d.probe("/readyz")
+	d.probe(9464, "/readyz")
 	d.enrich(daemon, "drill", "--yes")
 	d.output(d.exec(daemon, "replay", "--report", "/var/lib/custom-vault/state/replay.json", "/var/ossec/logs/alerts/alerts.json")) // for arming
 	d.until("a status without a fault", func() bool { return d.exec(daemon, "status").Run() == nil })

@@ -62,7 +62,7 @@ func (d *demo) installNode(home string) {
 // service is the container of a compose service. Volumes that are not named begin as the image's folder is.
 func (d *demo) service(service gjson.Result, volumes map[string]string) spec {
 	s := d.image
-	s.Mounts = slices.Clone(s.Mounts)
+	s.Mounts, s.Hostname = slices.Clone(s.Mounts), service.Get("hostname").Str
 	if _, err := fmt.Sscanf(service.Get("user").Str, "%d:%d", &s.UID, &s.GID); err != nil || !service.Get("read_only").Bool() {
 		d.must(fmt.Errorf("the service has no user, or no read-only root: %s", service))
 	}

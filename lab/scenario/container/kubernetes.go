@@ -54,14 +54,26 @@ func (d *demo) kubernetes() {
 	sidecar := template.Get(`containers.#(name=="custom-vault")`)
 	daemon := worker.container(sidecar, 0, 0)
 	stop := d.start("enrich", daemon)
-	d.probe(sidecar.Get("startupProbe.httpGet.path").Str)
+	d.probe(9464, sidecar.Get("startupProbe.httpGet.path").Str)
 	stop()
 	d.say("the pod starts again, and the kubelet opens its claim to the pod's group")
 	d.own(claim+"/custom-vault", -1, wazuhFSGroup)
 	d.run("chmod", "-R", "g+rwX", claim+"/custom-vault")
 	d.start("enrich", daemon)
-	d.probe(sidecar.Get("livenessProbe.httpGet.path").Str)
+	d.probe(9464, sidecar.Get("livenessProbe.httpGet.path").Str)
 	d.story(daemon)
+
+	d.say("a second worker's daemon starts before its Wazuh has ever run, and follows the first")
+	d.replace(d.files("config/config.yml"), ":9464", ":9465") // here the pods share one network
+	worker.name, worker.claim = "worker-1", d.folder("claim-1", fs.ModeSetgid|0o775, 0, wazuhFSGroup)
+	follower := worker.container(sidecar, 0, 0)
+	d.background("follower", follower.command(d.ctx), syscall.SIGTERM)
+	d.probe(9465, sidecar.Get("startupProbe.httpGet.path").Str)
+	d.probe(9465, sidecar.Get("livenessProbe.httpGet.path").Str)
+	d.until("both daemons in the status", func() bool {
+		status, _ := d.exec(follower, "status").Output() // it has faults: Vault is sealed
+		return strings.Contains(string(status), " leads") && strings.Contains(string(status), " follows")
+	})
 }
 
 // generated are the files of each Secret and ConfigMap that a kustomization makes.
@@ -95,7 +107,7 @@ func (p pod) container(c gjson.Result, uid, gid int) spec {
 		p.must(fmt.Errorf("the container has no read-only root: %s", c))
 	}
 	s.UID, s.GID = cmp.Or(int(security.Get("runAsUser").Int()), uid), cmp.Or(int(security.Get("runAsGroup").Int()), gid)
-	s.Groups, s.Mounts = []int{p.fsGroup}, slices.Clone(s.Mounts)
+	s.Groups, s.Mounts, s.Hostname = []int{p.fsGroup}, slices.Clone(s.Mounts), p.name
 	if c.Get("command").Exists() {
 		s.Args = texts(gjson.Parse(strings.ReplaceAll(c.Get("command").Raw, "$(POD_NAME)", p.name)))
 	}
@@ -110,8 +122,8 @@ func (p pod) volume(name, subPath string) (dir string, readOnly bool) {
 	volume := p.volumes.Get(fmt.Sprintf("#(name==%q)", name))
 	if !volume.Exists() {
 		dir = filepath.Join(p.claim, subPath)
-		if os.Mkdir(dir, 0o700) == nil { // one that is missing gets the mode of the volume
-			p.must(os.Chmod(dir, fs.ModeSetgid|0o775))
+		if _, err := os.Stat(dir); err != nil { // one that is missing gets the mode of the volume
+			p.must(os.MkdirAll(dir, 0o775), os.Chmod(dir, fs.ModeSetgid|0o775))
 		}
 		return dir, false
 	}

@@ -24,6 +24,7 @@ const (
 // spec is a container, as a runtime is told of it.
 type spec struct {
 	Root     string
+	Hostname string
 	Args     []string
 	Env      []string
 	UID, GID int
@@ -103,7 +104,7 @@ func initContainer(text string) error {
 		return err
 	}
 	runtime.LockOSThread() // capabilities belong to a thread
-	if err := s.enter(); err != nil {
+	if err := errors.Join(unix.Sethostname([]byte(s.Hostname)), s.enter()); err != nil {
 		return err
 	}
 	if !s.Mapped {
