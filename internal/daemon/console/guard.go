@@ -51,7 +51,8 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	}()
 	viaProxy := c.isProxy(peerOf(r.RemoteAddr))
-	if len(c.proxies) > 0 && !viaProxy || r.TLS == nil && !(viaProxy && r.Header.Get("X-Forwarded-Proto") == "https") {
+	secure := r.TLS != nil || viaProxy && r.Header.Get("X-Forwarded-Proto") == "https"
+	if !secure || len(c.proxies) > 0 && !viaProxy {
 		http.Error(w, "the console is served at "+c.origin, http.StatusForbidden)
 		return
 	}
