@@ -159,7 +159,7 @@ lab-postgres: $(if $(POSTGRES_BIN),,build/postgres/bin)
 
 .PHONY: test-postgres
 test-postgres: lab-postgres build vaultserver ## run the store's suite, the daemon and several managers on a real PostgreSQL: [POSTGRES_BIN=DIR]
-	$(WITH_POSTGRES) $(GO_TEST) -count=1 -parallel 4 -run '^TestPostgres' ./internal/store/postgres ./internal/daemon
+	$(WITH_POSTGRES) $(GO_TEST) -count=1 -parallel 4 -run '^TestPostgres' ./internal/store/postgres ./internal/daemon ./test/decidereport
 	export $(WITH_POSTGRES); $(LAB_TEST) -run '^TestPostgres' ./scenario/managers
 
 .PHONY: demo-cluster
@@ -372,6 +372,11 @@ parity: ## take a company's log through enrich scan, and through the lab's analy
 	@test -n "$(COMPANY)" || { echo 'usage: make parity COMPANY=DIR' >&2; exit 2; }
 	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)"'
 
+.PHONY: parity-cluster
+parity-cluster: lab-postgres ## the same with its alerts split at random over three managers on a real PostgreSQL: COMPANY=DIR
+	@test -n "$(COMPANY)" || { echo 'usage: make parity-cluster COMPANY=DIR' >&2; exit 2; }
+	$(WITH_POSTGRES) $(GO_TEST) -count=1 -v -run '^TestPostgres' ./test/decidereport -company "$(abspath $(COMPANY))"
+
 .PHONY: soak
 soak: build lab-vault ## run an idle daemon for ten minutes; then somebody else uses its token, and there must be an alert
 	cd lab && go test -run TestOwnLookupsLeadToNoLookups -timeout 20m -v ./scenario/e2e -soak 10m
@@ -381,12 +386,12 @@ hour: build lab-vault ## play an ordinary hour in five minutes: no alert about c
 	cd lab && go test -count=1 -timeout 30m -v ./scenario/hour -for 5m $(if $(SEED),-seed $(SEED))
 
 .PHONY: bench
-bench: build vaultserver ## measure the speed, each time beside a reference in the same run: [COMPANY=DIR for enrich scan, and for the bytes of a record]
+bench: build vaultserver lab-postgres ## measure the speed, each time beside a reference in the same run: [COMPANY=DIR for enrich scan, and for the bytes of a record]
 	$(if $(COMPANY),go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./internal/pipeline/scan -company "$(abspath $(COMPANY))")
 	$(if $(COMPANY),$(MAKE) --no-print-directory parity)
 	$(if $(COMPANY),$(MAKE) --no-print-directory decide-report ARGS='-busy -parity "$(COMPANY)"')
 	go test -run '^$$' -bench . -benchtime 1s ./...
-	cd lab && go test -run '^$$' -bench . -benchtime 1s -timeout 30m ./...
+	cd lab && $(WITH_POSTGRES) go test -run '^$$' -bench . -benchtime 1s -timeout 30m ./...
 
 TIME ?=
 

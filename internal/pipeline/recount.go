@@ -22,7 +22,8 @@ func (p *Pipeline) recount(in *Observed) {
 		return
 	}
 	if last, ok := p.fired[in.common]; !fired {
-		if ok && a.Record.Time.Sub(last).Abs() <= claim.Within || in.Seen.Last5m.Requests < claim.Times || p.deps.Tuned(claim.Rule) {
+		near := in.Seen.Last5m.Requests + p.windows.Later(in.Cluster, in.Seen.Subject, a.Record.Time) // another manager may have been quicker
+		if ok && a.Record.Time.Sub(last).Abs() <= claim.Within || near < claim.Times || p.deps.Tuned(claim.Rule) {
 			return
 		}
 		raised := *a

@@ -1,6 +1,8 @@
 package pipeline
 
 import (
+	"context"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -46,6 +48,58 @@ func TestTheArticlesRuleFiresByTheDaemonsOwnCount(t *testing.T) {
 				t.Errorf("rule %s: %s", last.Alert.Rule.Shown(), last.Input.Evidence)
 			}
 		})
+	}
+}
+
+func tenReads(w *world) (lines []string) {
+	for range 10 {
+		lines = append(lines, doing{after: time.Second, who: "bob", what: detection{"100611", "x", 3, "read", "secret/data/x"}}.line(w))
+	}
+	return lines
+}
+
+func TestTheDaemonsOwnCountTakesRecordsInAnyOrder(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(10) {
+		w := newWorld(t)
+		w.deps.Resolver = new(staff)
+		lines := tenReads(w)
+		rand.New(rand.NewPCG(seed, 0)).Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
+		for i, line := range lines {
+			if w.handle(t, line); len(w.intents(t)) != i/9 {
+				t.Fatalf("seed %d: %d seals after %d reads", seed, len(w.intents(t)), i+1)
+			}
+		}
+	}
+}
+
+// The first leader takes a checkpoint after three reads, and dies after six.
+func TestTheNextLeaderCountsOnFromTheCheckpoint(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.deps.Resolver, w.deps.OnCheckpoint = new(staff), func(context.Context) {}
+	lines := tenReads(w)
+	w.handle(t, lines[:3]...)
+	w.committedAt = "3"
+	if w.storeCheckpoint(t.Context(), w.takeCheckpoint(nil)) != nil {
+		t.Fatal("the checkpoint is not stored")
+	}
+	w.handle(t, lines[3:6]...)
+
+	windows, err := w.store.Memories(t.Context(), MemoryOfWindows, time.Time{})
+	if w.Memory = NewMemory(); err != nil || len(windows) != 1 || w.RestoreWindows(windows[0], w.clock.now()) != nil {
+		t.Fatalf("%d windows: %v", len(windows), err)
+	}
+	w.Recounter()(batchOf("inbox", "6", append(lines[3:6:6], lines[5])...))
+	if seen := w.handle(t, lines[6]).Decided[0].Seen; seen.Reads != 7 || seen.AtLeast {
+		t.Errorf("%d reads, at least: %t", seen.Reads, seen.AtLeast)
+	}
+	if w.handle(t, lines[7:]...); len(w.intents(t)) != 1 {
+		t.Errorf("%d seals after ten reads", len(w.intents(t)))
+	}
+	w.deps.Withheld = func() bool { return true }
+	if !readsUncounted(t, w, 1, time.Second).Seen.AtLeast {
+		t.Error("a manager is silent, and the count is exact")
 	}
 }
 

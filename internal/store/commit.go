@@ -143,13 +143,18 @@ func (s *Store) Commit(ctx context.Context, c Commit) error {
 
 // alerts keeps alerts, and notes which of them somebody has taken before.
 func (w *transaction) alerts(alerts []Alert, at time.Time) error {
+	prints := make([]fingerprint, len(alerts))
+	for i := range alerts {
+		prints[i] = fingerprintOf(alerts[i].Key, alerts[i].At)
+	}
+	first, err := w.take(prints, at)
+	if err != nil {
+		return err
+	}
 	for i := range alerts {
 		a := &alerts[i]
-		first, err := w.take(a.Key, a.At, at)
-		if err != nil {
-			return err
-		}
-		if !first {
+		if !first[i] {
+			w.before[a.Key] = true
 			continue
 		}
 		taken, err := w.changed(insertAlert, a.Key[:], a.AlertID, a.Node, millis(a.At), a.Source, a.Kind, a.RuleID, a.Level, a.Agent,

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -26,22 +27,34 @@ func fingerprintOf(key alert.Key, at time.Time) fingerprint {
 	return fingerprint{millis(at), int64(binary.BigEndian.Uint64(key[:]))}
 }
 
-// Whoever inserts an alert has taken it. To look first whether it is there, and then insert, would be a gap between
-// both.
-const insertHandled = `INSERT INTO handled (at, hash, kept) VALUES ($1,$2,$3) ON CONFLICT DO NOTHING`
-
-// take notes that an alert is handled; first is false if somebody has taken it before.
-func (w *transaction) take(key alert.Key, at, now time.Time) (first bool, err error) {
-	f := fingerprintOf(key, at)
-	taken, err := w.changed(insertHandled, f.at, f.hash, millis(now))
-	if err != nil {
-		return false, fmt.Errorf("keep alert %s: %w", key, err)
+// take notes that alerts are handled, and reports of each whether nobody has taken it before. Whoever inserts an alert has taken it: to
+// look first whether it is there, and then insert, would be a gap between both.
+func (w *transaction) take(prints []fingerprint, now time.Time) (first []bool, err error) {
+	taken := make(map[fingerprint]bool, len(prints))
+	for some := range slices.Chunk(prints, rowsAtOnce) {
+		args := make([]any, 0, 3*len(some))
+		for _, f := range some {
+			args = append(args, f.at, f.hash, millis(now))
+		}
+		rows, err := w.rows(insertHandled.of(len(some)), args...)
+		inserted, err := scanned(rows, err, func(f *fingerprint) []any { return []any{&f.at, &f.hash} })
+		if err != nil {
+			w.failed = cmp.Or(w.failed, err)
+			return nil, fmt.Errorf("note alerts as handled: %w", err)
+		}
+		for _, f := range inserted {
+			taken[f] = true
+		}
 	}
-	if taken == 0 {
-		w.before[key] = true
+	first = make([]bool, len(prints))
+	for i, f := range prints {
+		first[i] = taken[f]
+		delete(taken, f) // it may be there twice
 	}
-	return taken > 0, nil
+	return first, nil
 }
+
+var insertHandled = newInsert(`INSERT INTO handled (at, hash, kept)`, 3, `ON CONFLICT DO NOTHING RETURNING at, hash`)
 
 var selectKnown = func() string {
 	pairs := make([]string, knownAtOnce)
@@ -93,7 +106,7 @@ func (w *transaction) takeKept() error {
 		rows, err := w.rows(`SELECT key, at, kept FROM alerts WHERE kept>=$1 AND kept<$2`, from, from+step)
 		all, err := scanned(rows, err, func(r *row) []any { return []any{(*key)(&r.key), (*unixMillis)(&r.at), (*unixMillis)(&r.kept)} })
 		for i := 0; i < len(all) && err == nil; i++ {
-			_, err = w.take(all[i].key, all[i].at, all[i].kept)
+			_, err = w.take([]fingerprint{fingerprintOf(all[i].key, all[i].at)}, all[i].kept)
 		}
 		if err != nil {
 			return err

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"time"
 
 	"custom-vault/internal/domain/alert"
@@ -44,8 +45,7 @@ func actorOf(cluster, subject string) int64 {
 }
 
 const (
-	insertTrail = `INSERT INTO trail (actor, at, key, alert_id, incident, brief, kept) VALUES ($1,$2,$3,$4,$5,$6,$7)`
-	copyTrail   = `INSERT INTO alerts
+	copyTrail = `INSERT INTO alerts
   (key, alert_id, node, at, source, kind, rule_id, level, agent, cluster, subject, outcome, incident, decision, identity, grounds, kept)
   SELECT key, alert_id, '', at, '', '', '', 0, '', $4, $5, '` + OutcomeRoutine + `', incident, '', '', brief, kept FROM trail
   WHERE actor=$1 AND at BETWEEN $2 AND $3 AND `
@@ -56,14 +56,27 @@ const (
 	deleteTrail = `DELETE FROM trail WHERE actor=$1 AND at BETWEEN $2 AND $3`
 )
 
+var insertTrail = newInsert(`INSERT INTO trail (actor, at, key, alert_id, incident, brief, kept)`, 7, "")
+
 func (w *transaction) routine(alerts []Routine, now time.Time) error {
+	prints := make([]fingerprint, len(alerts))
 	for i := range alerts {
-		a := &alerts[i]
-		first, err := w.take(a.Key, a.At, now)
-		if err == nil && first && a.Brief != nil {
-			err = w.exec(insertTrail, actorOf(a.Cluster, a.Subject), millis(a.At), a.Key[:], a.AlertID, a.Incident, a.Brief, millis(now))
+		prints[i] = fingerprintOf(alerts[i].Key, alerts[i].At)
+	}
+	first, err := w.take(prints, now)
+	if err != nil {
+		return err
+	}
+	var values []any
+	for i := range alerts {
+		if a := &alerts[i]; !first[i] {
+			w.before[a.Key] = true
+		} else if a.Brief != nil {
+			values = append(values, actorOf(a.Cluster, a.Subject), millis(a.At), a.Key[:], a.AlertID, a.Incident, a.Brief, millis(now))
 		}
-		if err != nil {
+	}
+	for some := range slices.Chunk(values, rowsAtOnce*insertTrail.columns) {
+		if err := w.exec(insertTrail.of(len(some)/insertTrail.columns), some...); err != nil {
 			return err
 		}
 	}

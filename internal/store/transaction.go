@@ -6,6 +6,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"strings"
+	"sync"
 
 	"custom-vault/internal/domain/alert"
 )
@@ -78,19 +80,47 @@ func (w *transaction) changed(query string, args ...any) (int64, error) {
 }
 
 // run prepares a statement once for each transaction: a commit runs the same one for hundreds of alerts.
-func (w *transaction) run(query string, args []any) (_ sql.Result, err error) {
+func (w *transaction) run(query string, args []any) (sql.Result, error) {
 	if len(args) == 0 {
 		return w.tx.ExecContext(w.ctx, query)
 	}
-	statement := w.prepared[query]
-	if statement == nil {
-		if statement, err = w.tx.PrepareContext(w.ctx, query); err != nil {
-			return nil, err
-		}
-		w.prepared[query] = statement
+	statement, err := w.prepare(query)
+	if err != nil {
+		return nil, err
 	}
 	return statement.ExecContext(w.ctx, args...)
 }
+
+func (w *transaction) prepare(query string) (statement *sql.Stmt, err error) {
+	if statement = w.prepared[query]; statement == nil {
+		statement, err = w.tx.PrepareContext(w.ctx, query)
+		w.prepared[query] = statement
+	}
+	return statement, err
+}
+
+// rowsAtOnce is how many rows of routine alerts one statement inserts. Each statement is a round trip to PostgreSQL, and SQLite's
+// driver takes quadratic time to bind its arguments.
+const rowsAtOnce = 32
+
+// manyRows is an INSERT for 1 to rowsAtOnce rows.
+type manyRows struct {
+	columns int
+	texts   func() []string
+}
+
+func newInsert(into string, columns int, end string) manyRows {
+	return manyRows{columns: columns, texts: sync.OnceValue(func() (texts []string) {
+		var rows []string
+		for i := range rowsAtOnce {
+			rows = append(rows, "("+placesFrom(1+i*columns, columns)+")")
+			texts = append(texts, into+" VALUES "+strings.Join(rows, ",")+" "+end)
+		}
+		return texts
+	})}
+}
+
+func (m manyRows) of(rows int) string { return m.texts()[rows-1] }
 
 // row queries one row.
 func (w *transaction) row(query string, args ...any) *sql.Row {
@@ -101,8 +131,15 @@ func (w *transaction) row(query string, args ...any) *sql.Row {
 
 // rows queries any number of rows.
 func (w *transaction) rows(query string, args ...any) (*sql.Rows, error) {
-	rows, err := w.tx.QueryContext(w.ctx, query, args...)
-	w.failed = cmp.Or(w.failed, err)
+	var statement *sql.Stmt
+	if w.failed == nil {
+		statement, w.failed = w.prepare(query)
+	}
+	if w.failed != nil {
+		return nil, w.failed
+	}
+	rows, err := statement.QueryContext(w.ctx, args...)
+	w.failed = err
 	return rows, err
 }
 

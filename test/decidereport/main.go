@@ -27,7 +27,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/rules"
+	"custom-vault/internal/pipeline/scan"
 )
 
 func main() { os.Exit(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)) }
@@ -39,11 +41,13 @@ type options struct {
 	undeclared      bool
 	rules           *rules.Set
 	duel, busy      bool
-	seed            uint64 // by which stories are changed
-	few             int
-	noise           int
-	article         string // the pack of the published article
-	keep            string // folder for the stores; empty: nothing is kept
+	// several, which a test sets, has several managers decide in place of one daemon.
+	several func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time) ([]scan.Decision, error)
+	seed    uint64 // by which stories are changed
+	few     int
+	noise   int
+	article string // the pack of the published article
+	keep    string // folder for the stores; empty: nothing is kept
 }
 
 // run returns 0 when it could judge every story, however they ended, else 2.

@@ -25,7 +25,7 @@ import (
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
-	"custom-vault/internal/store/sqlite"
+	"custom-vault/internal/store/engines"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/source"
 	"custom-vault/test/vaultfake"
@@ -60,15 +60,14 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 		return nil, err
 	}
 	before := begins.Add(-time.Hour)
-	o := daemon.Options{Load: func() (config.Config, error) { return cfg, nil }, Version: "parity", Stderr: io.Discard}
-	if err := backdate(ctx, o, cfg.Store.Dir, before); err != nil {
+	if opts.several != nil {
+		return opts.several(ctx, cfg, alerts, before)
+	}
+	if err := backdate(ctx, cfg, before); err != nil {
 		return nil, err
 	}
-	o.Since, o.Seams.Sources = time.Since(before), func(sources []source.Source) []source.Source {
-		return []source.Source{backlog{sources[0], before}}
-	}
 	var committed atomic.Int64
-	o.Seams.Store = func(s pipeline.Store) pipeline.Store { return counting{s, &committed} }
+	o := optionsFor(cfg, before, &committed)
 	d, err := daemon.New(ctx, o)
 	if err != nil {
 		return nil, err
@@ -78,7 +77,7 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	go func() { ended <- d.Run(ctx); stop() }()
 	for committed.Load() < int64(len(alerts)) && wait.For(ctx, 100*time.Millisecond) {
 	}
-	decisions, err := awaitDecisions(ctx, cfg.Store.Dir, alerts)
+	decisions, err := awaitDecisions(ctx, cfg.Store, alerts)
 	stop()
 	if err := errors.Join(err, <-ended, d.Close()); err != nil {
 		return nil, err
@@ -89,6 +88,17 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 		}
 	}
 	return decisions, cost.measure(context.WithoutCancel(ctx), cfg, fake, alerts)
+}
+
+// optionsFor are those of a daemon that reads all alerts since a time, and counts what it has committed.
+func optionsFor(cfg config.Config, since time.Time, committed *atomic.Int64) daemon.Options {
+	return daemon.Options{
+		Load: func() (config.Config, error) { return cfg, nil }, Version: "parity", Stderr: io.Discard, Since: time.Since(since),
+		Seams: daemon.Seams{
+			Sources: func(sources []source.Source) []source.Source { return []source.Source{backlog{sources[0], since}} },
+			Store:   func(s pipeline.Store) pipeline.Store { return counting{s, committed} },
+		},
+	}
 }
 
 // counting is a store that counts the alerts that it has taken. A routine one leaves no row that a reader could wait for.
@@ -134,15 +144,15 @@ func install(home string, fake *vaultfake.Server) (config.Config, error) {
 }
 
 // backdate starts the daemon for the first time, and dates that start back.
-func backdate(ctx context.Context, o daemon.Options, dir string, to time.Time) (err error) {
-	first, err := daemon.New(ctx, o)
+func backdate(ctx context.Context, cfg config.Config, to time.Time) (err error) {
+	first, err := daemon.New(ctx, daemon.Options{Load: func() (config.Config, error) { return cfg, nil }, Stderr: io.Discard})
 	if err != nil {
 		return err
 	}
 	if err := first.Close(); err != nil {
 		return err
 	}
-	state, err := sqlite.Open(ctx, dir)
+	state, err := engines.Open(ctx, cfg.Store)
 	if err != nil {
 		return err
 	}
@@ -205,8 +215,8 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 }
 
 // awaitDecisions reads the row of each alert that has one, once no act waits for a better identity.
-func awaitDecisions(ctx context.Context, dir string, alerts []alertLine) (decisions []scan.Decision, err error) {
-	reader, err := sqlite.OpenReader(dir)
+func awaitDecisions(ctx context.Context, kept config.Store, alerts []alertLine) (decisions []scan.Decision, err error) {
+	reader, err := engines.OpenReader(ctx, kept)
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,9 @@ type agents struct {
 
 type sentOrder struct {
 	order.Order
-	goal *goal
+	goal  *goal
+	term  int
+	timed bool // it expires by the node's clock
 }
 
 // carry is the Wazuh API. It says "sent" also of an order to an agent that is away.
@@ -33,10 +35,13 @@ func (w *world) carry(o response.Order, g *goal) response.Receipt {
 	}
 	if !w.faults.agentAway[slices.Index(agentIDs[:], o.Content().Agent)] {
 		content := o.Content()
+		if until := w.clock().Add(leaseTime); w.setup.has(severalManagers) && content.Expires.After(until) {
+			content.Expires = until
+		}
 		if !w.faults.vaultAway { // the nodes say what their clocks show
 			content = content.ForClock(-w.skew)
 		}
-		w.agents.orders = append(w.agents.orders, sentOrder{content, g})
+		w.agents.orders = append(w.agents.orders, sentOrder{content, g, w.term, !w.faults.vaultAway})
 	}
 	if lose(&w.faults.lostAnswers) {
 		return unknown
@@ -68,6 +73,7 @@ func (w *world) obey(o sentOrder) (level, text string) {
 		return alert.ReportRefused, why
 	}
 	w.agents.marks[node] = o.Mark()
+	w.judge.checkTerm(o)
 	switch resort := !w.setup.has(noResort); {
 	case w.vault.Nodes[node] == model.NodeSealed:
 		return "INFO", "already sealed"

@@ -31,9 +31,10 @@ const (
 	noResort            // agents may not restart or stop Vault
 	sharedAddress       // the thief works from the owners' machine
 	tightBudgets
+	severalManagers // they share the store, and an order expires with its manager's lease
 )
 
-var setupNames = []string{"three-nodes", "auto-unseal", "no-resort", "shared-address", "tight-budgets"}
+var setupNames = []string{"three-nodes", "auto-unseal", "no-resort", "shared-address", "tight-budgets", "several-managers"}
 
 func (s setup) has(flag setup) bool { return s&flag != 0 }
 
@@ -48,7 +49,7 @@ type step struct {
 	pace int
 }
 
-func (s step) crashes() bool { return s.move.name == "crash" }
+func (s step) crashes() bool { return s.move.name == "crash" || s.move.name == "takeover" }
 
 func (s step) String() string {
 	text := s.move.name + " " + s.variant

@@ -300,7 +300,7 @@ func (j *judge) answer(a answer) {
 	case response.NodeSeen:
 		j.nodeSeen(g, f, a.at)
 	case response.Revoked:
-		if i := slices.Index(g.tried, model.TokenID(numberOf(f.ID))); f.Problem.NoEffect && kept && i >= 0 {
+		if i := slices.Index(g.tried, model.TokenID(numberOf(f.ID))); f.Problem.NoEffect && kept && i >= 0 && a.at != 0 { // it had left
 			g.tried = slices.Delete(g.tried, i, i+1)
 		}
 	case response.EntitySet:

@@ -60,7 +60,11 @@ func (w *world) start() {
 	w.say("the daemon starts")
 	m.ticking = response.Tick{Guards: m.guards}
 	m.configure()
-	m.step(w.store.restored(w.clock()))
+	restored := w.store.restored(w.clock())
+	if w.setup.has(severalManagers) { // the lease's number is the database's time
+		restored.Fence = max(restored.Fence, w.vaultClock().UnixMilli())
+	}
+	m.step(restored)
 	m.hearNodes()
 	m.requestWaiting()
 	m.readLog()

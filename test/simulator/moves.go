@@ -37,6 +37,7 @@ var moves = []move{
 	{"reload", 5, strings.Fields("same armed armed approve approve observe two-approvers tight roomy protect unprotect " +
 		"fewer-nodes all-nodes agentless observe-only maintenance no-cluster defaults defaults defaults"), reload},
 	{"crash", 4, strings.Fields("restart restart after-requests stay-down"), crash},
+	{"takeover", 4, strings.Fields("same ahead behind after-requests"), takeover},
 	{"fault", 9, strings.Fields("vault-away node-away no-right lost-request late-request lost-answer lost-answer api-away api-refuses " +
 		"agent-away orders-late log-late log-late unwritable unwritable unreadable"), fault},
 	{"heal", 6, strings.Fields("all all all log store"), heal},

@@ -56,6 +56,7 @@ type world struct {
 	log     auditLog
 	store   store
 	manager *manager // nil: the daemon is down
+	term    int      // counts the takeovers
 	// crashAhead: the history has a crash yet to come.
 	crashAhead bool
 	wrap       func(core) core
@@ -218,18 +219,23 @@ func (w *world) wait(d time.Duration) {
 }
 
 func (w *world) pass(d time.Duration) {
+	if w.passLeaderless(d); w.manager == nil {
+		w.start()
+		return
+	}
+	w.manager.hearNodes()
+	w.manager.tick()
+}
+
+// passLeaderless lets time pass for all but the manager.
+func (w *world) passLeaderless(d time.Duration) {
 	if late := w.delayed; late != nil && late.due <= w.vault.Now+d {
 		first := max(0, late.due-w.vault.Now)
 		w.vault.Now, w.delayed, d = w.vault.Now+first, nil, d-first
 		w.say("a request to disable %s arrives late", entityIDs[late.entity])
 		w.setDisabled(late.goal, late.entity, true)
 	}
-	if w.vault.Now += d; w.manager == nil {
-		w.start()
-		return
-	}
-	w.manager.hearNodes()
-	w.manager.tick()
+	w.vault.Now += d
 }
 
 const (

@@ -29,6 +29,9 @@ func (c *Client) Halt(ctx context.Context, why string) (said service.Said, err e
 		}
 	}
 	switch {
+	case h.Unshared, place != "" && c.cfg.Store.URL != "":
+		return service.Said{Text: "this manager seals and revokes nothing from now on. The others stop once the database has the halt: " +
+			"run enrich status on one of them to be sure"}, nil
 	case !h.Changed && place != "":
 		return service.Said{Text: "all responses were halted before: " + place + " is there"}, nil
 	case !h.Changed:

@@ -40,13 +40,27 @@ func (m *Member) reportFiles(r *catalog.Report) (unread int64) {
 
 func (m *Member) armed() bool { return m.config().Decide.ArmedNode == m.name }
 
+// failure is an attempt to lead that has failed.
+type failure struct {
+	why string
+	at  time.Time
+}
+
+// unable says why this manager could not lead within the last minute. While another one leads it does not try again.
+func (m *Member) unable() string {
+	if last := m.failure.Load(); last != nil && time.Since(last.at) < time.Minute {
+		return last.why
+	}
+	return ""
+}
+
 const maxCardFaults = 10
 
 func (m *Member) card() card {
 	local := m.local.Load()
 	c := card{
 		V: cardVersion, Node: m.cluster.Node, Role: m.cluster.Role, Version: m.options.Version, Sums: m.settings.Load().sums, Armed: m.armed(),
-		Unable: *cmp.Or(m.unable.Load(), new("")), Clock: time.Now(), Unread: local.unread,
+		Unable: m.unable(), Clock: time.Now(), Unread: local.unread,
 	}
 	for _, f := range append(m.faults.Faults(), local.faults...) {
 		if f.Severity != catalog.Info && f.Code != catalog.NoLeader && len(c.Faults) < maxCardFaults {
@@ -73,8 +87,8 @@ func (m *Member) reportOwn(_ context.Context, r *catalog.Report) {
 		r.Add(catalog.StoreFailing, "", "manager %s cannot use the store: %s", m.name, *err)
 	} else if !m.roster.Load().Leads {
 		text := "none of the managers leads"
-		if why := m.unable.Load(); why != nil {
-			text += "; this one cannot: " + *why
+		if why := m.unable(); why != "" {
+			text += "; this one cannot: " + why
 		}
 		r.Add(catalog.NoLeader, "", "%s", text)
 	}

@@ -77,9 +77,9 @@ type Member struct {
 	unlock    func() error
 
 	settings   atomic.Pointer[settings]
-	roster     atomic.Pointer[roster] // as last read
-	term       atomic.Pointer[Term]   // nil while it follows
-	unable     atomic.Pointer[string] // why it could not lead; nil: it could
+	roster     atomic.Pointer[roster]  // as last read
+	term       atomic.Pointer[Term]    // nil while it follows
+	failure    atomic.Pointer[failure] // to lead; nil: none
 	local      atomic.Pointer[localState]
 	inspection probe.Inspection
 	troubles   troubles

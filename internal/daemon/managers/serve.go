@@ -63,7 +63,7 @@ func (m *Member) serve(ctx context.Context, reload <-chan os.Signal) error {
 		}
 		m.log.WithError(err).Warn("managers: this manager leads no more")
 		if notBefore = time.Now(); !errors.Is(err, ErrTermOver) {
-			m.unable.Store(new(err.Error()))
+			m.failure.Store(&failure{err.Error(), time.Now()})
 			notBefore = notBefore.Add(retryLeadAfter)
 		}
 		m.keepUp(ctx) // the roster from before still shows it as the leader
@@ -78,13 +78,13 @@ func (m *Member) follow(ctx context.Context, reload <-chan os.Signal, notBefore 
 			t := newTerm(m, r)
 			leader, err := m.options.Lead(ctx, t)
 			if err == nil {
-				m.unable.Store(nil)
+				m.failure.Store(nil)
 				defer closeEndpoints(endpoints) // the leader opens its own
 				return leader, t
 			}
 			if !errors.Is(err, store.ErrLocked) && ctx.Err() == nil {
 				m.log.WithError(err).Error("managers: this manager cannot lead; it goes on handing over its alerts")
-				m.unable.Store(new(err.Error()))
+				m.failure.Store(&failure{err.Error(), time.Now()})
 				notBefore = time.Now().Add(retryLeadAfter)
 			}
 		}

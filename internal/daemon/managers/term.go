@@ -29,7 +29,7 @@ type Term struct {
 	began     time.Time
 	succeeds  bool // another process had the lease before
 	store     *store.Store
-	inbox     atomic.Pointer[inbox.Source]
+	inbox     *inbox.Source
 	expired   atomic.Bool
 	reloading atomic.Pointer[prepared]
 	requests  othersRequests
@@ -93,16 +93,17 @@ func (e expiring) Check() error {
 	return e.Engine.Check()
 }
 
-// Source makes the only source of a leader. onStatus is as in source.Config.
+// Source is the only source of a leader, the same after a reload. onStatus is as in source.Config.
 func (t *Term) Source(onStatus func(string, error)) source.Source {
-	s := inbox.NewSource(t.db, onStatus)
-	s.Reachable = t.roster.Load().since
-	t.inbox.Store(s)
-	return s
+	if t.inbox == nil {
+		t.inbox = inbox.NewSource(t.db, onStatus)
+		t.inbox.Reachable = t.roster.Load().since
+	}
+	return t.inbox
 }
 
 // Withheld reports whether a silent manager may hold alerts.
-func (t *Term) Withheld() bool { return t.inbox.Load().Withheld() }
+func (t *Term) Withheld() bool { return t.inbox.Withheld() }
 
 // over says why this manager may not lead any longer; nil: it may.
 func (t *Term) over() error {

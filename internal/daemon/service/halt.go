@@ -24,6 +24,7 @@ type Halting struct {
 	Left    string `json:"left,omitempty"` // why responses are still stopped: a file that the daemon may not remove
 
 	Managers []string `json:"managers,omitempty"` // of several: those on which such a file is left
+	Unshared bool     `json:"unshared,omitempty"` // of several, only this one knows of the halt so far
 }
 
 // SharedHalt is the halt of several managers.
@@ -42,13 +43,12 @@ func (s *Service) Halt(ctx context.Context, who access.Principal, r Reason) (h H
 	s.deps.HaltLock.Lock()
 	defer s.deps.HaltLock.Unlock()
 	files, now := s.deps.Config.HaltFiles(), time.Now()
-	if before, _ := halt.On(files...); before { // where it is not known, one more file does no harm
-		return h, nil
+	shared := func() bool { return s.deps.SharedHalt == nil || s.deps.SharedHalt.Sync(ctx) == nil } // or the file waits for the database
+	if before, _ := halt.On(files...); before {                                                     // where it is not known, one more file does no harm
+		return Halting{Unshared: !shared()}, nil
 	}
 	h.Changed, err = halt.Begin(s.deps.Config.DaemonHaltFile(), who.Name+": "+r.Why, now)
-	if h.Changed && s.deps.SharedHalt != nil {
-		err = errors.Join(err, s.deps.SharedHalt.Sync(ctx)) // without the database nobody responds, and the file waits for it
-	}
+	h.Unshared = h.Changed && !shared()
 	switch {
 	case h.Changed:
 		s.announceHalt(ctx, ledger.Entry{Kind: ledger.Halted, At: now, By: who.Name}, r.Why, err)

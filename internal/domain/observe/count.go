@@ -70,6 +70,15 @@ func (w *Windows) count(s *subject, end int64) [len(lengths)]Span {
 	return spans
 }
 
+// Later counts a subject's acts after a time. Counts leave them out, and a record that comes late has some.
+func (w *Windows) Later(cluster, subject string, than time.Time) int {
+	s := w.subjects[[2]string{cluster, subject}]
+	if s == nil {
+		return 0
+	}
+	return len(s.Acts) - s.until(than.UnixMicro())
+}
+
 func (w *Windows) countAct(span *Span, s *subject, a *act) {
 	different := func(number uint16, in set, n *int) {
 		if w.first(w.places, number, in) {

@@ -16,6 +16,26 @@ type saved struct {
 	Subjects  int
 	Lost      [2]int64 // of those that Vault knows, and of addresses
 	Forgotten [2]int64
+	// Requests and Foreign are the two rings, the oldest first. 0.1.0 has neither.
+	Requests, Foreign []savedRequest
+}
+
+type savedRequest struct {
+	Common, ID, Operation uint64
+	At                    int64
+}
+
+func (r *requests) saved() (all []savedRequest) {
+	for _, one := range slices.Concat(r.ring[r.next:], r.ring[:r.next]) {
+		all = append(all, savedRequest{one.common, one.id, one.operation, one.at})
+	}
+	return all
+}
+
+func (r *requests) load(all []savedRequest) {
+	for _, one := range all {
+		r.add(request{one.Common, one.ID, one.Operation, one.At})
+	}
 }
 
 // savedSubject is a subject as it is written down.
@@ -48,7 +68,7 @@ const (
 	shelfOf = 1 << 11 // things on a shelf
 )
 
-// Copy begins to copy. What frequency rules have counted is not copied: their alerts show it.
+// Copy begins to copy.
 func (w *Windows) Copy() *Copying {
 	c := &Copying{windows: w, left: make([]*subject, 0, len(w.subjects)), shared: shared{Since: maps.Clone(w.shared.Since)}}
 	c.shelves = []func() bool{
@@ -80,6 +100,7 @@ func (c *Copying) Next() (Part, error) {
 		w := c.windows
 		return Part{first: true, shared: c.shared, head: saved{
 			Subjects: len(c.left), Lost: [2]int64{w.known.lost, w.nobody.lost}, Forgotten: [2]int64{w.known.forgotten, w.nobody.forgotten},
+			Requests: w.requests.saved(), Foreign: w.foreign.saved(),
 		}}, nil
 	}
 	if len(c.left) == 0 {
@@ -133,6 +154,8 @@ func Load(from io.Reader, whole bool, now time.Time) (*Windows, error) {
 	if err := decoder.Decode(&w.shared); err != nil {
 		return nil, fmt.Errorf("what is shared: %w", err)
 	}
+	w.requests.load(head.Requests)
+	w.foreign.load(head.Foreign)
 	for i := range head.Subjects {
 		var next savedSubject
 		if err := decoder.Decode(&next); err != nil {

@@ -64,7 +64,8 @@ func (s *Shared) Beat(ctx context.Context, card string) error {
 func (s *Shared) Roster(ctx context.Context) (r Roster, err error) {
 	r.Managers, err = list(ctx, s, "read the managers", func(m *Manager) []any {
 		return []any{&m.ID, &m.Name, &m.Card, &m.Seen, &m.Retired, &r.Holder, &r.Leads}
-	}, `SELECT id, name, card, `+ageOf("seen")+`, retired, holder, until>clock_timestamp() FROM managers, lease ORDER BY name, id`)
+	}, `SELECT id, name, card, `+ageOf("seen")+`, retired, holder, until>clock_timestamp() AND timeline=`+timeline+`
+  FROM managers, lease ORDER BY name, id`)
 	if err != nil {
 		return r, err
 	}

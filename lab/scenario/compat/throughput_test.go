@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/lab/postgres"
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/testbed/pki"
 	"custom-vault/lab/testbed/scratch"
@@ -32,7 +33,7 @@ clusters:
     ca_file: %[1]s/ca.pem
     nodes: [{name: vault-1, address: "https://127.0.0.1:1", agent: "001"}]
     sources: [{agent: "001", location: /var/log/vault_audit.log, kind: audit}]
-store: {dir: %[1]s/state}
+store: {dir: %[1]s/state%[2]s}
 metrics: {listen: "unix:%[1]s/metrics"}
 control: {socket: ""}
 log: {file: ""}
@@ -60,13 +61,13 @@ func writeBacklog(to io.Writer, n int, at time.Time) error {
 }
 
 // awaitAccepted waits until the daemon's metrics say that it has accepted n lines.
-func awaitAccepted(b *testing.B, home string, n int) {
+func awaitAccepted(b *testing.B, home, source string, n int) {
 	b.Helper()
 	client := http.Client{Timeout: time.Minute, Transport: &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) {
 		return net.Dial("unix", filepath.Join(home, "metrics"))
 	}}}
 	defer client.CloseIdleConnections()
-	want := fmt.Appendf(nil, "custom_vault_lines_total{outcome=\"accepted\",source=\"alerts\"} %d\n", n)
+	want := fmt.Appendf(nil, "custom_vault_lines_total{outcome=\"accepted\",source=%q} %d\n", source, n)
 	for end := time.Now().Add(10 * time.Minute); time.Now().Before(end); time.Sleep(250 * time.Millisecond) {
 		if answer, err := client.Get("http://daemon/metrics"); err == nil {
 			metrics, _ := io.ReadAll(answer.Body)
@@ -86,17 +87,33 @@ type served struct {
 	stored    float64 // bytes of the database for each alert
 }
 
-// serveBacklog has a program's daemon handle n alerts.
-func serveBacklog(b *testing.B, program []byte, n int) (cost served) {
+// onPostgres starts a database, and returns the keys that name it, and the server.
+func onPostgres(b *testing.B, home string) (keys string, server *postgres.Server) {
 	b.Helper()
-	home := testbed.Home(b)
+	database, server, err := postgres.Start(b.Context())
+	must(b, err)
+	b.Cleanup(func() { must(b, database.Close()) })
+	must(b, os.WriteFile(filepath.Join(home, "password"), []byte(database.Password), 0o400))
+	return fmt.Sprintf(`, url: "postgres://%s@%s/%s", password_file: %s/password, ca_file: %s`,
+		postgres.Owner, server.Address(), postgres.Database, home, database.CAFile()), server
+}
+
+// serveBacklog has a program's daemon handle n alerts, on SQLite or with shared set on PostgreSQL.
+func serveBacklog(b *testing.B, program []byte, n int, shared bool) (cost served) {
+	b.Helper()
+	home, source, keys := testbed.Home(b), "alerts", ""
+	var server *postgres.Server
+	if shared {
+		source = "inbox"
+		keys, server = onPostgres(b, home)
+	}
 	for _, dir := range []string{"logs/alerts", "queue/sockets", "queue/custom-vault/journal", "state"} {
 		must(b, os.MkdirAll(filepath.Join(home, dir), 0o700))
 	}
 	ca, err := pki.NewCA("backlog")
 	must(b, err)
 	for name, text := range map[string][]byte{
-		"enrich": program, "ca.pem": ca.PEM(), "config.yml": fmt.Appendf(nil, backlogConfig, home), "logs/alerts/alerts.json": nil,
+		"enrich": program, "ca.pem": ca.PEM(), "config.yml": fmt.Appendf(nil, backlogConfig, home, keys), "logs/alerts/alerts.json": nil,
 	} {
 		must(b, scratch.WriteProgram(filepath.Join(home, name), text, 0o700))
 	}
@@ -127,30 +144,48 @@ func serveBacklog(b *testing.B, program []byte, n int) (cost served) {
 	begun := time.Now()
 	_, err = io.Copy(alerts, io.NewSectionReader(lines, 0, math.MaxInt64))
 	must(b, err)
-	awaitAccepted(b, home, n)
+	awaitAccepted(b, home, source, n)
 	cost.wall = time.Since(begun)
 	// The rusage of a child begins with the peak of its parent.
 	status := read(b, "/proc", strconv.Itoa(daemon.Process.Pid), "status")
 	_, err = fmt.Sscanf(status[strings.Index(status, "VmHWM:"):], "VmHWM: %f", &cost.peak)
 	must(b, errors.Join(err, daemon.Process.Signal(syscall.SIGTERM), daemon.Wait()))
-	database, err := os.Stat(filepath.Join(home, "state/state.db"))
-	must(b, errors.Join(err, os.Remove(lines.Name()), os.Remove(alerts.Name())))
+	must(b, errors.Join(os.Remove(lines.Name()), os.Remove(alerts.Name())))
 	cost.cpu = daemon.ProcessState.UserTime() + daemon.ProcessState.SystemTime()
-	cost.peak, cost.stored = cost.peak/1024, float64(database.Size())/float64(n)
+	cost.peak, cost.stored = cost.peak/1024, storedBytes(b, home, server)/float64(n)
 	return cost
 }
 
-// BenchmarkDaemonBesideTheRelease gives the same backlog to the daemon of 0.1.0 and to today's, by turns. The aim is a
-// rate-ratio of at least 2. On a busy machine, go by cpu-ratio.
+// storedBytes leaves out PostgreSQL's inbox, which is emptied each minute.
+func storedBytes(b *testing.B, home string, server *postgres.Server) float64 {
+	b.Helper()
+	if server == nil {
+		database, err := os.Stat(filepath.Join(home, "state/state.db"))
+		must(b, err)
+		return float64(database.Size())
+	}
+	text, err := server.SQL(b.Context(), `SELECT SUM(pg_total_relation_size(relid)) FROM pg_stat_user_tables WHERE relname<>'inbox'`)
+	must(b, err)
+	size, err := strconv.ParseFloat(text, 64)
+	must(b, err)
+	return size
+}
+
+// BenchmarkDaemonBesideTheRelease gives the same backlog by turns to the daemon of 0.1.0, to today's, and to today's on PostgreSQL.
+// The aims are a rate-ratio of at least 2, and a postgres-ratio of at least 0.5. On a busy machine, go by cpu-ratio.
 func BenchmarkDaemonBesideTheRelease(b *testing.B) {
-	programs := [2][]byte{testbed.OldProgram(b, today, testbed.Release010, "enrich"), []byte(read(b, today, "build/bin/enrich"))}
-	var sum [2]served
+	current := []byte(read(b, today, "build/bin/enrich"))
+	programs := [3][]byte{testbed.OldProgram(b, today, testbed.Release010, "enrich"), current, current}
+	var sum [3]served
 	for b.Loop() {
 		for i, program := range programs {
-			cost := serveBacklog(b, program, backlog)
+			cost := serveBacklog(b, program, backlog, i == 2)
 			sum[i] = served{wall: sum[i].wall + cost.wall, cpu: sum[i].cpu + cost.cpu, stored: cost.stored}
 		}
 	}
+	b.ReportMetric(float64(backlog*b.N)/sum[2].wall.Seconds(), "postgres-alerts/s")
+	b.ReportMetric(sum[1].wall.Seconds()/sum[2].wall.Seconds(), "postgres-ratio")
+	b.ReportMetric(sum[2].stored, "postgres-stored-B/alert")
 	b.ReportMetric(float64(backlog*b.N)/sum[0].wall.Seconds(), "release-alerts/s")
 	b.ReportMetric(float64(backlog*b.N)/sum[1].wall.Seconds(), "alerts/s")
 	b.ReportMetric(sum[0].wall.Seconds()/sum[1].wall.Seconds(), "rate-ratio")
@@ -164,7 +199,7 @@ func BenchmarkDaemonBesideTheRelease(b *testing.B) {
 func BenchmarkTenTimesTheBacklog(b *testing.B) {
 	program := []byte(read(b, today, "build/bin/enrich"))
 	for b.Loop() {
-		once, ten := serveBacklog(b, program, backlog), serveBacklog(b, program, 10*backlog)
+		once, ten := serveBacklog(b, program, backlog, false), serveBacklog(b, program, 10*backlog, false)
 		b.ReportMetric(ten.wall.Seconds()/once.wall.Seconds(), "time-ratio")
 		b.ReportMetric(ten.cpu.Seconds()/once.cpu.Seconds(), "cpu-ratio")
 		b.ReportMetric(once.peak, "peak-MiB")
