@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"custom-vault/lab/testbed/pki"
 	"custom-vault/lab/testbed/scratch"
@@ -144,8 +145,12 @@ func (s *Server) Standby(ctx context.Context) (*Server, error) {
 		err = standby.Up(ctx)
 	}
 	if err == nil {
-		_, err = s.SQL(ctx, `ALTER SYSTEM SET synchronous_standby_names='*'; SELECT pg_reload_conf();
-DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state='sync') LOOP PERFORM pg_sleep(0.05), pg_stat_clear_snapshot(); END LOOP; END $$;`)
+		_, err = s.SQL(ctx, `ALTER SYSTEM SET synchronous_standby_names='*'; SELECT pg_reload_conf();`)
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for state := ""; err == nil && state != "sync"; { // each time in a new session, which has the new setting
+		state, err = s.SQL(ctx, `SELECT sync_state FROM pg_stat_replication, pg_sleep(0.05) WHERE state='streaming';`)
 	}
 	return standby, err
 }

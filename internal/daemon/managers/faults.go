@@ -63,7 +63,8 @@ func (m *Member) card() card {
 		Unable: m.unable(), Clock: time.Now(), Unread: local.unread,
 	}
 	for _, f := range append(m.faults.Faults(), local.faults...) {
-		if f.Severity != catalog.Info && f.Code != catalog.NoLeader && len(c.Faults) < maxCardFaults {
+		over := f.Code == catalog.StoreFailing && m.troubles.collect.Load() == nil // or no heartbeat would arrive
+		if f.Severity != catalog.Info && f.Code != catalog.NoLeader && !over && len(c.Faults) < maxCardFaults {
 			c.Faults = append(c.Faults, cardFault{string(f.Code), f.Text})
 		}
 	}

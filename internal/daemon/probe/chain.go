@@ -127,7 +127,7 @@ func tailInbox(ctx context.Context, cfg config.Store, each func(*alert.Alert)) (
 	}
 	alerts, err := inbox.Tail(ctx, db)
 	return func() {
-		defer db.Close()
+		defer func() { _ = db.Close() }() // it has only read
 		for err == nil {
 			var batch source.Batch
 			batch, err = alerts.Next(ctx)
