@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"os/user"
 	"regexp"
 	"slices"
 	"strings"
@@ -142,6 +143,8 @@ func (cfg *Config) ConsoleGrants() (grants access.AccountGrants, found []Problem
 			var err error
 			if grant.UID, err = idOfUser(person.User); err != nil {
 				found = append(found, Problem{Path: fmt.Sprintf("$.console.people[%d].user", i), Text: err.Error()})
+			} else if account, err := user.LookupId(fmt.Sprint(grant.UID)); err == nil {
+				grant.User = account.Username
 			}
 		}
 		grants = append(grants, grant)

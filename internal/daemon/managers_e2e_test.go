@@ -135,7 +135,15 @@ func TestPostgresManagersShareTheHalt(t *testing.T) {
 	if s := b.awaits("the takeover", leads("b")); !s.Halted {
 		t.Fatal("the halt has ended with the leader")
 	}
+	path := b.path("state/halt.shared")
+	mirror, err := os.Stat(path)
+	must(t, err)
+	b.server.SQL("store1", `DELETE FROM halts; COMMIT; DO $$ BEGIN FOR i IN 1..600 LOOP
+  EXIT WHEN EXISTS (SELECT FROM halts); PERFORM pg_sleep(0.05); END LOOP; END $$`) // as a restore does
 	a.start()
+	if after, err := os.Stat(path); err != nil || !os.SameFile(mirror, after) || !b.awaits("the leader", leads("b")).Halted {
+		t.Fatalf("the halt has ended with its row: %v", err)
+	}
 	a.enrich(exit.Done, "resume")
 	if _, s := b.status(); s.Halted {
 		t.Fatal("the leader is still halted")
@@ -199,7 +207,10 @@ func TestPostgresManagersOutlastTheDatabase(t *testing.T) {
 	for i, m := range []*machine{b, a, b, a} {
 		m.alerts(strings.ReplaceAll(alertAt(fmt.Sprint(i), 12, now.Add(time.Duration(i)*time.Millisecond)), "acc-1", fmt.Sprint("acc-", i)))
 	}
+	a.reload <- syscall.SIGHUP // the term has to end all the same
 	b.awaits("the fault", has(catalog.StoreFailing))
+	b.enrich(exit.Done, "halt")
+	b.enrich(exit.Failed, "resume")
 	if b.enrich(exit.Done, "seal", "--cluster", "c1", "--reason", "a stolen token", "--yes"); orders.Load() != 1 {
 		t.Errorf("%d orders", orders.Load())
 	}

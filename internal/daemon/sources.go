@@ -42,6 +42,9 @@ func (inst *instance) openSources(ctx context.Context, d *Daemon) error {
 		if err == nil || !d.served || ctx.Err() != nil {
 			return err
 		}
+		if inst.term != nil && inst.term.Over() != nil {
+			return inst.term.Over()
+		}
 		inst.log.WithError(err).Error("serve: alerts cannot be read; the daemon tries again")
 		inst.monitor.beat() // a disk that fails is no reason to be restarted
 		if !wait.For(ctx, reopenAfter) {

@@ -56,13 +56,14 @@ func (w *transaction) take(prints []fingerprint, now time.Time) (first []bool, e
 
 var insertHandled = newInsert(`INSERT INTO handled (at, hash, kept)`, 3, `ON CONFLICT DO NOTHING RETURNING at, hash`)
 
+// selectKnown has a subquery, which no planner turns into a join that reads the whole table.
 var selectKnown = func() string {
 	pairs := make([]string, knownAtOnce)
 	for i := range pairs {
 		pairs[i] = fmt.Sprintf("(CAST($%d AS BIGINT), CAST($%d AS BIGINT))", 2*i+1, 2*i+2)
 	}
 	return `WITH asked (at, hash) AS (VALUES ` + strings.Join(pairs, ",") + `)
-  SELECT h.at, h.hash FROM asked CROSS JOIN handled AS h WHERE h.at=asked.at AND h.hash=asked.hash`
+  SELECT at, hash FROM asked WHERE (SELECT COUNT(*) FROM handled AS h WHERE h.at=asked.at AND h.hash=asked.hash)>0`
 }()
 
 // Known tells which of the alerts were handled within DedupeWindow, by their keys and timestamps.

@@ -75,6 +75,12 @@ func (c *Client) resumeAll(ctx context.Context, why string) (said service.Said, 
 	ended, _ := halt.End(c.cfg.Decide.HaltFile) // the leader names a file that is left
 	h, err := Resume.Call(ctx, c, service.Reason{Why: why})
 	switch {
+	case errors.Is(err, ErrNoLeader), errors.Is(err, ErrNotRunning):
+		if _, left := halt.End(c.cfg.HaltFiles()...); left == nil {
+			return said, fmt.Errorf("enrich seal and revoke work on this manager now, but a halt of all managers comes back until "+
+				"enrich resume has reached their leader: %w", err)
+		}
+		fallthrough
 	case err != nil:
 		return said, fmt.Errorf("responses may still be stopped: %w", err)
 	case len(h.Managers) > 0:

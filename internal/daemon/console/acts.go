@@ -128,7 +128,10 @@ func (v *visit) planHalt(r request) (p plan, err error) {
 		"custom-vault seals nothing, revokes nothing and disables nobody, until somebody resumes", "Alerts and messages go on",
 	}}
 	p.do = func() (outcome, error) {
-		_, err := v.Service.Halt(v.ctx, v.who, service.Reason{Why: r["why"]})
+		h, err := v.Service.Halt(v.ctx, v.who, service.Reason{Why: r["why"]})
+		if h.Unshared {
+			return said("this manager is halted; the others stop once the database has the halt", "/", err)
+		}
 		return said("all responses are halted", "/", err)
 	}
 	return p, nil

@@ -33,7 +33,7 @@ func (t *Term) Run(ctx context.Context, d Duties) error {
 	running, ctx := errgroup.WithContext(ctx)
 	running.Go(func() error {
 		for wait.For(ctx, callsEvery) {
-			if err := t.over(); err != nil {
+			if err := t.Over(); err != nil {
 				return err
 			}
 		}

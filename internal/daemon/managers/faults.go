@@ -40,6 +40,12 @@ func (m *Member) reportFiles(r *catalog.Report) (unread int64) {
 
 func (m *Member) armed() bool { return m.config().Decide.ArmedNode == m.name }
 
+// yields reports whether this manager leaves the lease to the armed one.
+func (m *Member) yields(r *roster) bool {
+	decide := m.config().Decide
+	return decide.ArmedNode != "" && !m.armed() && r.hasArmed(decide.StaleAfter)
+}
+
 // failure is an attempt to lead that has failed.
 type failure struct {
 	why string

@@ -2,11 +2,19 @@ package managers
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/access"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/respond/halt"
 	"custom-vault/internal/store/postgres"
@@ -34,7 +42,7 @@ func (m *Member) sync(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := shareHaltFile(ctx, m.db, cfg, stored); err != nil {
+	if err := errors.Join(shareHaltFile(ctx, m.db, cfg, stored), m.keepCommanded(ctx, cfg, &stored)); err != nil {
 		return err
 	}
 	r := readRoster(stored, m.roster.Load())
@@ -48,6 +56,42 @@ func (m *Member) sync(ctx context.Context) error {
 	}
 	m.roster.Store(r)
 	return err
+}
+
+// keepCommanded puts a halt by command back that a restore or a failover has lost. A file notes the last resume that the database had
+// with that halt: only a later one ends it.
+func (m *Member) keepCommanded(ctx context.Context, cfg config.Config, r *postgres.Roster) error {
+	path := cfg.SharedHaltFile() + ".after"
+	noted, known := readHalt(path)
+	after, _ := strconv.ParseInt(noted, 10, 64) // a damaged file lets any resume count
+	why, mirrored := readHalt(cfg.SharedHaltFile())
+	switch stored := slices.ContainsFunc(r.Halts, func(h postgres.Halt) bool { return h.Manager == "" }); {
+	case stored && (!known || after < r.Resumed):
+		return smallfile.Replace(path, strconv.AppendInt(nil, r.Resumed, 10))
+	case stored, !known:
+		return nil
+	case mirrored && r.Resumed <= after:
+		r.Halts = append(r.Halts, postgres.Halt{Why: why})
+		return m.db.Halt(ctx, postgres.Halt{Why: why})
+	}
+	return os.Remove(path)
+}
+
+// haltAlone is enrich halt on a follower that finds no leader. The next one records it.
+func (m *Member) haltAlone(ctx context.Context, r api.Relayed) (api.Reply, error) {
+	var reason service.Reason
+	if err := errors.Join(r.Who.Check(access.Halt), json.Unmarshal(r.Body, &reason)); err != nil {
+		return api.Reply{}, err
+	}
+	cfg := m.config()
+	began, err := halt.Begin(cfg.DaemonHaltFile(), r.Who.Name+": "+reason.Why, time.Now())
+	if err != nil && !began {
+		return api.Reply{}, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	body, err := json.Marshal(service.Halting{Changed: began, Unshared: m.troubles.sync.Load() != nil || m.Sync(ctx) != nil})
+	return api.Reply{Status: http.StatusOK, Body: body}, err
 }
 
 // shareHaltFile has the manager's row say whether the file is there that people make.

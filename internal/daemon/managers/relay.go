@@ -59,6 +59,9 @@ func (m *Member) relay() api.Relay {
 		} else {
 			reply, err = ask(ctx, m.db, call{Request: &r})
 		}
+		if api.Halt.Is(r.Method, r.Path) && errors.Is(err, api.ErrNoLeader) {
+			return m.haltAlone(ctx, r)
+		}
 		if api.Status.Is(r.Method, r.Path) && (err != nil || reply.Status == http.StatusOK) {
 			return m.status(ctx, reply, err)
 		}

@@ -93,14 +93,15 @@ func (r *roster) nameOf(id string) string {
 	return display.Word(id, 100)
 }
 
-// isFor reports whether a manager is to try for the lease.
-func (r *roster) isFor(id string, armed bool) bool {
-	return !r.read.IsZero() && (!r.Leads || r.Holder == id) && (armed || !r.hasArmed())
-}
+// isFor reports whether the lease is there for a manager to take.
+func (r *roster) isFor(id string) bool { return !r.read.IsZero() && (!r.Leads || r.Holder == id) }
 
-// hasArmed reports whether the manager that decide.armed_node names could lead.
-func (r *roster) hasArmed() bool {
-	return slices.ContainsFunc(r.Managers, func(m postgres.Manager) bool { return !m.Silent() && r.cards[m.ID].Armed && r.cards[m.ID].Unable == "" })
+// hasArmed reports whether the manager that decide.armed_node names could lead, or may be back while alerts still count. Another
+// leader would use them up without acting.
+func (r *roster) hasArmed(staleAfter time.Duration) bool {
+	return slices.ContainsFunc(r.Managers, func(m postgres.Manager) bool {
+		return !m.Retired && m.Seen < staleAfter && r.cards[m.ID].Armed && r.cards[m.ID].Unable == ""
+	})
 }
 
 // maxSkew is how far the clocks of two managers may differ: alerts are merged by them.

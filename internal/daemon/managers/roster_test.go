@@ -88,11 +88,12 @@ func TestWhoTriesForTheLease(t *testing.T) {
 		"its lease has run out":      {"b", false, func(*postgres.Manager, *card) {}, true},
 		"this one has crashed":       {"a", true, func(*postgres.Manager, *card) {}, true},
 		"the armed node is there":    {"", false, func(_ *postgres.Manager, c *card) { c.Armed = true }, false},
-		"the armed node is silent":   {"", false, func(m *postgres.Manager, c *card) { c.Armed, m.Seen = true, time.Minute }, true},
+		"the armed node is silent":   {"", false, func(m *postgres.Manager, c *card) { c.Armed, m.Seen = true, time.Hour }, true},
+		"the armed node restarts":    {"", false, func(m *postgres.Manager, c *card) { c.Armed, m.Seen = true, time.Minute }, false},
 		"the armed node cannot lead": {"", false, func(_ *postgres.Manager, c *card) { c.Armed, c.Unable = true, "why" }, true},
 	} {
 		r := rosterOf(c.b)
-		if r.Holder, r.Leads = c.holder, c.leads; r.isFor("a", false) != c.want {
+		if r.Holder, r.Leads = c.holder, c.leads; (r.isFor("a") && !r.hasArmed(15*time.Minute)) != c.want {
 			t.Errorf("%s: want %t", name, c.want)
 		}
 	}

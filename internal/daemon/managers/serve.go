@@ -74,7 +74,7 @@ func (m *Member) serve(ctx context.Context, reload <-chan os.Signal) error {
 func (m *Member) follow(ctx context.Context, reload <-chan os.Signal, notBefore time.Time) (Leader, *Term) {
 	var endpoints *listen.Set
 	for ctx.Err() == nil {
-		if r := m.roster.Load(); time.Now().After(notBefore) && m.troubles.sync.Load() == nil && r.isFor(m.db.ID, m.armed()) {
+		if r := m.roster.Load(); time.Now().After(notBefore) && m.troubles.sync.Load() == nil && r.isFor(m.db.ID) && !m.yields(r) {
 			t := newTerm(m, r)
 			leader, err := m.options.Lead(ctx, t)
 			if err == nil {

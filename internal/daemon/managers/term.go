@@ -105,15 +105,15 @@ func (t *Term) Source(onStatus func(string, error)) source.Source {
 // Withheld reports whether a silent manager may hold alerts.
 func (t *Term) Withheld() bool { return t.inbox.Withheld() }
 
-// over says why this manager may not lead any longer; nil: it may.
-func (t *Term) over() error {
+// Over says why this manager may not lead any longer; nil: it may.
+func (t *Term) Over() error {
 	switch {
 	case t.store.Check() != nil:
 		return fmt.Errorf("%w: %w", ErrTermOver, t.store.Check())
 	case t.store.Lease().Over(time.Now()):
 		t.expired.Store(true)
 		return fmt.Errorf("%w: the lease could not be renewed for %s", ErrTermOver, postgres.LeaseTime)
-	case !t.armed() && t.roster.Load().hasArmed():
+	case t.yields(t.roster.Load()):
 		return fmt.Errorf("%w: the manager that decide.armed_node names is there", ErrTermOver)
 	}
 	return nil

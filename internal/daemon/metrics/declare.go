@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"custom-vault/internal/daemon/inbox"
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
@@ -115,7 +116,7 @@ func labelValues[T ~string](of []T) []string {
 	return list
 }
 
-func sources() []string { return []string{source.Alerts, source.Journal, "command"} }
+func sources() []string { return []string{source.Alerts, source.Journal, inbox.Name, "command"} }
 
 func rungs() []string {
 	var list []string

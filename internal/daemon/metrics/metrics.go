@@ -6,6 +6,7 @@ package metrics
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -79,7 +80,7 @@ func (m *Metrics) observeLatency(until string, from, to time.Time) {
 }
 
 func sourceLabel(source string) string {
-	if source == "alerts" || source == "journal" {
+	if slices.Contains(sources(), source) {
 		return source
 	}
 	return "command"

@@ -145,4 +145,8 @@ func TestOnAnotherManagerAPersonMayHaveAnotherNumber(t *testing.T) {
 	if here := table.Principal(user(alice), nameOf).Person; there("alice").Differs(here) || !there("bob").Differs(here) {
 		t.Errorf("%+v beside %+v", here, there("alice"))
 	}
+	grants := AccountGrants{{Name: "ann", UID: alice, User: "alice"}}
+	if console := grants.Principal(Account{Method: ByPasskey, ID: "ann"}).Person; there("alice").Differs(console) {
+		t.Errorf("%+v in the console is somebody else", console)
+	}
 }

@@ -21,6 +21,7 @@ func (a Account) Key() string { return string(a.Method) + ":" + a.ID }
 type AccountGrant struct {
 	Name, Subject, Group string // one of them
 	UID                  uint32 // the same person's Unix user; 0: not known
+	User                 string // and its name
 	May                  []Right
 	Approve              escalation.Action
 }
@@ -38,7 +39,7 @@ func (t AccountGrants) Principal(a Account) Principal {
 		}
 		p.Rights = slices.Concat(p.Rights, []Right{Read}, granted(grant.May, grant.Approve))
 		if grant.UID != 0 {
-			p.Person.UID = grant.UID
+			p.Person.UID, p.Person.User = grant.UID, grant.User
 		}
 	}
 	return p

@@ -53,6 +53,7 @@ const (
 
 // pursuit is what a process knows of a goal, and need not store.
 type pursuit struct {
+	resumed  time.Time         // when this process took it up; zero: it began here
 	guards   *escalation.State // of this tick; nil: not read yet
 	reviewed time.Time         // when the guards were last asked
 	acted    time.Time         // when an act last left
@@ -150,7 +151,7 @@ func (s *State) expiry(g *Goal) time.Time {
 
 // resume forgets the tasks of a goal, and takes it up under the configuration of now.
 func (s *State) resume(g *Goal) {
-	g.pursuit = pursuit{}
+	g.pursuit = pursuit{resumed: s.now}
 	target, ok := s.site.Target(g.Cluster)
 	if g.running() && (ok || takesAccess(g.Action)) || g.Work.Acted != nil {
 		s.prepare(g, target)

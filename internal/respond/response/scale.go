@@ -75,7 +75,7 @@ func (g *Goal) reopensItself() bool {
 
 // scaleDue reports whether sealing is not enough. It comes first, since it takes milliseconds, and a pod seconds to end.
 func (s *State) scaleDue(g *Goal) bool {
-	open, tried := g.openNodes(), s.since(g.Started)
+	open, tried := g.openNodes(), s.since(later(g.Started, g.resumed))
 	switch {
 	case g.Action == escalation.Drill:
 		return true

@@ -50,6 +50,8 @@ func connector(cfg config.Store) (driver.Connector, error) {
 	}
 	settings.RuntimeParams = map[string]string{
 		"application_name": "custom-vault", "client_encoding": "UTF8", "default_transaction_isolation": "read committed",
+		// A prepared statement keeps the plan that it got while its table was empty. All are written for an index.
+		"enable_seqscan": "off", "jit": "off",
 		"statement_timeout":                   fmt.Sprint(statementTime.Milliseconds()),
 		"idle_in_transaction_session_timeout": fmt.Sprint(frozenTime.Milliseconds()),
 	}

@@ -27,6 +27,7 @@ type Roster struct {
 	Holder   string    // who had the lease last; empty: nobody ever
 	Leads    bool      // it still has it
 	Halts    []Halt
+	Resumed  int64 // grows with each Resume
 }
 
 // Halt is one reason why all responses are stopped.
@@ -69,7 +70,13 @@ func (s *Shared) Roster(ctx context.Context) (r Roster, err error) {
 	if err != nil {
 		return r, err
 	}
-	r.Halts, err = list(ctx, s, "read the halts", func(h *Halt) []any { return []any{&h.Manager, &h.Why} }, `SELECT manager, why FROM halts ORDER BY manager`)
+	halts, err := list(ctx, s, "read the halts", func(h *[2]sql.NullString) []any { return []any{&h[0], &h[1], &r.Resumed} },
+		`SELECT manager, why, at FROM (SELECT COALESCE(MAX(at), 0) AS at FROM resumed) AS last LEFT JOIN halts ON true ORDER BY manager`)
+	for _, h := range halts {
+		if h[0].Valid {
+			r.Halts = append(r.Halts, Halt{h[0].String, h[1].String})
+		}
+	}
 	return r, err
 }
 
@@ -93,7 +100,9 @@ func (s *Shared) Unhalt(ctx context.Context) error {
 
 // Resume ends every halt but the halt files of managers that are alive.
 func (s *Shared) Resume(ctx context.Context) (ended bool, err error) {
-	rows, err := s.exec(ctx, "end the halt", `DELETE FROM halts WHERE manager NOT IN
+	rows, err := s.exec(ctx, "end the halt", `WITH noted AS (INSERT INTO resumed VALUES (true, EXTRACT(EPOCH FROM clock_timestamp())*1000)
+  ON CONFLICT (one) DO UPDATE SET at=GREATEST(resumed.at+1, excluded.at))
+DELETE FROM halts WHERE manager NOT IN
   (SELECT id FROM managers WHERE seen>=clock_timestamp()-CAST($1 AS INTERVAL))`, interval(SilentAfter))
 	return rows > 0, err
 }

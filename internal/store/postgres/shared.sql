@@ -43,6 +43,12 @@ CREATE TABLE IF NOT EXISTS halts (
   why     TEXT NOT NULL
 );
 
+-- When a person last ended the halt, in Unix milliseconds. A halt that is gone without that was lost with its commit.
+CREATE TABLE IF NOT EXISTS resumed (
+  one BOOLEAN PRIMARY KEY CHECK (one),
+  at  BIGINT NOT NULL
+);
+
 -- Commands on their way to the leading manager.
 CREATE TABLE IF NOT EXISTS calls (
   id      TEXT PRIMARY KEY,
