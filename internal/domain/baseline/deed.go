@@ -212,6 +212,9 @@ func (s *sighting) weighNovel(a *answer, hands int) {
 	points, verb, kind := 0, "", ""
 	for _, r := range s.visit.novel {
 		next, does := 0, "changed"
+		if r.Verb == endpoint.Grant {
+			does = "created or changed"
+		}
 		switch changes := r.Verb == endpoint.Grant || r.Verb == endpoint.Configure; {
 		case r.Grave:
 			next, does = strong, "asked for"

@@ -144,6 +144,7 @@ var placeOfWork = strings.NewReplacer(", as a Vault administrator", "", ", on th
 
 // Steps are what is left to do beside the approvals, which have cards.
 func (n Incident) Steps(reader Frame) (steps []step) {
+	revoke := "Revoke the token…"
 	for _, next := range n.Next {
 		s := step{Step: next}
 		s.Commands = nil
@@ -163,7 +164,7 @@ func (n Incident) Steps(reader Frame) (steps []step) {
 			}
 		}
 		if len(s.Buttons) == 1 && strings.HasPrefix(s.Buttons[0].Text, "Revoke") {
-			s.Buttons[0].Text = "Revoke the token…" // there is none to tell it from
+			s.Buttons[0].Text, revoke = revoke, "Revoke this one, too…" // its step says which
 		}
 		if s.Text != "" {
 			steps = append(steps, s)
