@@ -21,7 +21,7 @@ func AskLeader(ctx context.Context, cfg config.Config, who unixhttp.Peer, do fun
 	if err != nil {
 		return fmt.Errorf("%w: %w", api.ErrNoLeader, err)
 	}
-	defer db.Close()
+	defer func() { _ = db.Close() }()
 	limited, cancel := context.WithTimeout(ctx, syncTime)
 	defer cancel()
 	if r, err := db.Roster(limited); err != nil || !r.Leads {
@@ -46,7 +46,7 @@ func Share(ctx context.Context, cfg config.Config) error {
 	if err != nil {
 		return err
 	}
-	defer db.Close()
+	defer func() { _ = db.Close() }()
 	r, err := db.Roster(ctx)
 	if postgres.IsEmpty(err) {
 		return nil
@@ -66,7 +66,7 @@ func Retire(ctx context.Context, cfg config.Config, name string) error {
 	if err != nil {
 		return err
 	}
-	defer db.Close()
+	defer func() { _ = db.Close() }()
 	retired, err := db.Retire(ctx, name)
 	if err == nil && retired == 0 {
 		return fmt.Errorf("no silent manager has the name %q: enrich status lists them", name)

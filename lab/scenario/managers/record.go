@@ -65,7 +65,7 @@ func (r *record) event(event gjson.Result) {
 		r.ended[event.Get("response.plan").Str] = event.Get("response.state").Str
 	case kind == "other-manager", kind == "intruder":
 		r.accusing = append(r.accusing, event.Get("sentence").Str)
-	case kind == "enriched":
+	case kind == "enriched" && !event.Get("late").Bool(): // a late one follows the first, once Vault has named the actor
 		if events := r.reads[event.Get("manager").Str+" "+event.Get("alert_id").Str]; events != nil {
 			events[event.Get("event_id").Str] = true
 		}
