@@ -67,7 +67,7 @@ func awaitAccepted(b *testing.B, home, source string, n int) {
 		return net.Dial("unix", filepath.Join(home, "metrics"))
 	}}}
 	defer client.CloseIdleConnections()
-	want := fmt.Appendf(nil, "custom_vault_lines_total{outcome=\"accepted\",source=%q} %d\n", source, n)
+	want := fmt.Appendf(nil, "custom_vault_lines_total{outcome=\"accepted\",source=%q} %g\n", source, float64(n)) // a million is 1e+06
 	for end := time.Now().Add(10 * time.Minute); time.Now().Before(end); time.Sleep(250 * time.Millisecond) {
 		if answer, err := client.Get("http://daemon/metrics"); err == nil {
 			metrics, _ := io.ReadAll(answer.Body)
