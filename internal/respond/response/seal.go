@@ -275,7 +275,10 @@ func (f NodeSeen) apply(s *State) {
 			s.save(g) // or the agent's word would count again after a crash
 		}
 		n.probing, n.looked = false, true
-		n.answered(f)
+		closing := n.SeenClosing
+		if n.answered(f); n.SeenClosing && !closing {
+			s.save(g) // also where its agent has said so before: after a crash, an unseal has to show as one
+		}
 	})
 }
 
