@@ -2,6 +2,7 @@ package managers
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,7 +14,7 @@ func TestPostgresATheftAcrossManagersHasOneResponse(t *testing.T) {
 		t.Skip("needs PostgreSQL: make test-postgres")
 	}
 	var out strings.Builder
-	if err := Demo(t.Context(), "../../..", testbed.Home(t), &out); err != nil {
+	if err := Demo(t.Context(), "../../..", filepath.Join(testbed.Home(t), "run"), &out); err != nil {
 		t.Fatalf("%v\n%s", err, &out)
 	}
 }
