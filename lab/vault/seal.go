@@ -98,6 +98,13 @@ func (s *Server) InitAndUnseal(ctx context.Context) error {
 	if err := s.Unseal(ctx); err != nil {
 		return err
 	}
+	// A `vault server` that found no stored key at its start tries again every 5 s (runUnseal in its command/server.go),
+	// and would undo a seal that came before the next try.
+	if s.config.AutoUnseal && isStock(s.config.Binary) {
+		if err := s.Restart(ctx); err != nil {
+			return err
+		}
+	}
 	return s.WaitActive(ctx)
 }
 

@@ -369,8 +369,7 @@ func TestTokenFilesAreForTheirOwnerOnly(t *testing.T) {
 	}
 }
 
-// loginBob makes a userpass user bob who may read secret/myapp/config, and logs him in. built is vaultserver, for what
-// differs between versions of Vault.
+// built is vaultserver, for what differs between versions of Vault.
 func built(t *testing.T) string {
 	t.Helper()
 	binary, err := vault.BuiltBinary()
@@ -385,6 +384,7 @@ func TestAutoUnsealOpensTheServerAfterARestart(t *testing.T) {
 	wantSealed(t, s, false)
 }
 
+// loginBob makes a userpass user bob who may read secret/myapp/config, and logs him in.
 func loginBob(t *testing.T, root *vault.Client) vault.Auth {
 	t.Helper()
 	must(t, root.WritePolicy(t.Context(), "limited-user", readPolicy))

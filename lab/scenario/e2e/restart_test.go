@@ -4,8 +4,11 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/vault"
+	"custom-vault/lab/vault/vaulttest"
 )
 
 // The daemon tells a node that was restarted from one that was sealed, unsealed or reloaded, also over a reload of its own.
@@ -33,4 +36,16 @@ func TestARestartOfANodeIsNoticed(t *testing.T) {
 
 	must(t, s.Vault.Restart(t.Context()))
 	await(t, "the restart is seen", func() bool { return logged(restarted) == 1 })
+}
+
+// Other tests rely on it: only a restart or key holders open a sealed Vault, however young it is.
+func TestASealHoldsOnAFreshVaultWithAutoUnseal(t *testing.T) {
+	t.Parallel()
+	node := vaulttest.StartUnsealed(t, vault.Config{Storage: vault.File, AutoUnseal: true})
+	_, err := node.Root().Seal(t.Context())
+	must(t, err)
+	time.Sleep(6 * time.Second) // Vault would try its stored key again after 5
+	if !isSealed(t, node) {
+		t.Error("it has unsealed itself")
+	}
 }
