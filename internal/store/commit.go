@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"custom-vault/internal/domain/alert"
@@ -246,17 +244,6 @@ func ongoingFields(n *incident.Incident) []any {
 
 const selectLastIncident = selectOngoing + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
 
-// places lists n placeholders: $1,$2,...
-func places(n int) string { return placesFrom(1, n) }
-
-func placesFrom(first, n int) string {
-	list := make([]string, n)
-	for i := range list {
-		list[i] = fmt.Sprintf("$%d", first+i)
-	}
-	return strings.Join(list, ",")
-}
-
 // Bookmark returns how far a source was read; ok is false where it never was.
 func (s *Store) Bookmark(ctx context.Context, source string) (mark string, ok bool, err error) {
 	ok, err = s.find(ctx, "how far "+source+" was read", []any{&mark}, `SELECT mark FROM bookmarks WHERE source=$1`, source)
@@ -273,18 +260,20 @@ func (s *Store) LastIncident(ctx context.Context, cluster, subject string) (*inc
 	return &n, nil
 }
 
-var selectLastIncidents = selectOngoing + `AS n WHERE cluster=$1 AND subject IN (` + placesFrom(2, knownAtOnce) + `)
+var selectLastIncidents = forRows(func(rows int) string {
+	return selectOngoing + `AS n WHERE cluster=$1 AND subject IN (` + placesFrom(2, rows) + `)
   AND last=(SELECT MAX(last) FROM incidents WHERE cluster=$1 AND subject=n.subject)`
+})
 
 // LastIncidents is LastIncident for the subjects of a batch, most of which have none and are missing from the result.
 func (s *Store) LastIncidents(ctx context.Context, cluster string, subjects []string) (map[string]*incident.Incident, error) {
 	last := make(map[string]*incident.Incident)
-	for chunk := range slices.Chunk(subjects, knownAtOnce) {
-		args := []any{cluster}
-		for i := range knownAtOnce {
-			args = append(args, chunk[min(i, len(chunk)-1)]) // the last one fills up
+	for batch := range batches(subjects, s.engine.BatchRows()) {
+		args := append(make([]any, 0, 1+len(batch)), cluster)
+		for _, subject := range batch {
+			args = append(args, subject)
 		}
-		found, err := list(ctx, s, "incidents", ongoingFields, selectLastIncidents, args...)
+		found, err := list(ctx, s, "incidents", ongoingFields, selectLastIncidents(len(batch)), args...)
 		if err != nil {
 			return nil, err
 		}

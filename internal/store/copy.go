@@ -92,9 +92,5 @@ func asColumn(value any, columnType string) any {
 }
 
 func (w *transaction) insert(table string, columns []string, values []any) error {
-	rows := make([]string, len(values)/len(columns))
-	for i := range rows {
-		rows[i] = "(" + placesFrom(1+i*len(columns), len(columns)) + ")"
-	}
-	return w.exec(`INSERT INTO `+table+` (`+strings.Join(columns, ", ")+`) VALUES `+strings.Join(rows, ","), values...)
+	return w.exec(`INSERT INTO `+table+` (`+strings.Join(columns, ", ")+`) VALUES `+tuples(len(values)/len(columns), len(columns)), values...)
 }

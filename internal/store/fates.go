@@ -15,7 +15,7 @@ func (s *Store) Fates(ctx context.Context, intents []string) (map[string]observe
 		effect           int64
 	}
 	fates := make(map[string]observe.Fate, len(intents))
-	for chunk := range slices.Chunk(intents, knownAtOnce) {
+	for chunk := range slices.Chunk(intents, keysAtOnce) {
 		args := make([]any, len(chunk))
 		for i, id := range chunk {
 			args[i], fates[id] = id, observe.Void

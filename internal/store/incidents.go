@@ -52,7 +52,7 @@ func (r *Reader) IncidentsAround(ctx context.Context, cluster string, at time.Ti
 
 // IncidentsOf gives the incidents of some subjects at a cluster, the oldest first.
 func (r *Reader) IncidentsOf(ctx context.Context, cluster string, subjects ...string) (all []incident.Incident, err error) {
-	for chunk := range slices.Chunk(subjects, knownAtOnce) {
+	for chunk := range slices.Chunk(subjects, keysAtOnce) {
 		args := []any{cluster}
 		for _, subject := range chunk {
 			args = append(args, subject)

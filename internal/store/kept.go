@@ -32,7 +32,7 @@ func keptFields(k *Alert) []any {
 // Kept gives those of the alerts that the store still knows.
 func (r *Reader) Kept(ctx context.Context, keys []alert.Key) (map[alert.Key]Alert, error) {
 	known := make(map[alert.Key]Alert)
-	for chunk := range slices.Chunk(keys, knownAtOnce) {
+	for chunk := range slices.Chunk(keys, keysAtOnce) {
 		args := make([]any, len(chunk))
 		for i := range chunk {
 			args[i] = chunk[i][:]

@@ -16,9 +16,6 @@ import (
 // DedupeWindow is how long after its commit an alert is known to have been handled.
 const DedupeWindow = config.ShortestKeep
 
-// knownAtOnce is how many keys selectKnown asks about. The number is fixed, so that the query is prepared once.
-const knownAtOnce = 32
-
 // fingerprint is what dedupe keeps of an alert. Only alerts of the same millisecond have to differ in the hash, and the
 // time in front keeps the rows of a commit on few pages.
 type fingerprint struct{ at, hash int64 }
@@ -31,12 +28,12 @@ func fingerprintOf(key alert.Key, at time.Time) fingerprint {
 // look first whether it is there, and then insert, would be a gap between both.
 func (w *transaction) take(prints []fingerprint, now time.Time) (first []bool, err error) {
 	taken := make(map[fingerprint]bool, len(prints))
-	for some := range slices.Chunk(prints, rowsAtOnce) {
+	for some := range batches(prints, w.s.engine.BatchRows()) {
 		args := make([]any, 0, 3*len(some))
 		for _, f := range some {
 			args = append(args, f.at, f.hash, millis(now))
 		}
-		rows, err := w.rows(insertHandled.of(len(some)), args...)
+		rows, err := w.rows(insertHandled(len(some)), args...)
 		inserted, err := scanned(rows, err, func(f *fingerprint) []any { return []any{&f.at, &f.hash} })
 		if err != nil {
 			w.failed = cmp.Or(w.failed, err)
@@ -54,33 +51,34 @@ func (w *transaction) take(prints []fingerprint, now time.Time) (first []bool, e
 	return first, nil
 }
 
-var insertHandled = newInsert(`INSERT INTO handled (at, hash, kept)`, 3, `ON CONFLICT DO NOTHING RETURNING at, hash`)
+var insertHandled = forRows(func(rows int) string {
+	return `INSERT INTO handled (at, hash, kept) VALUES ` + tuples(rows, 3) + ` ON CONFLICT DO NOTHING RETURNING at, hash`
+})
 
 // selectKnown has a subquery, which no planner turns into a join that reads the whole table.
-var selectKnown = func() string {
-	pairs := make([]string, knownAtOnce)
+var selectKnown = forRows(func(rows int) string {
+	pairs := make([]string, rows)
 	for i := range pairs {
 		pairs[i] = fmt.Sprintf("(CAST($%d AS BIGINT), CAST($%d AS BIGINT))", 2*i+1, 2*i+2)
 	}
 	return `WITH asked (at, hash) AS (VALUES ` + strings.Join(pairs, ",") + `)
   SELECT at, hash FROM asked WHERE (SELECT COUNT(*) FROM handled AS h WHERE h.at=asked.at AND h.hash=asked.hash)>0`
-}()
+})
 
 // Known tells which of the alerts were handled within DedupeWindow, by their keys and timestamps.
 func (s *Store) Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error) {
 	known := make(map[alert.Key]bool)
-	for chunk := range slices.Chunk(alerts, knownAtOnce) {
-		args := make([]any, 0, 2*knownAtOnce)
-		for i := range knownAtOnce {
-			a := chunk[min(i, len(chunk)-1)] // the last one fills up
+	for batch := range batches(alerts, s.engine.BatchRows()) {
+		args := make([]any, 0, 2*len(batch))
+		for _, a := range batch {
 			f := fingerprintOf(a.Key, a.Timestamp)
 			args = append(args, f.at, f.hash)
 		}
-		found, err := list(ctx, s, "known alerts", func(f *fingerprint) []any { return []any{&f.at, &f.hash} }, selectKnown, args...)
+		found, err := list(ctx, s, "known alerts", func(f *fingerprint) []any { return []any{&f.at, &f.hash} }, selectKnown(len(batch)), args...)
 		if err != nil {
 			return nil, err
 		}
-		for _, a := range chunk {
+		for _, a := range batch {
 			if slices.Contains(found, fingerprintOf(a.Key, a.Timestamp)) {
 				known[a.Key] = true
 			}

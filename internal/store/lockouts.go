@@ -41,7 +41,7 @@ func (s *Store) OffspringOf(ctx context.Context, cluster, entity string, accesso
 	if entity != "" {
 		err = add(`entity=$3 AND entity<>''`, entity)
 	}
-	for chunk := range slices.Chunk(accessors, knownAtOnce) {
+	for chunk := range slices.Chunk(accessors, keysAtOnce) {
 		err = cmp.Or(err, add(`parent IN (`+placesFrom(3, len(chunk))+`)`, chunk...))
 	}
 	slices.SortFunc(all, func(a, b response.Offspring) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Child, b.Child)) })

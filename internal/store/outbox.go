@@ -14,14 +14,15 @@ import (
 const (
 	selectDue = `SELECT event_id, body, attempts, created FROM outbox
   WHERE destination=$1 AND state IN ('pending', 'sent') AND due<=$2 ORDER BY due, seq LIMIT $3`
+	// A statement about one event names the states that it leaves alone. Else PostgreSQL may read all of index outbox_due.
 	markSent = `UPDATE outbox SET state='sent', attempts=attempts+1, sent=$3, due=$4
-  WHERE event_id=$1 AND destination=$2 AND state IN ('pending', 'sent')`
+  WHERE event_id=$1 AND destination=$2 AND state NOT IN ('seen', 'fault')`
 	markUnsent = `UPDATE outbox SET state='pending', attempts=attempts-1, due=0
-  WHERE event_id=$1 AND destination=$2 AND state='sent'`
+  WHERE event_id=$1 AND destination=$2 AND state NOT IN ('pending', 'seen', 'fault')`
 	// A destination that acknowledges events is not told before that they leave.
 	markArrived = `UPDATE outbox SET state='seen', attempts=attempts+1, sent=$3, seen=$3, body='' WHERE event_id=$1 AND destination=$2 AND state<>'seen'`
 	markFault   = `UPDATE outbox SET state='fault', fault=$3
-  WHERE event_id=$1 AND destination=$2 AND state IN ('pending', 'sent')`
+  WHERE event_id=$1 AND destination=$2 AND state NOT IN ('seen', 'fault')`
 )
 
 const (

@@ -34,6 +34,8 @@ type Engine interface {
 	// Dialect adapts a step of the schema, which is portable as it is. The comment /* clustered */ behind a table says
 	// that its rows are best kept in the order of its primary key.
 	Dialect(schema string) string
+	// BatchRows is how many rows one statement takes at most.
+	BatchRows() int
 	// Check fails if a write would be lost although the database reports success. The store calls it before each one.
 	Check() error
 	// Fence is the first thing in each transaction. It fails with ErrTakenOver if this process may not write any more.

@@ -26,6 +26,7 @@ type bare struct{ *sql.DB }
 func (bare) Name() string                         { return "memory" }
 func (b bare) Dialect(schema string) string       { return schema }
 func (b bare) Pools() (writer, reader *sql.DB)    { return b.DB, b.DB }
+func (bare) BatchRows() int                       { return 4 }
 func (bare) Check() error                         { return nil }
 func (bare) Fence(context.Context, *sql.Tx) error { return nil }
 

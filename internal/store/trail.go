@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
-	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/domain/alert"
@@ -44,19 +44,32 @@ func actorOf(cluster, subject string) int64 {
 	return int64(binary.BigEndian.Uint64(sum[:]))
 }
 
-const (
+// ofActor selects the trail of actor $1 from $2 to $3, which are at most LookBack apart. It names each minute, since index
+// trail_actor begins with that.
+var ofActor = func() string {
+	minutes := make([]string, LookBack/time.Minute+1)
+	for i := range minutes {
+		minutes[i] = fmt.Sprintf("$2/60000+%d", i)
+	}
+	return `actor=$1 AND at BETWEEN $2 AND $3 AND at/60000 IN (` + strings.Join(minutes, ",") + `)`
+}()
+
+var (
 	copyTrail = `INSERT INTO alerts
   (key, alert_id, node, at, source, kind, rule_id, level, agent, cluster, subject, outcome, incident, decision, identity, grounds, kept)
   SELECT key, alert_id, '', at, '', '', '', 0, '', $4, $5, '` + OutcomeRoutine + `', incident, '', '', brief, kept FROM trail
-  WHERE actor=$1 AND at BETWEEN $2 AND $3 AND `
+  WHERE ` + ofActor + ` AND `
 	copyBefore = copyTrail + `incident='' ORDER BY at DESC LIMIT $6 ON CONFLICT DO NOTHING`
 	copyWithin = copyTrail + `incident<>'' ORDER BY at DESC LIMIT $6 ON CONFLICT DO NOTHING`
-	markLeads  = `UPDATE alerts SET leads=1 WHERE cluster=$1 AND subject=$2 AND incident='' AND at BETWEEN $3 AND $4 AND leads=0`
+	// With leads=0, PostgreSQL may read all of index alerts_spare.
+	markLeads = `UPDATE alerts SET leads=1 WHERE cluster=$1 AND subject=$2 AND incident='' AND at BETWEEN $3 AND $4 AND leads<>1`
 	// What is beyond the bounds goes, too, so that the next grave alert need not look at it again.
-	deleteTrail = `DELETE FROM trail WHERE actor=$1 AND at BETWEEN $2 AND $3`
+	deleteTrail = `DELETE FROM trail WHERE ` + ofActor
 )
 
-var insertTrail = newInsert(`INSERT INTO trail (actor, at, key, alert_id, incident, brief, kept)`, 7, "")
+var insertTrail = forRows(func(rows int) string {
+	return `INSERT INTO trail (actor, at, key, alert_id, incident, brief, kept) VALUES ` + tuples(rows, 7)
+})
 
 func (w *transaction) routine(alerts []Routine, now time.Time) error {
 	prints := make([]fingerprint, len(alerts))
@@ -67,16 +80,21 @@ func (w *transaction) routine(alerts []Routine, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	var values []any
+	briefs := make([]*Routine, 0, len(alerts))
 	for i := range alerts {
 		if a := &alerts[i]; !first[i] {
 			w.before[a.Key] = true
 		} else if a.Brief != nil {
-			values = append(values, actorOf(a.Cluster, a.Subject), millis(a.At), a.Key[:], a.AlertID, a.Incident, a.Brief, millis(now))
+			briefs = append(briefs, a)
 		}
 	}
-	for some := range slices.Chunk(values, rowsAtOnce*insertTrail.columns) {
-		if err := w.exec(insertTrail.of(len(some)/insertTrail.columns), some...); err != nil {
+	var args []any
+	for batch := range batches(briefs, w.s.engine.BatchRows()) {
+		args = args[:0]
+		for _, a := range batch {
+			args = append(args, actorOf(a.Cluster, a.Subject), millis(a.At), a.Key[:], a.AlertID, a.Incident, a.Brief, millis(now))
+		}
+		if err := w.exec(insertTrail(len(batch)), args...); err != nil {
 			return err
 		}
 	}

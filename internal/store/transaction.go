@@ -6,8 +6,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"strings"
-	"sync"
 
 	"custom-vault/internal/domain/alert"
 )
@@ -98,29 +96,6 @@ func (w *transaction) prepare(query string) (statement *sql.Stmt, err error) {
 	}
 	return statement, err
 }
-
-// rowsAtOnce is how many rows of routine alerts one statement inserts. Each statement is a round trip to PostgreSQL, and SQLite's
-// driver takes quadratic time to bind its arguments.
-const rowsAtOnce = 32
-
-// manyRows is an INSERT for 1 to rowsAtOnce rows.
-type manyRows struct {
-	columns int
-	texts   func() []string
-}
-
-func newInsert(into string, columns int, end string) manyRows {
-	return manyRows{columns: columns, texts: sync.OnceValue(func() (texts []string) {
-		var rows []string
-		for i := range rowsAtOnce {
-			rows = append(rows, "("+placesFrom(1+i*columns, columns)+")")
-			texts = append(texts, into+" VALUES "+strings.Join(rows, ",")+" "+end)
-		}
-		return texts
-	})}
-}
-
-func (m manyRows) of(rows int) string { return m.texts()[rows-1] }
 
 // row queries one row.
 func (w *transaction) row(query string, args ...any) *sql.Row {

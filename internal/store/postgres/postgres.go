@@ -92,6 +92,9 @@ func (e *engine) Dialect(schema string) string {
 	return textColumn.ReplaceAllString(schema, `TEXT COLLATE "C"`)
 }
 
+// BatchRows is large: each statement is a round trip.
+func (e *engine) BatchRows() int { return 256 }
+
 func (e *engine) Check() error { return e.lease.check() }
 
 func (e *engine) Fence(ctx context.Context, tx *sql.Tx) error { return e.lease.renew(ctx, tx) }

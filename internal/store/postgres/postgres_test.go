@@ -4,11 +4,14 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -172,5 +175,41 @@ func TestPostgresSaysWhyItCannotBeUsed(t *testing.T) {
 	}
 	if _, err := OpenReader(t.Context(), good); !errors.Is(err, store.ErrNone) {
 		t.Errorf("before the first start: %v", err)
+	}
+}
+
+// PostgreSQL plans without statistics until it has analyzed a table, and may then read a whole index.
+func TestPostgresReadsLittleToWriteIntoAFullStore(t *testing.T) {
+	t.Parallel()
+	db, _ := openAs(t, postgrestest.Start(t).Database(), "a")
+	c := storetest.CommitOf("a")
+	others := store.Commit{At: c.At}
+	for i := range 1000 {
+		name := strconv.Itoa(i)
+		others.Alerts = append(others.Alerts, store.Alert{Key: alert.KeyOf([]byte(name)), At: c.At, Cluster: "prod", Subject: name})
+		others.Events = append(others.Events, event.Message{Destination: event.Analysisd, EventID: name, Body: []byte{1}})
+		others.Routine = append(others.Routine, store.Routine{Key: alert.KeyOf([]byte("r" + name)), At: c.At, Cluster: "prod", Subject: name, Brief: []byte{1}})
+	}
+	must(t, db.Commit(t.Context(), others))
+	rowsRead := func() (n int) {
+		_, err := db.SQL.ExecContext(t.Context(), `SELECT pg_stat_force_next_flush()`)
+		must(t, err)
+		must(t, db.SQL.QueryRowContext(t.Context(), `SELECT CAST(SUM(pg_stat_get_tuples_returned(oid)) AS BIGINT) FROM pg_class
+  WHERE relnamespace=CAST(current_schema() AS regnamespace)`).Scan(&n))
+		return n
+	}
+	c.LeadUps = []store.LeadUp{{Cluster: "prod", Subject: "7", Until: c.At}}
+	outbox, ids := db.Outbox(event.Analysisd), []string{"7"}
+	for i, write := range []func() error{
+		func() error { return db.Commit(t.Context(), c) },
+		func() error { return outbox.MarkSent(t.Context(), ids, c.At, c.At) },
+		func() error { return outbox.MarkUnsent(t.Context(), ids) },
+		func() error { return outbox.MarkLost(t.Context(), "7", "") },
+	} {
+		before := rowsRead()
+		must(t, write())
+		if n := rowsRead() - before; n == 0 || n > 100 {
+			t.Errorf("write %d has read %d rows", i, n)
+		}
 	}
 }

@@ -88,6 +88,7 @@ func pool(path, mode string, connections, cache int) (*sql.DB, error) {
 		"_pragma": {
 			"busy_timeout(5000)", "journal_mode(WAL)", "synchronous(FULL)", fmt.Sprintf("cache_size(-%d)", cache),
 			"journal_size_limit(67108864)", // the log grows while a backup reads, and shrinks to this afterwards
+			"temp_store(MEMORY)",           // or each INSERT of several rows copies the pages that it changes to a file
 		},
 	}))
 	if err != nil {
@@ -109,6 +110,9 @@ func (e *engine) Pools() (writer, reader *sql.DB) { return e.writer, e.reader }
 func (e *engine) Dialect(schema string) string {
 	return strings.ReplaceAll(schema, "/* clustered */", "WITHOUT ROWID")
 }
+
+// BatchRows is small: the driver takes quadratic time to bind the arguments of a statement.
+func (e *engine) BatchRows() int { return 8 }
 
 // Fence has nothing to do: the folder's lock keeps other writers out.
 func (e *engine) Fence(context.Context, *sql.Tx) error { return nil }
