@@ -100,6 +100,7 @@ func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, e
 	if err != nil {
 		return nil, err
 	}
+	p.inFlight.addKnown(known)
 	accepted := make([]Accepted, 0, len(parsed))
 	for _, a := range parsed {
 		first := !known[a.Alert.Key]

@@ -39,6 +39,9 @@ func (p *Pipeline) findUnordered(ctx context.Context, snap *snapshot, in Identif
 	if err != nil || lately.Running || lately.Waiting || snap.now.Sub(lately.Began) < followAgain {
 		return err
 	}
+	if err := p.awaitCommit(ctx); err != nil {
+		return err
+	}
 	current, err := p.deps.Store.GraveIncident(ctx, in.Cluster, in.Alert.Timestamp.Add(-incident.Idle))
 	if err != nil {
 		return err

@@ -44,6 +44,7 @@ func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) er
 			snap.incidents[subjectKey{cluster, subject}] = n
 		}
 	}
+	p.inFlight.addIncidents(snap.incidents)
 	return nil
 }
 

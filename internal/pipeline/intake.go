@@ -70,7 +70,7 @@ func (j *job) join(next *job) *job {
 	return j
 }
 
-// maxJoined is how many lines of a backlog go into one commit. Each commit writes most pages of the trail's index anew.
+// maxJoined is how many lines of a backlog go into one commit. Each commit writes the last minute of the trail's index anew.
 const maxJoined = 4 * source.MaxLines
 
 // full says that nothing more is to be held: then nobody knows what comes behind it.

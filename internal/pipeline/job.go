@@ -43,7 +43,7 @@ const (
 	stepDecided                // commit and result are filled
 )
 
-// process takes a job from where it is to its end.
+// process takes a job from where it is to its end, or until it is in flight.
 func (p *Pipeline) process(ctx context.Context, j *job) error {
 	idle := j.source != "" && j.cursor == "" && len(j.parsed)+len(j.foreign)+len(j.echoes)+len(j.gaps) == 0
 	if !idle {
@@ -51,10 +51,23 @@ func (p *Pipeline) process(ctx context.Context, j *job) error {
 			p.report(CommitResult{Err: err})
 			return err
 		}
-		if err := p.commit(ctx, j.commit); err != nil {
-			return err
-		}
 	}
+	if err := p.awaitCommit(ctx); err != nil {
+		return err
+	}
+	if j.mayOverlap() {
+		p.startCommit(ctx, j)
+		return nil
+	}
+	if err := p.commit(ctx, j.commit); err != nil {
+		return err
+	}
+	p.advance(j)
+	return nil
+}
+
+// advance notes how far a source is stored.
+func (p *Pipeline) advance(j *job) {
 	if j.primary && j.cursor != "" {
 		p.committedAt = j.cursor
 	}
@@ -64,7 +77,6 @@ func (p *Pipeline) process(ctx context.Context, j *job) error {
 	if !j.until.IsZero() {
 		p.deps.OnRead(j.source, j.until)
 	}
-	return nil
 }
 
 // catchesUp reports whether the first source had nothing behind the job.

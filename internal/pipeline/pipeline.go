@@ -131,7 +131,7 @@ type Hooks struct {
 	Explain func(escalation.Input)
 	// OnDecided takes a decision before its commit. The value is valid only during the call.
 	OnDecided func(*Decided)
-	// Committed follows a commit that left events or intents.
+	// Committed follows a commit that left events or intents. It is called from several goroutines.
 	Committed func(events, intents int)
 	// OnRead says that all is committed that a source had until a time.
 	OnRead func(source string, until time.Time)
@@ -219,6 +219,7 @@ type Pipeline struct {
 	recognizes bool
 
 	deciding          Decided // used again for each alert: it has 4 kB
+	inFlight          *inFlight
 	otherManager      screen.OtherManager
 	rulesKept         time.Time   // when the store was last told which rules decide
 	outwaited         time.Time   // when Vault last had no answer at all for alerts that could not wait

@@ -57,7 +57,7 @@ func (p *Pipeline) encodeRows(j *job) {
 			p.report(encodeFailure(&decided[i], err))
 		}
 	})
-	j.commit.LeadUps = leadUpsOf(decided)
+	j.commit.LeadUps, j.commit.Routine = leadUpsOf(decided), make([]store.Routine, 0, len(rows))
 	for i, row := range rows {
 		switch j.rows[i] {
 		case lateRow:

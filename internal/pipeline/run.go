@@ -70,10 +70,12 @@ func (p *Pipeline) Run(ctx context.Context, sources ...source.Source) error {
 			p.processWithRetry(ctx, new(job))
 			p.announceNoSources(ctx)
 		case copyPart := <-copying:
+			p.drain(ctx)
 			copyPart()
 		case <-reading.Done():
 		}
 	}
+	p.drain(ctx)
 	err := readers.Wait()
 	if p.deps.OnCheckpoint != nil {
 		p.checkpoint = p.storeCheckpoint(ctx, p.takeCheckpoint(p.checkpoint))
@@ -89,8 +91,10 @@ func (p *Pipeline) Run(ctx context.Context, sources ...source.Source) error {
 // processWithRetry goes on with a batch until it is stored or ctx ends. If it is decided by then, the next pipeline
 // stores it. After a restart it is read again.
 func (p *Pipeline) processWithRetry(ctx context.Context, j *job) {
-	err := p.retry(ctx, func() error { return p.process(ctx, j) })
-	if err != nil && j.step == stepDecided {
+	if p.retry(ctx, func() error { return p.process(ctx, j) }) == nil {
+		return
+	}
+	if p.drain(ctx); j.step == stepDecided {
 		p.unstored = append(p.unstored, j.commit)
 	}
 }
