@@ -41,21 +41,31 @@ log: {file: ""}
 
 const backlog = 100_000
 
-// writeBacklog writes reads of 10,000 tokens, each of its own ten secrets: with more they would all be thieves.
-// One in a hundred is notable, and so is each token's first.
-func writeBacklog(to io.Writer, n int, at time.Time) error {
+// readRecord has the fields of a read as Vault 1.21 records it. Its arguments are token, request, secret, time and entity.
+const readRecord = `{"auth":{"accessor":"acc%021[1]d","client_token":"hmac-sha256:%064[1]d","display_name":"userpass-user",` +
+	`"entity_id":"%08[5]d-3014-8b9c-d5b6-dadac943facf","metadata":{"username":"user"},"policies":["default","readonly"],` +
+	`"policy_results":{"allowed":true,"granting_policies":[{"type":""},{"name":"readonly","namespace_id":"root","type":"acl"}]},` +
+	`"token_policies":["default","readonly"],"token_ttl":2764800,"token_type":"service"},` +
+	`"request":{"client_id":"%08[5]d-3014-8b9c-d5b6-dadac943facf","client_token":"hmac-sha256:%064[1]x","client_token_accessor":"acc%021[1]d",` +
+	`"headers":{"user-agent":["Go-http-client/1.1"]},"id":"%08[2]d-47a2-daf9-501f-045c87b8fb55","mount_class":"secret",` +
+	`"mount_point":"secret/","mount_running_version":"v0.25.0+builtin","mount_type":"kv","namespace":{"id":"root"},"operation":"read",` +
+	`"path":"secret/data/app-%[3]d","remote_address":"10.1.2.3","remote_port":47096},"time":%[4]q,"type":"response"}`
+
+// writeBacklog writes reads of 1,000 entities, each with ten tokens and ten secrets: with more they would all be thieves. One in a hundred
+// is notable, and so is each entity's first. Each alert has its record twice, as analysisd writes it, and they are a millisecond apart, the
+// most that an agent sends.
+func writeBacklog(to io.Writer, n int, until time.Time) error {
 	lines := bufio.NewWriter(to)
 	for i := range n {
-		level := 3
+		level, at := 3, until.Add(time.Duration(i-n)*time.Millisecond)
 		if i%100 == 0 {
 			level = 12
 		}
+		record := fmt.Sprintf(readRecord, i%10_000, i, i%1000+i/1000%10, at.UTC().Format(time.RFC3339Nano), i%1000)
 		fmt.Fprintf(lines, `{"timestamp":%q,"rule":{"level":%d,"description":"Vault: a secret was read","id":"100605","groups":["vault"]},`+
-			`"agent":{"id":"001","name":"vault-1","ip":"10.0.0.7"},"manager":{"name":"m"},"id":"1.%d","full_log":`+
-			`"{\"auth\":{\"accessor\":\"acc-%d\",\"display_name\":\"userpass-user\",\"policies\":[\"default\",\"readers\"],\"token_type\":\"service\"},`+
-			`\"request\":{\"id\":\"r-%d\",\"operation\":\"read\",\"path\":\"secret/data/app-%d\",\"remote_address\":\"10.1.2.3\"},`+
-			`\"time\":\"%s\",\"type\":\"response\"}","decoder":{"name":"vault-audit"},"location":"/var/log/vault_audit.log"}`+"\n",
-			at.Format("2006-01-02T15:04:05.000-0700"), level, i, i%10_000, i, i%backlog%977, at.UTC().Format(time.RFC3339))
+			`"agent":{"id":"001","name":"vault-1","ip":"10.0.0.7"},"manager":{"name":"m"},"id":"1.%d","full_log":%q,`+
+			`"decoder":{"name":"vault-audit"},"data":%[4]s,"location":"/var/log/vault_audit.log"}`+"\n",
+			at.Format("2006-01-02T15:04:05.000-0700"), level, i, record)
 	}
 	return lines.Flush()
 }
