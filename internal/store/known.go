@@ -67,8 +67,14 @@ var selectKnown = forRows(func(rows int) string {
 
 // Known tells which of the alerts were handled within DedupeWindow, by their keys and timestamps.
 func (s *Store) Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error) {
+	var newest int64
+	if _, err := s.find(ctx, "known alerts", []any{&newest}, `SELECT COALESCE(MAX(at), 0) FROM handled`); err != nil {
+		return nil, err
+	}
+	// Most alerts are newer than all that were handled, and need no lookup.
+	older := slices.DeleteFunc(slices.Clone(alerts), func(a *alert.Alert) bool { return millis(a.Timestamp) > newest })
 	known := make(map[alert.Key]bool)
-	for batch := range batches(alerts, s.engine.BatchRows()) {
+	for batch := range batches(older, s.engine.BatchRows()) {
 		args := make([]any, 0, 2*len(batch))
 		for _, a := range batch {
 			f := fingerprintOf(a.Key, a.Timestamp)

@@ -112,7 +112,7 @@ func (e *engine) Dialect(schema string) string {
 }
 
 // BatchRows is small: the driver takes quadratic time to bind the arguments of a statement.
-func (e *engine) BatchRows() int { return 8 }
+func (e *engine) BatchRows() int { return 16 }
 
 // Fence has nothing to do: the folder's lock keeps other writers out.
 func (e *engine) Fence(context.Context, *sql.Tx) error { return nil }
