@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"net"
 	"net/http"
 	"os"
@@ -147,20 +146,16 @@ func serveBacklog(b *testing.B, program []byte, n int, shared bool) (cost served
 	lines, err := os.Create(filepath.Join(home, "backlog"))
 	must(b, err)
 	defer lines.Close()
-	must(b, writeBacklog(lines, n, time.Now()))
-	alerts, err := os.OpenFile(filepath.Join(home, "logs/alerts/alerts.json"), os.O_APPEND|os.O_WRONLY, 0)
-	must(b, err)
-	defer alerts.Close()
-	begun := time.Now()
-	_, err = io.Copy(alerts, io.NewSectionReader(lines, 0, math.MaxInt64))
-	must(b, err)
+	must(b, errors.Join(writeBacklog(lines, n, time.Now()), lines.Sync()))
+	alerts, begun := filepath.Join(home, "logs/alerts/alerts.json"), time.Now()
+	must(b, os.Rename(lines.Name(), alerts)) // to copy them would take a processor from the daemon
 	awaitAccepted(b, home, source, n)
 	cost.wall = time.Since(begun)
 	// The rusage of a child begins with the peak of its parent.
 	status := read(b, "/proc", strconv.Itoa(daemon.Process.Pid), "status")
 	_, err = fmt.Sscanf(status[strings.Index(status, "VmHWM:"):], "VmHWM: %f", &cost.peak)
 	must(b, errors.Join(err, daemon.Process.Signal(syscall.SIGTERM), daemon.Wait()))
-	must(b, errors.Join(os.Remove(lines.Name()), os.Remove(alerts.Name())))
+	must(b, os.Remove(alerts))
 	cost.cpu = daemon.ProcessState.UserTime() + daemon.ProcessState.SystemTime()
 	cost.peak, cost.stored = cost.peak/1024, storedBytes(b, home, server)/float64(n)
 	return cost
