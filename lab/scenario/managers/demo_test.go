@@ -1,7 +1,6 @@
 package managers
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,9 +9,7 @@ import (
 )
 
 func TestPostgresATheftAcrossManagersHasOneResponse(t *testing.T) {
-	if os.Getenv("POSTGRES_BIN") == "" {
-		t.Skip("needs PostgreSQL: make test-postgres")
-	}
+	needPostgres(t)
 	var out strings.Builder
 	if err := Demo(t.Context(), "../../..", filepath.Join(testbed.Home(t), "run"), &out); err != nil {
 		t.Fatalf("%v\n%s", err, &out)
