@@ -56,7 +56,10 @@ func open(ctx context.Context, dir string) (_ *store.Store, _ *engine, err error
 	if err != nil {
 		return nil, nil, fmt.Errorf("open the store: %w", err)
 	}
-	if err := e.recordInodes(); err != nil {
+	// Else each INSERT of several rows copies the pages that it changes to a file. It is set after the migrations, which would sort
+	// whole tables in memory.
+	_, err = e.writer.ExecContext(context.WithoutCancel(ctx), `PRAGMA temp_store=MEMORY`)
+	if err := errors.Join(err, e.recordInodes()); err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("open the store: %w", err), s.Close())
 	}
 	return s, e, nil
@@ -88,7 +91,6 @@ func pool(path, mode string, connections, cache int) (*sql.DB, error) {
 		"_pragma": {
 			"busy_timeout(5000)", "journal_mode(WAL)", "synchronous(FULL)", fmt.Sprintf("cache_size(-%d)", cache),
 			"journal_size_limit(67108864)", // the log grows while a backup reads, and shrinks to this afterwards
-			"temp_store(MEMORY)",           // or each INSERT of several rows copies the pages that it changes to a file
 		},
 	}))
 	if err != nil {
