@@ -41,6 +41,7 @@ func (p *Pipeline) TakeOver(ctx context.Context) error {
 			return fmt.Errorf("store the decisions from before the reload: %w", err)
 		}
 		p.unstored = slices.Delete(p.unstored, 0, 1)
+		p.committedAt = "" // the memory has counted past it, so no checkpoint may have it
 	}
 	return nil
 }

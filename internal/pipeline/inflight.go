@@ -5,6 +5,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/platform/report"
 )
 
 // inFlight is a commit that is written while the next job is decided. There is at most one, and only during a backlog.
@@ -26,7 +27,9 @@ func (p *Pipeline) startCommit(ctx context.Context, j *job) {
 	p.inFlight = f
 	go func() {
 		defer close(f.written)
-		f.err = p.commit(ctx, j.commit)
+		if f.err = p.commit(ctx, j.commit); f.err != nil {
+			p.report(report.Failure(triesAgain, f.err, nil))
+		}
 	}()
 }
 

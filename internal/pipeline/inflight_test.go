@@ -115,9 +115,13 @@ func TestNoCursorPassesACommitInFlightThatFails(t *testing.T) {
 			t.Errorf("%q", got)
 		}
 		var stored []string
+		w.committedAt = "before"
 		w.deps.Store = gated{w.store, func(c store.Commit) error { stored = append(stored, c.Bookmarks["alerts"]); return nil }}
 		if err := New(w.cfg, w.deps).TakeOver(t.Context()); err != nil || !slices.Equal(stored, []string{"alerts1", "alerts2"}) {
 			t.Errorf("the next pipeline has stored %q: %v", stored, err)
+		}
+		if c := w.takeCheckpoint(nil); c != nil {
+			t.Errorf("a takeover would count both again, from %v", c.commit.Bookmarks)
 		}
 	})
 }

@@ -99,6 +99,8 @@ func (p *Pipeline) processWithRetry(ctx context.Context, j *job) {
 	}
 }
 
+const triesAgain = "pipeline: alerts could not be written to the store; the daemon tries again"
+
 // retry tries something with the store until it succeeds or ctx ends.
 func (p *Pipeline) retry(ctx context.Context, try func() error) error {
 	return afterFailure.Retry(ctx, func() error {
@@ -106,7 +108,7 @@ func (p *Pipeline) retry(ctx context.Context, try func() error) error {
 		p.deps.OnProgress()
 		return err
 	}, func(err error, again time.Duration) {
-		p.report(report.Failure("pipeline: alerts could not be written to the store; the daemon tries again", err, report.Fields{"again_in": again.String()}))
+		p.report(report.Failure(triesAgain, err, report.Fields{"again_in": again.String()}))
 	})
 }
 
