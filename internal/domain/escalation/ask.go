@@ -10,6 +10,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
 )
@@ -122,12 +123,20 @@ func (l *review) markMisled(claim Claim) {
 // sum fills in what follows from the signals.
 func (f *Facts) sum() {
 	f.Weight, f.Families = 0, nil
+	var signs []string
 	for _, signal := range f.Signals {
 		f.Weight += signal.Severity
 		if signal.Severity >= signalLevel && !slices.Contains(f.Families, signal.Family) {
-			f.Families = append(f.Families, signal.Family)
+			f.Families, signs = append(f.Families, signal.Family), append(signs, signOf[signal.Family])
 		}
 	}
+	f.Signs = baseline.Sentence(strings.Join(signs, " and of "))
+}
+
+// signOf says for each family what its signals are signs of.
+var signOf = map[string]string{
+	"A": "blinding the audit log", "B": "going for Vault's keys", "C": "gaining rights", "D": "taking secrets", "E": "destroying data",
+	"F": "a misused credential",
 }
 
 func (l *review) ask(rule *compiled, in *Input) {

@@ -54,10 +54,11 @@ type Facts struct {
 	Pattern  observe.Pattern `expr:"pattern" doc:"What only several records together can show."`
 	Baseline baseline.Facts  `expr:"baseline" doc:"How the record of an answer compares with what was learned of the actor, its role and the site."`
 
-	Signals  []observe.Signal `expr:"signals" doc:"What rules found about the actor within the last 24 hours, also in the present alert. A rule that names signals, around, weight or families is checked only if the present alert is a signal by itself."`
-	Around   []observe.Signal `expr:"around" doc:"The same about all actors of the cluster, but earlier signals only from severity 8 on."`
-	Weight   int              `expr:"weight" doc:"Sum of the severities in signals."`
-	Families []string         `expr:"families" doc:"Different families in signals. Signals below severity 8 do not count."`
+	Signals  []observe.Signal  `expr:"signals" doc:"What rules found about the actor within the last 24 hours, also in the present alert. A rule that names signals, around, weight or families is checked only if the present alert is a signal by itself."`
+	Around   []observe.Signal  `expr:"around" doc:"The same about all actors of the cluster, but earlier signals only from severity 8 on."`
+	Weight   int               `expr:"weight" doc:"Sum of the severities in signals."`
+	Families []string          `expr:"families" doc:"Different families in signals. Signals below severity 8 do not count."`
+	Signs    baseline.Sentence `expr:"signs" doc:"The same families in words, for a reason."`
 }
 
 // RuleFacts is the Wazuh rule of the alert.

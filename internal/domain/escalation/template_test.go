@@ -3,6 +3,8 @@ package escalation
 import (
 	"strings"
 	"testing"
+
+	"custom-vault/internal/domain/observe"
 )
 
 func TestNoValueOfAReasonShowsControlCharacters(t *testing.T) {
@@ -14,5 +16,15 @@ func TestNoValueOfAReasonShowsControlCharacters(t *testing.T) {
 		if strings.ContainsAny(got, "\x1b\n") || !strings.Contains(got, "sealed") {
 			t.Errorf("%s gives %q", text, got)
 		}
+	}
+}
+
+func TestAReasonNamesTheFamiliesInWords(t *testing.T) {
+	t.Parallel()
+	facts := Facts{Signals: []observe.Signal{{Family: "F", Severity: 9}, {Family: "A", Severity: 7}, {Family: "D", Severity: 8}, {Family: "F", Severity: 8}}}
+	facts.sum()
+	got := compileTemplate("signs of {signs}", func(err *wrong) { t.Fatal(err) }).fill(evaluatorOf(facts))
+	if got != "signs of a misused credential and of taking secrets" {
+		t.Error(got)
 	}
 }

@@ -911,7 +911,7 @@ rules:
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} shows signs of two different kinds of attack"]
+    reasons: ["{actor.name} shows signs of {signs}"]
     matches: [{signals: [{family: A, severity: 8}, {family: D, severity: 8}]}]
     ignores:
       - {signals: [{family: A, severity: 8}, {family: A, severity: 8}]}
