@@ -225,8 +225,15 @@ func TestWhenAStatefulSetIsScaledToZero(t *testing.T) {
 		events  string
 		witness string // of the last node
 	}{
-		"all seal, and stay so":    {func(*services, *kubernetes) {}, 0, "dispatched sealed", ""},
-		"a restart would unseal":   {func(s *services, _ *kubernetes) { autoUnseal(s.world) }, 1, "dispatched sealed", "kubernetes"},
+		"all seal, and stay so":  {func(*services, *kubernetes) {}, 0, "dispatched sealed", ""},
+		"a restart would unseal": {func(s *services, _ *kubernetes) { autoUnseal(s.world) }, 1, "dispatched sealed", "kubernetes"},
+		"the same, and the nodes answer only after their seal": {func(s *services, _ *kubernetes) {
+			autoUnseal(s.world)
+			for _, n := range s.nodes {
+				n.away = true
+				time.AfterFunc(time.Millisecond, func() { s.change(func() { n.away = false }) })
+			}
+		}, 1, "dispatched sealed", "kubernetes"},
 		"a standby without quorum": {func(s *services, _ *kubernetes) { standby(s) }, 1, "dispatched sealed", "kubernetes"},
 		"no service answers": {func(s *services, _ *kubernetes) { s.awayUntil = time.Now().Add(time.Hour) },
 			1, "dispatched stuck sealed", "kubernetes"},
@@ -282,6 +289,23 @@ func TestAHaltStopsTheScale(t *testing.T) {
 		w.want(t, "int-1", decision())
 		if w.respond(t); k.scales != 0 || len(w.sent()) != 1 {
 			t.Errorf("%d scales after the orders %q", k.scales, w.sent())
+		}
+	})
+}
+
+// The time in which no daemon ran is no time that vault-seal had.
+func TestAfterATakeoverOrdersComeBeforeTheScale(t *testing.T) {
+	t.Parallel()
+	in(t, []*agent{nil, nil, nil}, func(t *testing.T, w *world) {
+		k := w.inKubernetes()
+		w.withServices().awayUntil = time.Now().Add(10 * time.Second)
+		w.want(t, "int-1", decision())
+		_, end := w.run(t)
+		time.Sleep(100 * time.Millisecond)
+		end()
+		time.Sleep(20 * time.Second)
+		if w.respond(t); k.scales != 0 || w.last(t).state != "sealed" {
+			t.Errorf("%d scales, told %q", k.scales, w.states(t))
 		}
 	})
 }

@@ -298,3 +298,6 @@ func (n *Node) obstacles(scale *Scale) (why []string) {
 	}
 	return why
 }
+
+// wasOpen is false for a node that was closed at the first look, and had no order: it may have been so all along.
+func (n *Node) wasOpen() bool { return !n.Served.IsZero() || !n.lastOrder().IsZero() }

@@ -68,9 +68,9 @@ func (g *Goal) canScale() bool {
 		g.anyNode(func(n *Node) bool { return !n.Unlisted && n.Witness != ByKubernetes })
 }
 
-// reopensItself reports whether a node that has served would serve again after a restart.
+// reopensItself reports whether a node that was open would serve again after a restart.
 func (g *Goal) reopensItself() bool {
-	return g.anyNode(func(n *Node) bool { return n.KeyServer && !n.Served.IsZero() })
+	return g.anyNode(func(n *Node) bool { return n.KeyServer && n.wasOpen() })
 }
 
 // scaleDue reports whether sealing is not enough. It comes first, since it takes milliseconds, and a pod seconds to end.

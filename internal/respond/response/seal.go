@@ -351,8 +351,7 @@ func (s *State) observeNodes(g *Goal, at time.Time, enter func(*Node)) {
 		if n.Since = at; g.Work.Ordered || n.SeenClosing { // before that, a store's pace must not delay the first order
 			s.save(g)
 		}
-		// A node that is closed at the first look, and had no order, may have been so all along.
-		if n.closed() && before[i] != NodeSealed && before[i] != NodeStopped && (!n.Served.IsZero() || !n.lastOrder().IsZero()) {
+		if n.closed() && before[i] != NodeSealed && before[i] != NodeStopped && n.wasOpen() {
 			s.creditSeal(g)
 		}
 	}

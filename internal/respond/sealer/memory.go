@@ -2,6 +2,7 @@ package sealer
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -136,7 +137,7 @@ func (m *Memory) Lock() (*os.File, error) {
 
 // Check says why Remember would fail. It leaves nothing behind.
 func (m *Memory) Check() error {
-	const name = "check"
+	name := "check-" + rand.Text() // a drill may come by both carriers at once
 	file, err := m.root.OpenFile(name, os.O_WRONLY|os.O_CREATE, 0o600)
 	if err == nil {
 		err = errors.Join(file.Sync(), file.Close(), m.root.Remove(name))
