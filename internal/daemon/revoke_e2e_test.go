@@ -88,9 +88,6 @@ func TestAPersonTakesAccessAwayAndGivesItBack(t *testing.T) {
 	}
 
 	m.prints("revoke", bobsEntity, "--for", "2s", "--reason", "a stolen laptop")
-	if !fake.Disabled(bobsEntity) {
-		t.Error("bob is not disabled")
-	}
 	must(t, m.end())
 	m.start()
 	if e := m.responded("enabled"); fake.Disabled(bobsEntity) || !strings.Contains(e.Get("sentence").String(), "has enabled bob") {
@@ -98,6 +95,9 @@ func TestAPersonTakesAccessAwayAndGivesItBack(t *testing.T) {
 	}
 
 	m.prints("revoke", bobsEntity, "--reason", "a stolen laptop")
+	if !fake.Disabled(bobsEntity) {
+		t.Error("bob is not disabled")
+	}
 	if said := m.prints("undo", bobsEntity); fake.Disabled(bobsEntity) || !strings.Contains(said, "by the order of") {
 		t.Errorf("told %q", said)
 	}

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"custom-vault/lab/testbed/pki"
+	"custom-vault/lab/testbed/ports"
 	"custom-vault/lab/testbed/scratch"
 )
 
@@ -75,7 +75,7 @@ func (in *Installation) start(ctx context.Context) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := in.newServer(ctx)
+	s, err := in.newServer()
 	if err == nil {
 		_, err = in.run(ctx, "", "initdb", "-D", s.data, "-U", "postgres", "-E", "UTF8", "--locale=C", "--no-sync")
 	}
@@ -88,14 +88,14 @@ func (in *Installation) start(ctx context.Context) (*Server, error) {
 	return s, err
 }
 
-func (in *Installation) newServer(ctx context.Context) (*Server, error) {
-	free, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+func (in *Installation) newServer() (*Server, error) {
+	port, err := ports.Free()
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{of: in, data: filepath.Join(in.folder.Path(), fmt.Sprint("data", len(in.servers))), port: free.Addr().(*net.TCPAddr).Port}
+	s := &Server{of: in, data: filepath.Join(in.folder.Path(), fmt.Sprint("data", len(in.servers))), port: port}
 	in.servers = append(in.servers, s)
-	return s, free.Close()
+	return s, nil
 }
 
 // CAFile is the authority of the servers' certificate.
@@ -137,7 +137,7 @@ func (s *Server) Crash(ctx context.Context) error { return s.control(ctx, "-m", 
 
 // Standby makes a synchronous one: from then on this server commits nothing without it.
 func (s *Server) Standby(ctx context.Context) (*Server, error) {
-	standby, err := s.of.newServer(ctx)
+	standby, err := s.of.newServer()
 	if err == nil {
 		_, err = s.of.run(ctx, "", "pg_basebackup", "-D", standby.data, "-R", "-c", "fast", "--no-sync", "-h", s.of.folder.Path(), "-p", fmt.Sprint(s.port), "-U", "postgres")
 	}

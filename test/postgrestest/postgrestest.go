@@ -3,7 +3,9 @@ package postgrestest
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -62,10 +64,6 @@ func newServer(t testing.TB) *Server {
 			s.must(os.Chown(s.path(name), nobody, nobody))
 		}
 	}
-	free, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	s.must(err)
-	s.port = free.Addr().(*net.TCPAddr).Port
-	s.must(free.Close())
 	return s
 }
 
@@ -82,10 +80,27 @@ func (s *Server) Standby() *Server {
 	return standby
 }
 
-// Up starts the server, and waits until it answers.
+// freePort is below the ephemeral ones, so that no other test's listener or connection takes it while the server is down.
+func (s *Server) freePort() int {
+	for {
+		port := 10000 + rand.IntN(10000)
+		free, err := new(net.ListenConfig).Listen(s.t.Context(), "tcp", fmt.Sprint("127.0.0.1:", port))
+		if !errors.Is(err, syscall.EADDRINUSE) {
+			s.must(err)
+			s.must(free.Close())
+			return port
+		}
+	}
+}
+
+// Up starts the server, and waits until it answers. It does not sync: Crash ends only processes, and a disk that many tests share
+// can stall a commit for seconds.
 func (s *Server) Up() {
+	if s.port == 0 {
+		s.port = s.freePort()
+	}
 	s.run("pg_ctl", "-D", "data", "-l", "log", "-w", "start", "-o", fmt.Sprintf("-c listen_addresses=127.0.0.1 -p %d -k %[2]s "+
-		"-c ssl=on -c ssl_cert_file=%[2]s/cert.pem -c ssl_key_file=%[2]s/key.pem -c max_connections=300", s.port, s.dir))
+		"-c ssl=on -c ssl_cert_file=%[2]s/cert.pem -c ssl_key_file=%[2]s/key.pem -c max_connections=300 -c fsync=off", s.port, s.dir))
 }
 
 // Crash ends the server without a checkpoint.

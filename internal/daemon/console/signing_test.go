@@ -1,10 +1,12 @@
 package console
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -207,5 +209,28 @@ func TestALoginEnds(t *testing.T) {
 				t.Errorf("not %s", name)
 			}
 		})
+	}
+}
+
+// noDatabase is the shared halt while PostgreSQL is away.
+type noDatabase struct{ service.SharedHalt }
+
+func (noDatabase) Sync(context.Context) error { return errors.New("connection refused") }
+
+func TestAHaltSaysWhenItCountsOnThisManagerAlone(t *testing.T) {
+	t.Parallel()
+	var pages [2]string
+	for i, shared := range []service.SharedHalt{nil, noDatabase{}} {
+		w := newWorld(t, folder(t), approver("ann", ""))
+		w.deps.SharedHalt = shared
+		w.reload(new(Memory))
+		ann := w.browser()
+		ann.ok(ann.register(w.invitation("ann")))
+		ann.ok(ann.post("/act/halt", ann.loggedIn().signed("halt", "")))
+		ann.header.Del("X-Console") // the browser goes there, not the script
+		pages[i] = ann.ok(ann.get("/"))
+	}
+	if strings.Contains(pages[0], "the others stop") || !strings.Contains(pages[1], "the others stop") {
+		t.Errorf("%s", pages)
 	}
 }

@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	mathrand "math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -18,6 +16,7 @@ import (
 	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed/pki"
+	"custom-vault/lab/testbed/ports"
 	"custom-vault/lab/testbed/scratch"
 	"custom-vault/lab/testbed/sso"
 	"custom-vault/lab/vault"
@@ -112,25 +111,13 @@ func (c *Console) Close() error {
 	return c.Stop()
 }
 
-// freePort is below the ephemeral ones, so that no outgoing connection takes it before the daemon does.
-func freePort() (port int, err error) {
-	for range 100 {
-		port = 20000 + mathrand.IntN(10000)
-		var listener net.Listener
-		if listener, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			return port, listener.Close()
-		}
-	}
-	return 0, err
-}
-
 func (c *Console) serve(ctx context.Context) (err error) {
 	if c.CA, err = pki.NewCA("the lab's console"); err != nil {
 		return err
 	}
 	files, unwritten := c.CA.WriteFiles(c.Path("tls"), "console", pki.Options{})
 	pair, unread := tls.LoadX509KeyPair(files.Cert, files.Key)
-	port, taken := freePort()
+	port, taken := ports.Free()
 	if err := errors.Join(unwritten, unread, taken); err != nil {
 		return err
 	}

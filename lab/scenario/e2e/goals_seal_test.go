@@ -109,7 +109,7 @@ func TestSlowWhatTheReleaseLeftUnfinishedGoesOn(t *testing.T) {
 		return strings.Contains(s.enrich(t, 0, "approvals", "--json"), "apr-")
 	})
 	question := s.question(t)
-	s.enrich(t, 0, "revoke", login.EntityID, "--for", "15s", "--reason", "a test")
+	s.enrich(t, 0, "revoke", login.EntityID, "--for", "40s", "--reason", "a test")
 	s.configureBait(t, decides("seal: armed"))
 	must(t, s.Daemon.Reload(t.Context()))
 	s.Manager.API().Down()

@@ -79,8 +79,8 @@ func (g *group) proveOneResponse(ctx context.Context, asked *node, say func(stri
 	if !within(ctx, patience, func() bool { return g.isSealed(ctx) }) {
 		return fmt.Errorf("vault stays open:\n%s\n%s", g.nodes[1].daemon.LastWords(), g.nodes[2].daemon.LastWords())
 	}
-	leader := g.leader(ctx, asked)
-	if leader == nil {
+	var leader *node
+	if !within(ctx, patience, func() bool { leader = g.leader(ctx, asked); return leader != nil }) {
 		return errors.New("vault is sealed, and no manager leads")
 	}
 	say("%s has taken over, and Vault says that it is sealed", leader.name)
