@@ -34,6 +34,7 @@ type Trigger struct {
 	Command  *Command            `json:"command,omitempty"`  // nil: rules asked for it, and no person
 	Followed bool                `json:"followed,omitempty"` // somebody else has ordered the seal, and custom-vault only looks
 	Disabled time.Time           `json:"disabled,omitzero"`  // since when, by Vault's clock, the entity was found disabled
+	Enabled  time.Time           `json:"enabled,omitzero"`   // when it was enabled again, likewise; only where that was within requestTime
 	Again    string              `json:"again,omitempty"`    // the plan that is repeated, since what it closed was opened by no person
 }
 

@@ -343,6 +343,11 @@ func (s *State) saveHold(h *Hold) {
 func (s *State) endHold(h *Hold, how string) {
 	h.Ended, h.How, s.entity(h.Cluster, h.Entity).problem = s.now, how, ""
 	s.saveHold(h)
+	for _, g := range s.goals {
+		if g.running() && !h.Enabled.IsZero() && g.Action == escalation.Disable && g.Work.Trigger.Whom.Entity == h.Entity {
+			s.save(g)
+		}
+	}
 	s.out.Notes = append(s.out.Notes, Note{Kind: NoteHoldEnded, Hold: h})
 }
 

@@ -150,13 +150,22 @@ const requestTime = 90 * time.Second
 // shutUntil is the last time, by Vault's clock, at which a record can come of a request from before a goal's entity was disabled.
 func (s *State) shutUntil(g *Goal) time.Time {
 	t := &g.Work.Trigger
-	until := t.Disabled.Add(requestTime)
+	until := cmp.Or(t.Enabled, t.Disabled.Add(requestTime))
 	for _, h := range s.entity(g.Cluster, t.Whom.Entity).holds {
 		if h.Enabled.After(t.Disabled) && h.Enabled.Before(until) {
 			until = h.Enabled
 		}
 	}
 	return until
+}
+
+// recordEnabled has a running goal know by itself when its entity was enabled again: after a long outage it outlives the hold.
+func (s *State) recordEnabled(g *Goal) {
+	if t := &g.Work.Trigger; !t.Disabled.IsZero() {
+		if until := s.shutUntil(g); until.Before(t.Disabled.Add(requestTime)) {
+			t.Enabled = until
+		}
+	}
 }
 
 // name names a credential, and takes up what was stored under that name.

@@ -214,6 +214,7 @@ func (g *Goal) outcome() string {
 func (s *State) save(g *Goal) {
 	if g.running() {
 		g.listThings(false)
+		s.recordEnabled(g)
 	}
 	if !slices.Contains(s.out.Goals, g) {
 		s.out.Goals = append(s.out.Goals, g)
