@@ -157,6 +157,9 @@ func (j *judge) disableLeaves(g *goal, entity int) {
 
 func (j *judge) enableLeaves(entity int) {
 	e := &j.entities[entity]
+	if e.overruled == e.written && e.written >= e.looked { // as in disableLeaves: our request overwrites the only trace of it
+		e.overruled = 0
+	}
 	e.enabling = true
 	if j.w.config.observeOnly {
 		j.violated(1, "guard", "%s is enabled against guard observe-only", entityIDs[entity])
