@@ -165,10 +165,10 @@ func (d Decision) Failed() (rules []string) {
 	return rules
 }
 
-// rests says whether a rule has asked because of the same subject within its cooldown. An alert that is decided again
-// is looked at as it was the first time.
+// rests says whether a rule has asked because of the same subject within its cooldown. Where an alert is decided again,
+// a rule that has matched before rests as it did then: it may have asked for this very alert.
 func (l *review) rests(a asking, in Input) bool {
-	if in.Again != nil {
+	if in.Again != nil && slices.Contains(in.Again.Matched, a.Name) {
 		return slices.Contains(in.Again.Rested, a.Name)
 	}
 	return l.cools(a, in, func(observe.Asked) bool { return true })

@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -125,6 +126,23 @@ func TestABetterNameLiftsNoGuardThatAPersonHasLifted(t *testing.T) {
 				t.Errorf("%s: %+v", guard.Name, d)
 			}
 			in.Again = &d
+		}
+	}
+}
+
+// With a better identity, or with signals that came since, an alert can match a rule that a later alert has set off already.
+func TestARuleThatMatchesOnlyTheSecondTimeKeepsItsCooldown(t *testing.T) {
+	rules, in, findings := compiledRules(t, Rule{Name: "r", When: "true", Action: Notify, Cooldown: time.Hour}), armedInput(), observe.NewFindings()
+	in.Past, in.Seen.Subject = findings, "entity:bob"
+	told := Decide(rules, in)
+	Remember(findings, in, told, nil)
+	for i, c := range []struct {
+		before Decision
+		tells  bool
+	}{{Decision{}, false}, {told, true}} {
+		in.Again = &c.before
+		if d := Decide(rules, in); (d.Action == Notify) != c.tells {
+			t.Errorf("case %d: %+v", i, d)
 		}
 	}
 }
