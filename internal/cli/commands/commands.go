@@ -39,7 +39,7 @@ func NewRoot(version string) *cobra.Command {
 		newAnswer(opts, "deny", "Refuse a response that waits for people", false),
 		sharing(opts, newHalting(opts, "halt", "Stop all responses until enrich resume", (*api.Client).Halt)),
 		sharing(opts, newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume)))
-	cli.Section(root, "Try before you arm", newRules(), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
+	cli.Section(root, "Try before you arm", newRules(opts), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
 	cli.Section(root, "Prove what was done", newLedger(opts), newVerify(opts), newReport(opts))
 	cli.Section(root, "Install and run", sharing(opts, newSetup(opts)), sharing(opts, newCheck(opts)), newStatus(opts), newServe(opts), newConfig(opts),
 		newRuleset(opts), newStore(opts), newKeys(opts), newNotify(opts), newConsole(opts), sharing(opts, newSupport(opts)))

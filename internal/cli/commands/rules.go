@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -16,15 +17,15 @@ import (
 	"custom-vault/internal/wazuh/manager"
 )
 
-func newRules() *cobra.Command {
-	return cli.Group("rules", "Show, check and test the rules that decide", newRulesShow(), newRulesLint(), newRulesTest(),
+func newRules(opts *cli.Options) *cobra.Command {
+	return cli.Group("rules", "Show, check and test the rules that decide", newRulesShow(), newRulesLint(opts), newRulesTest(),
 		cli.Printing("reference", "Print the keys of a rule, and what its condition can name", rules.WriteKeysAndFacts))
 }
 
 func newRulesShow() *cobra.Command {
 	return &cobra.Command{
-		Use: "show [SET]", Short: "Print a set of rules that comes with the program: default or article", Args: cobra.MaximumNArgs(1),
-		ValidArgs: []string{rules.Default, rules.Article},
+		Use: "show [SET]", Short: "Print a set of rules that comes with the program: default, article or retired", Args: cobra.MaximumNArgs(1),
+		ValidArgs: []string{rules.Default, rules.Article, rules.Retired},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, err := rules.Source(rules.ReadFile, append(args, rules.Default)[0])
 			if err != nil {
@@ -36,13 +37,17 @@ func newRulesShow() *cobra.Command {
 	}
 }
 
-func newRulesLint() *cobra.Command {
+func newRulesLint(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
 		Use: "lint FILE...", Short: "Check files of rules and of tests", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			beside := slices.Clone(args)
+			if cfg, err := opts.Load(); err == nil { // files can be checked without a configuration
+				beside = append(beside, cfg.Decide.Rules...)
+			}
 			var wrong []error
 			for _, name := range args {
-				holds, doubts, err := replay.LintRules(name)
+				holds, doubts, err := replay.LintRules(name, beside)
 				if err != nil {
 					wrong = append(wrong, err)
 					continue

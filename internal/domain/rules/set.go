@@ -18,6 +18,7 @@ import (
 const (
 	Default = "default"
 	Article = "article"
+	Retired = "retired" // former default rules, frozen
 )
 
 //go:embed sets
@@ -26,9 +27,20 @@ var sets embed.FS
 // Set is rules from one or more places, ready to be asked.
 type Set struct {
 	*escalation.RuleSet
-	Rules []Rule
+	Rules    []Rule // of the sets and files that were named
+	Restored []Rule // retired rules that are loaded as well; the RuleSet has them after Rules
 
-	offs []string // names that were switched off, and that no rule before had
+	names       []string  // of the sets and files
+	files       []ownFile // those of them that do not come with the program
+	switchedOff []string
+	offs        []string // names that were switched off, and that no rule before had
+}
+
+// ownFile is a user's file of rules.
+type ownFile struct {
+	name  string
+	text  []byte
+	rules []Rule
 }
 
 // Reader reads a file that is named. For a daemon it has to refuse a file that others could have written: whoever
@@ -44,7 +56,7 @@ func ReadFile(path string) ([]byte, error) {
 }
 
 // Load reads the sets and files that are named. A rule of a later one takes the place of one of the same name, or puts
-// it out. The error tells all mistakes. Callers may share the set, and must not change it.
+// it out. Retired rules that the files refer to are loaded as well. The error tells all mistakes. Callers may share the set, and must not change it.
 func Load(read Reader, names ...string) (*Set, error) {
 	if slices.Equal(names, []string{Default}) {
 		return defaultSet()
@@ -61,7 +73,7 @@ func Load(read Reader, names ...string) (*Set, error) {
 var defaultSet = sync.OnceValues(func() (*Set, error) { return load(nil, []string{Default}) })
 
 func load(read Reader, names []string) (*Set, error) {
-	set := new(Set)
+	set := &Set{names: names}
 	var errs []error
 	for _, name := range names {
 		text, err := Source(read, name)
@@ -75,49 +87,64 @@ func load(read Reader, names []string) (*Set, error) {
 			continue
 		}
 		set.add(rules)
+		if !IsShipped(name) {
+			set.files = append(set.files, ownFile{name: name, text: text, rules: rules})
+		}
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
-	compiled := make([]escalation.Rule, len(set.Rules))
-	for i, rule := range set.Rules {
-		compiled[i] = rule.compiled()
-	}
-	var err error
-	set.RuleSet, err = escalation.Compile(strings.Join(names, ", "), compiled)
-	return set, err
+	set.restoreReferenced(set.ownRules())
+	return set, set.compile()
 }
+
+func (s *Set) compile() (err error) {
+	var compiled []escalation.Rule
+	for _, rule := range slices.Concat(s.Rules, s.Restored) {
+		compiled = append(compiled, rule.compiled())
+	}
+	s.RuleSet, err = escalation.Compile(strings.Join(s.names, ", "), compiled)
+	return err
+}
+
+// ownRules are the loaded rules that come from a user's file.
+func (s *Set) ownRules() []Rule {
+	var own []Rule
+	for _, rule := range s.Rules {
+		defines := func(f ownFile) bool { return hasRule(f.rules, rule.Name) }
+		if slices.ContainsFunc(s.files, defines) {
+			own = append(own, rule)
+		}
+	}
+	return own
+}
+
+func hasRule(rules []Rule, name string) bool {
+	return slices.ContainsFunc(rules, func(rule Rule) bool { return rule.Name == name })
+}
+
+// IsShipped reports whether a name is that of a set that comes with the program.
+func IsShipped(name string) bool { return name == Default || name == Article || name == Retired }
 
 // Source is the text of a set that comes with the program, or of a file.
 func Source(read Reader, name string) ([]byte, error) {
 	switch {
-	case name == Default || name == Article:
+	case IsShipped(name):
 		return sets.ReadFile("sets/" + name + ".yml")
 	case !filepath.IsAbs(name) && !strings.ContainsAny(name, "/."):
-		return nil, fmt.Errorf("no set of rules is called %q: there are %s and %s; for a file, write ./%s", name, Default, Article, name)
+		return nil, fmt.Errorf("no set of rules is called %q: there are %s, %s and %s; for a file, write ./%s",
+			name, Default, Article, Retired, name)
 	}
 	return read(name)
-}
-
-// retired are default rules of 0.1.0 that the baselines have replaced. Files may still switch them off.
-var retired = []string{
-	"first-plaintext-key", "machine-by-hand", "machine-by-hand-elsewhere", "machine-in-other-hands", "many-certificates",
-	"new-certificate-role", "new-secrets-from-outside", "patient-thief", "patient-thief-in-batches", "person-outside", "slow-reader", "worm",
 }
 
 // Doubts are what is odd about a rule, and yet may be meant so.
 func (s *Set) Doubts() []string {
 	var doubts []string
-	if known := names(Default, Article); known != nil {
-		for _, off := range s.offs {
-			if slices.Contains(known, off) || slices.Contains(retired, off) {
-				continue
-			}
-			doubt := fmt.Sprintf("rule %s: it is off, and neither of the sets %s and %s has a rule of this name", off, Default, Article)
-			if near := strictyaml.Nearest(off, known); near != "" {
-				doubt += fmt.Sprintf("; did you mean %q?", near)
-			}
-			doubts = append(doubts, doubt)
+	for _, off := range s.offs {
+		if !slices.Contains(shippedNames(), off) {
+			doubts = append(doubts, fmt.Sprintf("rule %s: it is off, and neither of the sets %s and %s has a rule of this name%s",
+				off, Default, Article, suggestion(off, shippedNames())))
 		}
 	}
 	for i, rule := range s.Rules {
@@ -138,6 +165,9 @@ func (s *Set) Doubts() []string {
 func (s *Set) add(rules []Rule) {
 	for _, rule := range rules {
 		i := slices.IndexFunc(s.Rules, func(old Rule) bool { return old.Name == rule.Name })
+		if rule.Off {
+			s.switchedOff = append(s.switchedOff, rule.Name)
+		}
 		switch {
 		case i >= 0 && rule.Off:
 			s.Rules = slices.Delete(s.Rules, i, i+1)
@@ -151,17 +181,31 @@ func (s *Set) add(rules []Rule) {
 	}
 }
 
-// names are those of the rules in sets that come with the program.
-func names(sets ...string) []string {
-	var all []string
-	for _, name := range sets {
-		set, err := load(nil, []string{name})
-		if err != nil {
-			return nil
-		}
-		for _, rule := range set.Rules {
-			all = append(all, rule.Name)
-		}
+// shippedNames are the names of the rules in all sets that come with the program.
+var shippedNames = sync.OnceValue(func() []string {
+	return namesOf(slices.Concat(shipped(Default), shipped(Article), retiredRules()))
+})
+
+// shipped reads a set that comes with the program. Tests show that each can be read.
+func shipped(name string) []Rule {
+	var read file
+	text, _ := Source(nil, name)
+	_, _ = strictyaml.Read(text, &read, "yaml", "expr")
+	return read.Rules
+}
+
+func namesOf(rules []Rule) []string {
+	names := make([]string, len(rules))
+	for i, rule := range rules {
+		names[i] = rule.Name
 	}
-	return all
+	return names
+}
+
+// suggestion proposes the nearest known name, as the end of a message. It is empty if none is near.
+func suggestion(typed string, known []string) string {
+	if near := strictyaml.Nearest(typed, known); near != "" {
+		return fmt.Sprintf("; did you mean %q?", near)
+	}
+	return ""
 }

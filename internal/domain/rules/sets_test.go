@@ -21,7 +21,7 @@ func noFile(path string) ([]byte, error) { return nil, errors.New("no file " + p
 // unnoticed.
 func TestTheShippedRulesAreHeldByTheirExamples(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{Default, Article} {
+	for _, name := range []string{Default, Article, Retired} {
 		set, err := Load(noFile, name)
 		if err != nil {
 			t.Fatalf("%s:\n%v", name, err)

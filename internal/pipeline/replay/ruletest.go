@@ -52,8 +52,8 @@ func RunTests(ctx context.Context, out io.Writer, only *regexp.Regexp, names []s
 }
 
 // LintRules reads a set, a file of rules or a file of tests, and says how much is in it. Doubts are what is odd, and
-// may be meant so.
-func LintRules(name string) (holds string, doubts []string, err error) {
+// may be meant so. The file may refer to rules of the sets and files in beside.
+func LintRules(name string, beside []string) (holds string, doubts []string, err error) {
 	text, isTests := testsIn(name)
 	if isTests {
 		file, err := parseTestInput(name, text)
@@ -63,6 +63,9 @@ func LintRules(name string) (holds string, doubts []string, err error) {
 	if err != nil {
 		return "", nil, err
 	}
+	if unknown := set.UnknownReferences(rulesIn(beside)...); len(unknown) > 0 {
+		return "", nil, fmt.Errorf("the rules are wrong:\n%w", unknown)
+	}
 	for _, odd := range rules.OddValues(text) {
 		odd.File = name
 		doubts = append(doubts, odd.String())
@@ -71,6 +74,17 @@ func LintRules(name string) (holds string, doubts []string, err error) {
 		doubts = append(doubts, name+": "+doubt)
 	}
 	return display.Count(len(set.Rules), "rule"), doubts, nil
+}
+
+// rulesIn collects the rules of those sets and files that can be loaded.
+func rulesIn(names []string) []rules.Rule {
+	var all []rules.Rule
+	for _, name := range names {
+		if set, err := rules.Load(rules.ReadFile, name); err == nil {
+			all = append(all, set.Rules...)
+		}
+	}
+	return all
 }
 
 // testFile tells a file of tests from one of rules.
@@ -127,7 +141,7 @@ func (t *tester) file(ctx context.Context, name string, text []byte) error {
 		return err
 	}
 	beside := func(path string) string {
-		if path == rules.Default || path == rules.Article || filepath.IsAbs(path) {
+		if rules.IsShipped(path) || filepath.IsAbs(path) {
 			return path
 		}
 		return filepath.Join(filepath.Dir(name), path)
@@ -152,7 +166,11 @@ func (t *tester) file(ctx context.Context, name string, text []byte) error {
 		if err != nil {
 			return err
 		}
-		wrong, err := test.Run(ctx, set.RuleSet, alerts)
+		tested, err := set.Restoring(test.Rule)
+		if err != nil {
+			return err
+		}
+		wrong, err := test.Run(ctx, tested.RuleSet, alerts)
 		if err != nil {
 			return fmt.Errorf("%s: %w", test.Alerts, err)
 		}
