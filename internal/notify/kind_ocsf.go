@@ -52,6 +52,8 @@ type (
 		Group    *ocsfGroup    `json:"assignee_group,omitempty"`
 		Command  string        `json:"command_uid,omitempty"`
 
+		Evidences   []ocsfEvidence             `json:"evidences,omitempty"`
+		Resources   []ocsfResource             `json:"resources,omitempty"`
 		Observables []ocsfObservable           `json:"observables,omitempty"`
 		Unmapped    map[string]json.RawMessage `json:"unmapped"`
 	}
@@ -59,6 +61,27 @@ type (
 		Name  string `json:"name"`
 		Type  int    `json:"type_id"`
 		Value string `json:"value"`
+	}
+	ocsfEvidence struct {
+		Actor  *ocsfActor    `json:"actor,omitempty"`
+		Source *ocsfEndpoint `json:"src_endpoint,omitempty"`
+		API    *ocsfAPI      `json:"api,omitempty"`
+	}
+	ocsfActor struct {
+		User ocsfUser `json:"user"`
+	}
+	ocsfUser struct {
+		Name string `json:"name"`
+	}
+	ocsfEndpoint struct {
+		IP string `json:"ip"`
+	}
+	ocsfAPI struct {
+		Operation string `json:"operation"`
+	}
+	ocsfResource struct {
+		UID  string `json:"uid"`
+		Type string `json:"type"`
 	}
 	ocsfMetadata struct {
 		Version     string      `json:"version"`
@@ -111,9 +134,34 @@ func OCSF(t Item) (Message, error) {
 		}
 	default:
 		e.Finding, e.IsAlert = &finding, s.level >= 12
+		e.addEvidence(t)
 	}
 	e.Category, e.Type = e.Class/1000, e.Class*100+e.Activity
 	return jsonMessage(e)
+}
+
+// addEvidence says who made the request, from where, and what it was about.
+func (e *ocsfEvent) addEvidence(t Item) {
+	var evidence ocsfEvidence
+	for _, o := range t.observables() {
+		switch {
+		case o.what == aUser && evidence.Actor == nil:
+			evidence.Actor = &ocsfActor{User: ocsfUser{Name: o.value}}
+		case o.what == anAddress && evidence.Source == nil:
+			evidence.Source = &ocsfEndpoint{IP: o.value}
+		case o.what == aResource:
+			e.Resources = append(e.Resources, ocsfResource{UID: o.value, Type: "Vault path"})
+		}
+	}
+	if t.Request != nil && t.Request.Operation != "" {
+		evidence.API = &ocsfAPI{Operation: t.Request.Operation}
+	}
+	if evidence != (ocsfEvidence{}) {
+		e.Evidences = []ocsfEvidence{evidence}
+	}
+	if t.Cluster != "" {
+		e.Resources = append(e.Resources, ocsfResource{UID: t.Cluster, Type: "Vault cluster"})
+	}
 }
 
 // remediate says what a response does: a seal isolates, an end of tokens and accounts evicts, and the end of either restores.

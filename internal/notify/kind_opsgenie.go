@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/url"
@@ -38,6 +39,10 @@ func (d *Destination) sendOpsgenie(ctx context.Context, n Notice, before thread)
 		if a, f = d.ask(ctx, "GenieKey", request, err); f != nil {
 			break
 		}
+	}
+	// A malformed key gets 422, as a malformed alert does. The page has to wait until the key is fixed.
+	if f != nil && f.Outcome == Rejected && bytes.Contains(bytes.ToLower(a.body), []byte("key format is not valid")) {
+		f.Outcome = Unauthorized
 	}
 	return a, after, f
 }

@@ -14,7 +14,8 @@ func teamsKind() kind {
 		NotifyKind: config.NotifyKind{
 			Name: "teams",
 		},
-		perMinute: 60, together: true, send: (*Destination).sendTeams,
+		// A workflow may post 25 cards in 300 s. With the publisher's burst of 5, this pace stays within that.
+		perMinute: 4, together: true, send: (*Destination).sendTeams,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/platform/display"
@@ -50,35 +51,45 @@ func (d *Destination) sendTheHive(ctx context.Context, n Notice, before thread) 
 
 // updateTheHive raises and reopens the alert if a person is needed, adds new observables, and comments. The comment comes
 // last, since a retry would double it. What TheHive refuses of the rest does not keep it back: an observable is there
-// already, an alert has become a case, or the user may only comment.
+// already, an alert has become a case, or the user lacks a right. A missing right is reported after the comment.
 func (d *Destination) updateTheHive(ctx context.Context, n Notice, before thread) (answer, thread, *Failure) {
 	type change struct {
 		method, path string
 		body         any
+		right        string
 	}
 	var changes []change
 	s, after, alert := n.story(), before, "/api/v1/alert/"+url.PathEscape(before.At)
 	if n.callsAnew(before) {
 		changes = append(changes,
-			change{http.MethodPatch, alert, hiveUpdate{Title: s.shortTitle(500), Severity: hiveSeverity(max(s.level, before.Level))}},
-			change{http.MethodPatch, alert, hiveUpdate{Status: "New"}})
+			change{http.MethodPatch, alert, hiveUpdate{Title: s.shortTitle(500), Severity: hiveSeverity(max(s.level, before.Level))},
+				"manageAlert/update"},
+			change{http.MethodPatch, alert, hiveUpdate{Status: "New"}, "manageAlert/reopen"})
 	}
 	var fresh []hiveObservable
 	fresh, after.Seen = hiveObservables(n, before.Seen)
 	for _, o := range fresh {
-		changes = append(changes, change{http.MethodPost, alert + "/observable", o})
+		changes = append(changes, change{http.MethodPost, alert + "/observable", o, "manageObservable"})
 	}
+	var missing []string
 	for _, c := range changes {
 		m, err := jsonMessage(c.body)
 		a, f := d.ask(ctx, "Bearer", Request{m, c.path, c.method}, err)
 		if f != nil && f.Outcome != Rejected && a.status != http.StatusForbidden && a.status != http.StatusNotFound && a.status != http.StatusMultiStatus {
 			return a, before, f
 		}
+		if a.status == http.StatusForbidden {
+			missing = append(missing, c.right)
+		}
 	}
 	m, err := jsonMessage(map[string]string{"message": s.markdownText(8000)})
 	a, f := d.ask(ctx, "Bearer", Request{Message: m, Path: alert + "/comment"}, err)
 	if f != nil && f.Outcome == NotFound { // somebody has deleted the alert
 		f.Outcome = Rejected
+	}
+	if f == nil && len(missing) > 0 {
+		f = failure(Rejected, "TheHive took the comment, but denied the update of the alert (403): give its user %s",
+			strings.Join(slices.Compact(missing), " and "))
 	}
 	return a, after, f
 }

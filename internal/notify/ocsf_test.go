@@ -108,6 +108,9 @@ func TestEachEventIsAsTheSchemaWantsIt(t *testing.T) {
 		}
 		for name, a := range table {
 			of, path, _ := strings.Cut(name, " ")
+			if strings.HasPrefix(path, "evidences.api.") && !met["evidences.api"] {
+				continue
+			}
 			if a.required && (of == "all" || of == class) && !met[path] && (met["observables"] || !strings.HasPrefix(path, "observables.")) {
 				t.Errorf("%s %s: %s is missing", class, e.Kind, path)
 			}

@@ -22,11 +22,14 @@ func Routes(cfg config.Config) []event.Route {
 	return routes
 }
 
+// atOnce is how many messages may leave at once after a pause.
+const atOnce = 5
+
 // Publisher makes the destination's own publisher, so that no destination waits for another. announce tells Wazuh, and
 // so all other destinations, of events that do not arrive.
 func (d *Destination) Publisher(outbox publish.Outbox, announce func(context.Context, event.Event)) (*publish.Publisher, error) {
 	return publish.NewAcknowledged(publish.Config{
-		To: event.Destination(d.cfg.Name), PerSecond: d.PerSecond(), Burst: 5, SeenWithin: 30 * time.Second, MaxSends: 1000,
+		To: event.Destination(d.cfg.Name), PerSecond: d.PerSecond(), Burst: atOnce, SeenWithin: 30 * time.Second, MaxSends: 1000,
 		Most: d.cfg.Queue, GiveUpAfter: d.cfg.Keep, Batch: 100, Report: d.report,
 	}, watchedOutbox{outbox, d, announce}, d)
 }

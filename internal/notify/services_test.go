@@ -57,6 +57,7 @@ var services = map[string]struct {
 	"Opsgenie": {"https://docs.opsgenie.com/docs/response", "opsgenie", "", []fixture{
 		{202, `{"result":"Request will be processed","took":0.302,"requestId":"43a29c5c-3dbf-4fa4-9c26-f4f71023e120"}`, Delivered},
 		{422, `{"message":"Request body is not processable. Please check the errors.","errors":{"message":"Message can not be empty."},"took":0.0,"requestId":"x"}`, Rejected},
+		{422, `{"message":"Key format is not valid!","took":0.0,"requestId":"x"}`, Unauthorized},
 		{403, `{"message":"You are not authorized to access this resource","took":0.0,"requestId":"x"}`, Unauthorized}, {429, `{"message":"You are making too many requests!"}`, RateLimited}, {503, "", ServerError},
 	}},
 	"TheHive": {"https://docs.strangebee.com/thehive/api-docs", "thehive", "", []fixture{
