@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"errors"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -28,6 +29,7 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags.StringArrayVar(&s.ServerLogs, "server-log", s.ServerLogs, "`file` with Vault's server log, or journald; may be repeated")
 	flags.StringVar(&s.VaultUnit, "vault-unit", "", "systemd `unit` that vault-seal may restart if Vault refuses to seal")
 	flags.BoolVar(&s.AppRole, "approle", false, "let the daemon log in by AppRole, not with a token")
+	flags.BoolVar(&s.Responder, "responder", false, "also create the token that revokes tokens and disables entities; arms nothing")
 	flags.BoolVar(&s.Direct, "direct", false, "let the nodes also take orders without Wazuh, at port 8210")
 	flags.StringVar(&s.DirectCert, "direct-cert", "", "`file` on the nodes with the certificate for that; otherwise /opt/vault/tls/tls.crt")
 	flags.StringVar(&s.DirectKey, "direct-key", "", "`file` on the nodes with its key; otherwise /opt/vault/tls/tls.key")
@@ -64,6 +66,9 @@ func newSetup(opts *cli.Options) *cobra.Command {
 				return cli.Failed(err)
 			}
 			*path = whole
+		}
+		if s.Responder && s.Print+s.Deploy+s.Dashboard != "" {
+			return cli.Usage(errors.New("--responder changes Vault, so it cannot be combined with --print, --deploy or --dashboard"))
 		}
 		s.Config, s.Version, s.In, s.Out = opts.Config, opts.Version, cmd.InOrStdin(), cmd.OutOrStdout()
 		return cli.Coded(s.Run(cmd.Context(), undo, cmd.ErrOrStderr()))

@@ -29,6 +29,7 @@ type Answers struct {
 	ServerLogs []string `yaml:"server_log"` // files on the nodes, or journald
 	VaultUnit  string   `yaml:"vault_unit"` // that vault-seal may restart; empty: none
 	AppRole    bool     `yaml:"approle"`    // the daemon logs in by AppRole
+	Responder  bool     `yaml:"responder"`  // the daemon gets the token that revokes and disables
 	Direct     bool     `yaml:"direct"`     // the nodes also take orders without Wazuh
 	// The certificate of their service, and its key, on the nodes; empty: as before, or else Vault's own.
 	DirectCert string `yaml:"direct_cert"`

@@ -107,7 +107,7 @@ func (s *Setup) known(ctx context.Context, clusters []config.Cluster, m manager.
 	first := clusters[0]
 	if s.hasToken() && len(clusters) == 1 && !exists(cmp.Or(first.TokenFile, first.AppRole.SecretIDFile)) {
 		s.say("The daemon has no token of Vault yet.")
-	} else if len(s.Nodes) == 0 && !s.Direct && s.APIPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.DirectCert+s.Group+s.Print == "" {
+	} else if len(s.Nodes) == 0 && !s.Direct && !s.Responder && s.APIPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.DirectCert+s.Group+s.Print == "" {
 		return nil, nil
 	}
 	if len(clusters) > 1 && s.VaultToken+s.VaultCA != "" {
@@ -180,7 +180,7 @@ func (s *Setup) askForVault(ctx context.Context) error {
 		return err
 	}
 	if s.Nodes = strings.Fields(strings.ReplaceAll(nodes, ",", " ")); len(s.Nodes) == 0 {
-		if s.VaultToken+s.APIPassword != "" {
+		if s.VaultToken+s.APIPassword != "" || s.Responder {
 			return exit.With(exit.Usage, errors.New("the address of Vault is missing: name a node with --node"))
 		}
 		s.say("Vault is left out. To connect it: enrich setup --node https://vault-1.example.com:8200 --vault-ca FILE")

@@ -142,6 +142,11 @@ func (s *Setup) clusterFiles(ctx context.Context, cfg config.Config, m manager.M
 		}
 		changes = append(append(changes, rights...), s.device...)
 	}
+	responder, err := s.responderToken(ctx, clusters)
+	if err != nil {
+		return nil, err
+	}
+	changes = append(changes, responder...)
 	for _, cluster := range clusters {
 		ca, err := s.authority(cluster)
 		if err != nil {
