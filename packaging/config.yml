@@ -1,5 +1,5 @@
 # Configuration of enrich. Every key with its meaning: enrich config reference. Check it with: enrich config check.
-# Nothing is armed as long as decide.seal is observe.
+# Nothing is armed as long as decide.seal, decide.revoke and decide.disable are all observe. enrich status shows them.
 
 wazuh:
   home: /var/ossec
@@ -23,7 +23,7 @@ wazuh:
 
 decide:
   rules: default
-  seal: observe
+  seal: observe # observe, approve or armed; each of the three is armed separately
   # revoke: observe  # these two need a second Vault token: docs/install.md
   # disable: observe
 

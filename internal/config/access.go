@@ -32,6 +32,8 @@ type Approvers struct {
 	Seal    int `yaml:"seal" doc:"To a seal."`
 	Revoke  int `yaml:"revoke" doc:"To revoking a token."`
 	Disable int `yaml:"disable" doc:"To disabling an entity."`
+
+	Manual bool `yaml:"manual" doc:"true: a manual response needs as many people, who each give the same order within approve_within."`
 }
 
 // Of is how many have to approve an act.
@@ -44,6 +46,19 @@ func (a Approvers) Of(act escalation.Action) int {
 	default:
 		return a.Seal
 	}
+}
+
+// QuorumWarnings names the responses that need several approvers, but that one person can order alone.
+func (cfg *Config) QuorumWarnings() (warnings []string) {
+	approvers := cfg.Access.Approvers
+	for action := escalation.Revoke; action <= escalation.Seal; action++ {
+		if approvers.Of(action) > 1 && !approvers.Manual {
+			warnings = append(warnings, fmt.Sprintf("access.approvers.%s is %d, but root or one person with the right %s can %s alone; "+
+				"set access.approvers.manual: true to apply the quorum to manual responses",
+				action, approvers.Of(action), access.Ordering(action), action))
+		}
+	}
+	return warnings
 }
 
 // longestApproval keeps a question shorter than what the store remembers of the alert that it is about.

@@ -34,7 +34,8 @@ type OIDC struct {
 	SecretFile  string   `yaml:"client_secret_file" doc:"File with the client secret, mode 0400 or 0600. Empty for a public client."`
 	CAFile      string   `yaml:"ca_file" doc:"PEM file of the CA that the provider's certificate is checked against. Empty: those of the operating system."`
 	Scopes      []string `yaml:"scopes" doc:"Scopes to ask for besides openid, profile and email, such as groups."`
-	GroupsClaim string   `yaml:"groups_claim" doc:"The claim of the ID token that lists a person's groups."`
+	GroupsClaim string   `yaml:"groups_claim" doc:"The claim of the ID token or of UserInfo that lists a person's groups. A nested one: a.b or /a/b."`
+	Proxy       string   `yaml:"proxy" doc:"HTTP proxy for requests to the provider, such as http://proxy:3128. Empty: that of HTTPS_PROXY."`
 }
 
 // ConsolePerson is a person or a group with what they may do in the console.
@@ -106,6 +107,9 @@ func (o *OIDC) check(c *checker) {
 	if u, err := url.Parse(o.Issuer); err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil || u.RawQuery+u.Fragment != "" {
 		c.fail("$.console.oidc.issuer", "is not an address such as https://login.example.com/realms/staff; plain http is never used")
 	}
+	if o.Proxy != "" && !isProxyAddress(o.Proxy) {
+		c.fail("$.console.oidc.proxy", "is not an address such as http://proxy.example.com:3128, without a user or password")
+	}
 	if o.ClientID == "" {
 		c.fail("$.console.oidc.issuer", "needs a client_id")
 	}
@@ -115,6 +119,14 @@ func (o *OIDC) check(c *checker) {
 	if o.CAFile != "" {
 		c.absolute("$.console.oidc.ca_file", o.CAFile)
 	}
+}
+
+func isProxyAddress(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || u.User != nil {
+		return false
+	}
+	return u.Hostname() != "" && (u.Scheme == "http" || u.Scheme == "https")
 }
 
 func (p ConsolePerson) check(c *checker, at string, hasProvider bool) {

@@ -6,6 +6,7 @@ import (
 
 	"custom-vault/internal/daemon/console"
 	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/access"
 )
 
 // newConsole makes the console of the instance's service; nil where none is configured.
@@ -21,6 +22,13 @@ func (inst *instance) newConsole() (*console.Console, error) {
 		return nil, &ConfigError{err}
 	}
 	return c, nil
+}
+
+// roster is who has which rights now.
+func (inst *instance) roster(ctx context.Context) (*access.Roster, error) {
+	accounts, _ := inst.cfg.ConsoleGrants() // a Unix user that is unknown takes no right away
+	removals, err := inst.store.Removals(ctx)
+	return &access.Roster{Users: inst.people, Accounts: accounts, Issuer: inst.cfg.Console.OIDC.Issuer, Removals: removals}, err
 }
 
 func (inst *instance) runConsole(ctx context.Context) {

@@ -199,7 +199,7 @@ func (d *Daemon) run(ctx context.Context, inst *instance) (err error) {
 func (d *Daemon) about(cfg config.Config) logrus.Fields {
 	return logrus.Fields{
 		"version": d.options.Version, "clusters": len(cfg.Clusters), "rules": cfg.Decide.Rules.String(), "seal": cfg.Decide.SealText(),
-		"publish": cfg.Publish.What,
+		"revoke": cfg.Decide.Modes().Revoke, "disable": cfg.Decide.Modes().Disable, "publish": cfg.Publish.What,
 	}
 }
 
@@ -269,10 +269,13 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 		return err
 	}
 	d.served = true
+	if err := inst.arming.Adopt(ctx); err != nil {
+		inst.log.WithError(err).Error("rules: the newly armed rules are not stored as accepted; the next start or reload tries again")
+	}
 	inst.route(ctx)
 	inst.currentVaults.Store(inst.vaults)
 	inst.monitor.setCurrent(inst)
-	d.logNotify(d.options.Manager.Ready("following alerts; sealing is " + inst.cfg.Decide.SealText()))
+	d.logNotify(d.options.Manager.Ready("following alerts; " + inst.cfg.Decide.ModesText()))
 	running, ctx := errgroup.WithContext(ctx)
 	running.Go(func() error { inst.carriers.Run(ctx); return nil })
 	running.Go(func() error { inst.agents.Run(ctx); return nil }) // status waits for it, so it does not wait for Vault

@@ -9,6 +9,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/arming"
 	"custom-vault/internal/daemon/carriers"
 	"custom-vault/internal/daemon/console"
 	"custom-vault/internal/daemon/drill"
@@ -65,6 +66,7 @@ type instance struct {
 	carriers   *carriers.Watch
 	canaries   watch.Canaries
 
+	arming   *arming.Rules // nil in a dry run
 	ruleHash string
 	ruleList []escalation.Rule
 }
@@ -87,6 +89,13 @@ func (inst *instance) assemble() (err error) {
 	if err != nil {
 		return &ConfigError{err}
 	}
+	if inst.store != nil {
+		inst.trial = watch.NewTrial(inst.dir, set.Hash()) // as enrich replay loads the rules
+		if err := inst.arm(set); err != nil {
+			return err
+		}
+		set = inst.arming.Set
+	}
 	inst.ruleHash, inst.ruleList = set.Hash(), set.RuleSet.Rules()
 	if inst.vaults, err = vaults.New(inst.cfg, inst.cas.Vaults, inst.own, inst.log); err != nil {
 		return &ConfigError{err}
@@ -101,7 +110,7 @@ func (inst *instance) assemble() (err error) {
 		Unable: inst.vaults.Unable, Revocations: inst.revocations.All, HostAt: inst.hosts.At,
 	}
 	if inst.store != nil {
-		inst.trial = watch.NewTrial(inst.dir, set.Hash())
+		deps.Unaccepted = inst.arming.Unaccepted
 		deps.History, deps.Hooks, inst.sources = clusterHistory{&inst.history, inst.vaults}, inst.hooks(), inst.newSources()
 		if err := inst.watchSeals(); err != nil {
 			return err
@@ -194,6 +203,7 @@ func (inst *instance) workers() error {
 		Store: inst.store, Targets: pipeline.TargetsOf(inst.cfg), Report: inst.report,
 		Terms:        func(act escalation.Action) approval.Terms { return pipeline.TermsOf(inst.cfg, act) },
 		ClusterState: inst.pipeline.ClusterState,
+		Roster:       inst.roster,
 		Halted:       func() bool { halted, err := halt.On(inst.cfg.HaltFiles()...); return halted || err != nil },
 		Changed:      func() { inst.stepWritten(); inst.responder.Wake() },
 	})

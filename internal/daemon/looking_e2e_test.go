@@ -105,7 +105,7 @@ func looking(m *machine) [][]string {
 
 // acting are the commands that may change what the daemon does.
 var acting = []string{
-	"enrich console invite", "enrich console token", "enrich console remove",
+	"enrich console invite", "enrich console token", "enrich console remove", "enrich rules accept",
 	"enrich setup", "enrich baseline reset", "enrich store restore", "enrich store move", "enrich store retire",
 	"enrich serve", "enrich halt", "enrich resume", "enrich approve", "enrich deny", "enrich keys init", "enrich keys rotate", "enrich incident close", "enrich incident test", "enrich silence add", "enrich silence remove", "enrich ruleset install", "enrich seal", "enrich drill", "enrich revoke", "enrich undo", "enrich release", "enrich incident rotate", "enrich notify test",
 }

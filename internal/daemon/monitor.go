@@ -128,6 +128,7 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	inst.agents.Report(r)
 	inst.carriers.Report(r)
 	m.sealers.Report(r, cfg)
+	inst.arming.Report(r)
 	inst.trial.Report(r, cfg.Decide)
 	inst.responder.ReportFaults(r)
 	m.watchdog.Report(r)

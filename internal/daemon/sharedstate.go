@@ -12,6 +12,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/arming"
 	"custom-vault/internal/daemon/console"
 	"custom-vault/internal/daemon/managers"
 	"custom-vault/internal/daemon/recorder"
@@ -50,6 +51,7 @@ type sharedState struct {
 	recorder      *recorder.Recorder // nil in a dry run
 	hosts         watch.Hosts
 	restarts      vaults.Restarts
+	accepted      *arming.Record // nil in a dry run
 	consoleMemory console.Memory
 	rules         watch.InstalledRules
 

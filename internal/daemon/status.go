@@ -21,6 +21,7 @@ func (inst *instance) snapshot(ctx context.Context) metrics.Snapshot {
 	s := metrics.Snapshot{
 		At: time.Now(), Suspects: inst.screen.Waiting(), Receivers: make(map[string]notify.State), Clocks: make(map[string]time.Duration),
 	}
+	s.Modes, s.Unaccepted = inst.cfg.Decide.Modes().ByAction(), inst.arming.Unaccepted()
 	s.Budget = inst.memory.Budget(inst.cfg.Publish, s.At)
 	s.Store, _ = inst.store.Backlog(ctx) // a store that fails is a fault
 	for _, source := range inst.sources {
@@ -81,6 +82,7 @@ func (inst *instance) status(ctx context.Context) service.Status {
 		Healthy: health.Healthy(faults), Faults: faults, Version: inst.version, PID: os.Getpid(), Started: inst.monitor.faults.Started,
 		Config: inst.monitor.configFile,
 		Seal:   inst.cfg.Decide.SealState(), Halted: now.halted, Publish: inst.cfg.Publish.What, Budget: f.Budget, Suspects: f.Suspects,
+		Modes: inst.cfg.Decide.Modes(), Unaccepted: f.Unaccepted,
 		Outbox:    outboxStatus(f.Store),
 		Responses: service.Responses{Waiting: f.Store.Waiting, Running: f.Store.Running},
 		Sources:   []service.Source{}, Clusters: now.clusters, StoreBytes: f.Store.Bytes,

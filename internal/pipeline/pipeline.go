@@ -81,6 +81,9 @@ func (fullHistory) KnowsOwn(string) bool         { return true }
 
 // Deps is what the pipeline works with. Store, Resolver, Screen and Rules are required.
 type Deps struct {
+	// Unaccepted names the responding rules that only page. nil: there are none.
+	Unaccepted func() []string
+
 	Store    Store
 	Resolver Resolver
 	Screen   *screen.Screen

@@ -150,6 +150,9 @@ func (p *Pipeline) settings(origin config.Origin) escalation.State {
 		Maintenance: p.cfg.Declared.Open(p.deps.Now()),
 		Budgets:     p.budgets,
 	}
+	if p.deps.Unaccepted != nil {
+		state.Unaccepted = p.deps.Unaccepted()
+	}
 	halted, err := halt.On(p.cfg.HaltFiles()...)
 	if state.Halted = halted; err != nil {
 		state.HaltUnknown = err.Error()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 )
 
@@ -22,7 +23,9 @@ var (
 
 // ChangeCredentials removes some and adds others, in one transaction with its entry. If one to remove is not there, nothing is
 // changed and the error is ErrNoCredential: so an invitation is used once.
-func (s *Store) ChangeCredentials(ctx context.Context, remove []string, add []access.Credential, entry ledger.Entry) error {
+func (s *Store) ChangeCredentials(
+	ctx context.Context, remove []string, add []access.Credential, entry ledger.Entry, events ...event.Message,
+) error {
 	return s.write(ctx, func(w *transaction) error {
 		if err := w.exec(`DELETE FROM credentials WHERE expires<>0 AND expires<=$1`, millis(entry.At)); err != nil {
 			return fmt.Errorf("forget expired credentials: %w", err)
@@ -40,8 +43,39 @@ func (s *Store) ChangeCredentials(ctx context.Context, remove []string, add []ac
 				return err
 			}
 		}
+		if err := w.events(events, entry.At); err != nil {
+			return err
+		}
 		return w.record(entry)
 	})
+}
+
+const removedAccounts = "removed-account"
+
+// EndAccess notes that the sessions and votes of some accounts have ended. The note is pruned after all of them have expired.
+func (s *Store) EndAccess(ctx context.Context, accounts []string, at time.Time) error {
+	var notes []Memory
+	for _, key := range accounts {
+		notes = append(notes, Memory{
+			Kind: removedAccounts, Subject: access.CanonicalKey(key), Last: at.Add(24 * time.Hour), Detail: at.Format(time.RFC3339Nano),
+		})
+	}
+	return s.write(ctx, func(w *transaction) error { return w.memories(notes) })
+}
+
+// Removals returns what EndAccess has noted.
+func (s *Store) Removals(ctx context.Context) (access.Removals, error) {
+	notes, err := s.Memories(ctx, removedAccounts, time.Time{})
+	if err != nil {
+		return nil, err
+	}
+	removals := make(access.Removals, len(notes))
+	for _, note := range notes {
+		if removals[note.Subject], err = time.Parse(time.RFC3339Nano, note.Detail); err != nil {
+			return nil, fmt.Errorf("read the removed accounts: %w", err)
+		}
+	}
+	return removals, nil
 }
 
 func (w *transaction) credential(c access.Credential) error {

@@ -302,6 +302,14 @@
     <options>no_full_log</options>
   </rule>
 
+  <!-- An invitation, a passkey or an API token of the console was added or removed -->
+  <rule id="100989" level="12">
+    <if_sid>100630</if_sid>
+    <field name="custom_vault.event">^credential$</field>
+    <description>$(custom_vault.sentence)</description>
+    <options>no_full_log</options>
+  </rule>
+
   <!-- Somebody has stopped all responses, or allows them again -->
   <rule id="100649" level="12">
     <if_sid>100630</if_sid>

@@ -45,8 +45,8 @@ func checkConfig(cmd *cobra.Command, file config.File) error {
 		cli.Warn(cmd.ErrOrStderr(), what)
 	}
 	out := cmd.OutOrStdout()
-	_, err = fmt.Fprintf(out, "%s is good: %s, rules %s, sealing is %s, publishing %s\n",
-		file.Name, display.Count(len(cfg.Clusters), "cluster"), cfg.Decide.Rules, cfg.Decide.SealText(), cfg.Publish.What)
+	_, err = fmt.Fprintf(out, "%s is good: %s, rules %s, %s, publishing %s\n",
+		file.Name, display.Count(len(cfg.Clusters), "cluster"), cfg.Decide.Rules, cfg.Decide.ModesText(), cfg.Publish.What)
 	return cli.Failed(errors.Join(err, cfg.AdviseOnSources(out)))
 }
 

@@ -19,6 +19,7 @@ import (
 
 func newRules(opts *cli.Options) *cobra.Command {
 	return cli.Group("rules", "Show, check and test the rules that decide", newRulesShow(), newRulesLint(opts), newRulesTest(),
+		newRulesAccept(opts),
 		cli.Printing("reference", "Print the keys of a rule, and what its condition can name", rules.WriteKeysAndFacts))
 }
 

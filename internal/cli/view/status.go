@@ -54,6 +54,9 @@ func (s Status) Write(w io.Writer, now time.Time) error {
 	if s.Halted {
 		halted = ", halted"
 	}
+	if s.Modes.Seal != "" { // an older daemon does not send them
+		say("modes", "%s", s.Modes)
+	}
 	say("sealing", "%s%s; responses: %d waiting, %d running", s.Seal, halted, s.Responses.Waiting, s.Responses.Running)
 	for _, source := range s.Sources {
 		say(source.Name, "%s to read", display.Count(source.Unread, "byte"))

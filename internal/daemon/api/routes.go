@@ -74,6 +74,9 @@ var (
 	Trust = route("GET", "/v1/trust", access.Read, noRequest((*service.Service).Trust),
 		"What the rules asked for in the last 30 days, with the verdicts")
 
+	NewRules    = route("GET", "/v1/rules/unaccepted", access.Accept, noRequest((*service.Service).NewRules), socketOnly)
+	AcceptRules = route("POST", "/v1/rules/accept", access.Accept, (*service.Service).AcceptRules, socketOnly)
+
 	Invite            = route("POST", "/v1/invitations", access.Invite, (*service.Service).Invite, socketOnly)
 	IssueToken        = route("POST", "/v1/tokens", access.Invite, (*service.Service).IssueToken, socketOnly)
 	Credentials       = route("GET", "/v1/credentials", access.Invite, noRequest((*service.Service).Credentials), socketOnly)

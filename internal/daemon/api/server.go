@@ -85,6 +85,7 @@ var statuses = []struct {
 }{
 	{http.StatusForbidden, []error{ErrNotPermitted, approval.ErrOwn, approval.ErrAnswered, approval.ErrNameless}},
 	{http.StatusGone, []error{service.ErrUnknown, approval.ErrUnknown, casefile.ErrNone, store.ErrNoSilence, store.ErrNoCredential}},
+	{http.StatusBadRequest, []error{service.ErrInvalid}},
 	{http.StatusConflict, []error{service.ErrHeld, approval.ErrOver, approval.ErrReplaced, approval.ErrHalted, store.ErrSilences,
 		store.ErrCredentials}},
 	{http.StatusServiceUnavailable, []error{ErrStarting}},

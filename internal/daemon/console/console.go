@@ -5,6 +5,7 @@ package console
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"errors"
 	"net/http"
@@ -71,7 +72,7 @@ func New(deps Deps) (*Console, error) {
 	}
 	var noGate, noPages error
 	c.gate, noGate = login.NewGate(login.Config{
-		Origin: c.origin, Session: cfg.Session, Grants: f.grants, Store: deps.Store, Memory: &deps.Memory.logins,
+		Origin: c.origin, Issuer: cfg.OIDC.Issuer, Session: cfg.Session, Grants: f.grants, Store: deps.Store, Memory: &deps.Memory.logins,
 	})
 	c.pages, noPages = pages.Parse()
 	c.mux, c.api = c.newMux(), http.StripPrefix("/api", api.Unless(deps.Failing, api.PublicHandler(deps.Service, bearerOf)))
@@ -85,6 +86,22 @@ func Check(cfg config.Config) []config.Problem {
 	}
 	_, problems := readFiles(cfg)
 	return problems
+}
+
+// CheckProvider fetches the discovery document of the configured provider, and compares its issuer.
+func CheckProvider(ctx context.Context, cfg config.Console) error {
+	if cfg.Listen == "" || cfg.OIDC.Issuer == "" {
+		return nil
+	}
+	var authorities []byte
+	if cfg.OIDC.CAFile != "" {
+		read, err := smallfile.ReadCertificates(cfg.OIDC.CAFile)
+		if err != nil {
+			return err
+		}
+		authorities = read.PEM
+	}
+	return login.NewProvider(cfg.OIDC, "", authorities).Check(ctx)
 }
 
 type files struct {

@@ -61,7 +61,7 @@ func (v *visit) beginOIDC() error {
 	if v.provider == nil {
 		return fmt.Errorf("%w: there is no single sign-on", service.ErrUnknown)
 	}
-	location, attempt, err := v.provider.Begin(v.ctx)
+	location, attempt, err := v.provider.Begin(v.ctx, v.form("fresh") != "")
 	if err == nil {
 		v.setCookie(attemptCookie, attempt+":"+base64.RawURLEncoding.EncodeToString([]byte(local(v.form("next")))), attemptLife)
 		http.Redirect(v.w, v.r, location, http.StatusSeeOther)
@@ -76,15 +76,15 @@ func (v *visit) finishOIDC() error {
 	attempt, encoded, _ := strings.Cut(cookie(v.r, attemptCookie), ":")
 	next, _ := base64.RawURLEncoding.DecodeString(encoded) // what cannot be read is no page of ours
 	v.setCookie(attemptCookie, "", 0)
-	account, err := v.provider.Finish(v.ctx, attempt, v.r.URL.Query())
+	who, err := v.provider.Finish(v.ctx, attempt, v.r.URL.Query())
 	if err != nil {
 		return err
 	}
-	secret, err := v.gate.Admit(account)
+	secret, err := v.gate.Admit(who)
 	if err != nil {
-		return fmt.Errorf("%w (subject %s) or a group of yours", err, account.ID)
+		return fmt.Errorf("%w (subject %s) or a group of yours; %s", err, who.ID, who.AboutGroups)
 	}
-	return v.enter(account, secret, string(next))
+	return v.enter(who.Account, secret, string(next))
 }
 
 // enter puts a new session in the place of the browser's last one.

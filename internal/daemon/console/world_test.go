@@ -26,6 +26,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/console/login"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
@@ -82,6 +83,12 @@ func newWorld(t testing.TB, dir string, people ...config.ConsolePerson) *world {
 		Config: cfg, Store: s, Silences: s, Records: s.Reader(), Index: s, InForce: s, Credentials: s, Learner: pipeline.NewMemory(),
 		Approvals: approval.NewDesk(approval.Config{
 			Store: s, Targets: []response.Target{w.target}, Terms: func(escalation.Action) approval.Terms { return twoPeople },
+			Roster: func(ctx context.Context) (*access.Roster, error) {
+				accounts, _ := w.deps.Config.ConsoleGrants()
+				removals, err := s.Removals(ctx)
+				users := access.Table{{ID: 1001, Approve: escalation.Seal}, {ID: 1002, Approve: escalation.Seal}}
+				return &access.Roster{Users: users, Accounts: accounts, Removals: removals}, err
+			},
 			ClusterState: func(context.Context, string) (escalation.State, error) { return escalation.State{}, nil },
 		}),
 		Responder: noVault{}, Readiness: noVault{}, Vault: noVault{},
@@ -225,7 +232,9 @@ func (w *world) invited(name string) *browser {
 func (w *world) fromProvider(subject string, groups ...string) *browser {
 	b := w.browser()
 	var err error
-	b.cookie, err = w.gate.Admit(access.Account{Method: access.ByOIDC, ID: subject, Name: subject, Groups: groups})
+	b.cookie, err = w.gate.Admit(login.Identity{
+		Account: access.Account{Method: access.ByOIDC, ID: subject, Name: subject, Groups: groups}, Authenticated: time.Now(),
+	})
 	must(w.t, err)
 	return b.loggedIn()
 }

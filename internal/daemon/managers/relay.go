@@ -73,6 +73,7 @@ func (m *Member) relay() api.Relay {
 func (m *Member) status(ctx context.Context, leaders api.Reply, unasked error) (api.Reply, error) {
 	cfg, roster := m.config(), m.roster.Load()
 	s := service.Status{Seal: cfg.Decide.SealState(), Publish: cfg.Publish.What, Managers: roster.view(m.db.ID), Faults: []health.Fault{}}
+	s.Modes = cfg.Decide.Modes()
 	s.Halted, _ = halt.On(cfg.HaltFiles()...)
 	own := m.faults.Current(ctx)
 	if unasked == nil {

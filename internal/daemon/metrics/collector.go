@@ -21,14 +21,16 @@ import (
 
 // Snapshot is the daemon's state at one moment, for the gauges and for enrich status.
 type Snapshot struct {
-	At        time.Time
-	Sources   []Source
-	Suspects  int
-	Budget    budget.Status
-	Store     store.Backlog
-	Receivers map[string]notify.State  // by name
-	Clusters  []Cluster                // that we have a token for
-	Clocks    map[string]time.Duration // by cluster: how far its worst node runs ahead
+	At         time.Time
+	Sources    []Source
+	Suspects   int
+	Modes      map[string]string // by action
+	Unaccepted []string          // rules
+	Budget     budget.Status
+	Store      store.Backlog
+	Receivers  map[string]notify.State  // by name
+	Clusters   []Cluster                // that we have a token for
+	Clocks     map[string]time.Duration // by cluster: how far its worst node runs ahead
 }
 
 // Source is a source of alerts.
@@ -96,6 +98,15 @@ func responses() gauge {
 	return gauge{"responses_open", "Responses that wait to begin, and responses that are running.", []string{"state"}, prometheus.GaugeValue}
 }
 
+func responseMode() gauge {
+	const help = "1 for the mode that a response is in, else 0. With decide.observe_only every response is off."
+	return gauge{"response_mode", help, []string{"action", "mode"}, prometheus.GaugeValue}
+}
+
+func rulesUnaccepted() gauge {
+	return gauge{"rules_unaccepted", "Responding rules that only page until enrich rules accept.", nil, prometheus.GaugeValue}
+}
+
 func responsesAge() gauge {
 	return gauge{"responses_oldest_seconds", "Age of the oldest response in this state; 0 if there is none.", []string{"state"}, prometheus.GaugeValue}
 }
@@ -146,7 +157,7 @@ func auditTrip() gauge {
 
 func gauges() []gauge {
 	return []gauge{
-		auditTrip(), notificationBudget(),
+		auditTrip(), notificationBudget(), responseMode(), rulesUnaccepted(),
 		unread(), suspects(), outboxEvents(), outboxAge(), responses(), responsesAge(), storeBytes(), fault(),
 		tokenValid(), tokenExpires(), calls(), failures(), nodesAway(), cached(), indexed(), clockAhead(), notified(), notifyFailing(),
 	}
@@ -176,6 +187,8 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 	for _, source := range f.Sources {
 		show(unread(), float64(source.Unread), source.Name)
 	}
+	collectModes(f.Modes, show)
+	show(rulesUnaccepted(), float64(len(f.Unaccepted)))
 	show(suspects(), float64(f.Suspects))
 	show(notificationBudget(), float64(f.Budget.PerDay), "allowed")
 	show(notificationBudget(), float64(f.Budget.Used), "used")
@@ -217,6 +230,18 @@ func collectEvents(to event.Destination, events event.Queue, age func(time.Time)
 	show(outboxEvents(), float64(events.Faults), string(to), "fault")
 	show(outboxAge(), age(events.OldestPending), string(to), "pending")
 	show(outboxAge(), age(events.OldestSent), string(to), "sent")
+}
+
+func collectModes(modes map[string]string, show func(g gauge, value float64, labels ...string)) {
+	for _, action := range []string{"revoke", "disable", "seal"} {
+		for _, mode := range []string{"off", "observe", "approve", "armed"} {
+			value := 0.0
+			if modes[action] == mode {
+				value = 1
+			}
+			show(responseMode(), value, action, mode)
+		}
+	}
 }
 
 func collectReceiver(name string, r notify.State, show func(g gauge, value float64, labels ...string)) {

@@ -76,8 +76,15 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 	}
 	_, unknown := cfg.Permissions()
 	found = slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg), console.Check(cfg), unknown)
-	if _, err := LoadRules(&cfg); err != nil {
-		found = append(found, config.Problem{Path: "$.decide.rules", Text: err.Error()})
+	for _, warning := range cfg.QuorumWarnings() {
+		warn(warning)
+	}
+	set, err := LoadRules(&cfg)
+	if err != nil {
+		return append(found, config.Problem{Path: "$.decide.rules", Text: err.Error()})
+	}
+	for _, dead := range set.DeadReferences() {
+		warn(dead.String())
 	}
 	return found
 }
@@ -86,6 +93,9 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 // is odd. What the secret files hold is not kept: it is read again at each login.
 func ReadFiles(cfg config.Config, warn func(string)) (Authorities, error) {
 	cas, found := ReadAuthorities(cfg, warn)
+	for _, warning := range cfg.QuorumWarnings() {
+		warn(warning)
+	}
 	return cas, errors.Join(Join(slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg))), checkHome(cfg))
 }
 

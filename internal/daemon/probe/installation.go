@@ -131,7 +131,7 @@ func (i *Installation) probes() []probe {
 		{"the Wazuh indexer", i.indexTemplate},
 		{i.Config.Wazuh.API.OrderKeyFile, i.orderKey},
 		{"the responses", i.responding},
-	}, i.carrierProbes(), place, []probe{{"the Wazuh API", i.api}})
+	}, i.providerProbes(), i.carrierProbes(), place, []probe{{"the Wazuh API", i.api}})
 }
 
 // maxConfig is the largest configuration that is read, in bytes.

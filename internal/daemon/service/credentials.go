@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/respond/ledger"
@@ -20,7 +21,9 @@ import (
 
 // CredentialStore keeps passkeys, invitations and tokens. A change and its ledger entry are one transaction.
 type CredentialStore interface {
-	ChangeCredentials(ctx context.Context, remove []string, add []access.Credential, entry ledger.Entry) error
+	ChangeCredentials(ctx context.Context, remove []string, add []access.Credential, entry ledger.Entry, events ...event.Message) error
+	EndAccess(ctx context.Context, accounts []string, at time.Time) error
+	Removals(ctx context.Context) (access.Removals, error)
 	Credentials(ctx context.Context, account string, now time.Time) ([]access.Credential, error)
 }
 
@@ -57,7 +60,8 @@ func (s *Service) Invite(ctx context.Context, who access.Principal, asked Inviti
 	if err := who.Check(access.Invite); err != nil {
 		return Issued{}, err
 	}
-	if asked.Name == "" || !slices.ContainsFunc(s.deps.Config.Console.People, func(p config.ConsolePerson) bool { return p.Name == asked.Name }) {
+	isNamed := func(p config.ConsolePerson) bool { return strings.EqualFold(p.Name, asked.Name) }
+	if asked.Name == "" || !slices.ContainsFunc(s.deps.Config.Console.People, isNamed) {
 		return Issued{}, held(fmt.Errorf("console.people names nobody %s: add {name: NAME} with what they may do, and reload the daemon",
 			display.Word(asked.Name, maxWhy)))
 	}
@@ -80,13 +84,13 @@ func (s *Service) invite(ctx context.Context, who access.Principal, account acce
 		return Issued{}, held(errors.New("console.url is empty: there is no console to invite to"))
 	}
 	now, secret := time.Now(), rand.Text()
-	before, err := s.deps.Credentials.Credentials(ctx, account.Key(), now)
+	before, err := s.deps.Credentials.Credentials(ctx, "", now)
 	if err != nil {
 		return Issued{}, err
 	}
 	var replaced []string
 	for _, c := range before {
-		if c.Kind == access.Invitation {
+		if c.Kind == access.Invitation && access.CanonicalKey(c.Account.Key()) == access.CanonicalKey(account.Key()) {
 			replaced = append(replaced, c.ID)
 		}
 	}
@@ -138,23 +142,58 @@ func (s *Service) Credentials(ctx context.Context, who access.Principal) ([]acce
 	return all, err
 }
 
-// RemoveCredentials removes one by its id, or all of an account or a name. Logins that rest on them end.
+// RemoveCredentials removes one by its id, or all of an account or a name. The sessions and open votes of these accounts end.
 func (s *Service) RemoveCredentials(ctx context.Context, who access.Principal, which string) (Said, error) {
 	all, err := s.Credentials(ctx, who)
 	if err != nil {
 		return Said{}, err
 	}
 	var ids, named []string
+	accounts := s.accountsCalled(which)
 	for _, c := range all {
-		if which == c.Short() || which == c.ID || which == c.Account.ID || which == c.Account.Key() {
-			ids, named = append(ids, c.ID), append(named, fmt.Sprintf("%s %s of %s", c.Kind, c.Short(), c.Account.Key()))
+		if which != c.Short() && which != c.ID && !isCalled(c.Account, which) {
+			continue
+		}
+		ids = append(ids, c.ID)
+		named = append(named, fmt.Sprintf("%s %s of %s", c.Kind, c.Short(), c.Account.Key()))
+		if c.Kind == access.Passkey {
+			accounts = append(accounts, c.Account.Key())
 		}
 	}
-	if len(ids) == 0 {
+	if len(ids)+len(accounts) == 0 {
 		return Said{}, store.ErrNoCredential
 	}
+	if len(ids) == 0 {
+		named = []string{"the sessions and votes of " + strings.Join(accounts, ", ")}
+	}
+	// Sessions end first: otherwise one could register a new first passkey in between.
+	if err := s.deps.Credentials.EndAccess(ctx, accounts, time.Now()); err != nil {
+		return Said{}, err
+	}
 	list := display.Visible(strings.Join(named, ", "))
-	return Said{"removed " + list}, s.changeCredentials(ctx, who, ids, nil, "has removed "+list)
+	said := "removed " + list
+	if slices.ContainsFunc(accounts, func(key string) bool { return strings.HasPrefix(key, providerPrefix) }) {
+		said += "\nto prevent a new login, also remove the user at the provider or from console.people"
+	}
+	return Said{said}, s.changeCredentials(ctx, who, ids, nil, "has removed "+list)
+}
+
+const providerPrefix = string(access.ByOIDC) + ":"
+
+// accountsCalled finds a provider's account by its key or configured subject. It can have a session without any credential.
+func (s *Service) accountsCalled(which string) []string {
+	if strings.HasPrefix(which, providerPrefix) && which != providerPrefix {
+		return []string{which}
+	}
+	if which != "" && slices.ContainsFunc(s.deps.Config.Console.People, func(p config.ConsolePerson) bool { return p.Subject == which }) {
+		return []string{providerPrefix + which}
+	}
+	return nil
+}
+
+func isCalled(a access.Account, which string) bool {
+	key := access.CanonicalKey(a.Key())
+	return which == a.Name || key == access.CanonicalKey(which) || key == access.CanonicalKey(string(a.Method)+":"+which)
 }
 
 func (s *Service) changeCredentials(ctx context.Context, who access.Principal, remove []string, add *access.Credential, did string) error {
@@ -163,8 +202,12 @@ func (s *Service) changeCredentials(ctx context.Context, who access.Principal, r
 	if add != nil {
 		added, entry.Sums = []access.Credential{*add}, map[string]string{string(add.Kind): add.ID}
 	}
+	message, err := event.MessageFor(event.Analysisd, event.Credentialed(entry.Text, entry.At))
+	if err != nil {
+		return err
+	}
 	defer s.deps.Committed()
-	return s.deps.Credentials.ChangeCredentials(ctx, remove, added, entry)
+	return s.deps.Credentials.ChangeCredentials(ctx, remove, added, entry, message)
 }
 
 // Signature is a person's proof for the act that follows.

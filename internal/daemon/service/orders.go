@@ -58,7 +58,11 @@ func (s *Service) Order(ctx context.Context, who access.Principal, c response.Co
 }
 
 func (s *Service) begin(ctx context.Context, who access.Principal, c response.Command, t response.Trigger) (response.Standing, error) {
-	c.By = who.Name
+	by, err := s.awaitQuorum(ctx, who, c, t)
+	if err != nil {
+		return response.Standing{}, err
+	}
+	c.By = by
 	intent, err := response.NewCommanded(c, t, time.Now())
 	if err == nil {
 		s.deps.OnOrder()

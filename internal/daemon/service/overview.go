@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/access"
@@ -34,6 +35,7 @@ type Overview struct {
 	InForce   []Measure           `json:"in_force"`
 	Clusters  []Vitals            `json:"clusters"`
 	Faults    []health.Fault      `json:"faults"`
+	Modes     config.Modes        `json:"modes"`
 	Halted    bool                `json:"halted"`
 	Missing   string              `json:"missing,omitempty"` // why the store's part of this is not complete
 }
@@ -78,6 +80,7 @@ func (s *Service) Overview(ctx context.Context, who access.Principal) (Overview,
 	}
 	status, now := s.deps.Status(ctx), time.Now()
 	o := Overview{Faults: status.Faults, Halted: status.Halted, Clusters: s.deps.Vitals(), InForce: []Measure{}}
+	o.Modes = s.deps.Config.Decide.Modes()
 	var approvals, open error
 	o.Approvals, approvals = s.deps.Approvals.Waiting(ctx)
 	o.Open, open = s.browser.Few(ctx, store.IncidentFilter{Least: escalation.Notify, Verdicts: []incident.Verdict{""}, Limit: fewIncidents}, now)

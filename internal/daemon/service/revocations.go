@@ -88,6 +88,9 @@ func (s *Service) planRevocation(ctx context.Context, who access.Principal, aske
 	if err := who.Check(access.Revoke); err != nil {
 		return r, err
 	}
+	if strings.TrimSpace(asked.Whom) == "" {
+		return r, fmt.Errorf("%w: name the accessor, entity or login name to revoke", ErrInvalid)
+	}
 	cluster, err := s.deps.Config.ClusterToAsk(asked.Cluster)
 	if err != nil {
 		return r, held(err)

@@ -31,8 +31,9 @@ import (
 
 // Errors that callers tell apart. A missing right is an *access.Refused.
 var (
-	ErrUnknown = errors.New("not known") // there is no such thing
-	ErrHeld    = errors.New("not done")  // the request is wrong, or a guard holds it back
+	ErrUnknown = errors.New("not known")       // there is no such thing
+	ErrInvalid = errors.New("invalid request") // it lacks what it must name
+	ErrHeld    = errors.New("not done")        // the request is wrong, or a guard holds it back
 )
 
 // Store is what operator actions need of a store.
@@ -104,6 +105,7 @@ type Deps struct {
 	Revoker     Revoker
 	Vault       Vault
 	Learner     Learner
+	Arming      Arming
 	Receivers   []*notify.Destination
 
 	Status     func(context.Context) Status
@@ -120,6 +122,7 @@ type Service struct {
 	History
 	deps    Deps
 	lessons lessons
+	quorums quorums
 	browser *casefile.Browser
 }
 

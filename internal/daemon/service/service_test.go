@@ -75,7 +75,7 @@ func TestEveryMethodChecksItsRightFirst(t *testing.T) {
 		access.Revoke: "Revoke Revocable Undo", access.Drill: "SendSample",
 		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest " +
 			"Browse Case Checklist Profile Trust Overview InviteSelf RecordSignature",
-		access.Invite: "Invite IssueToken Credentials RemoveCredentials",
+		access.Invite: "Invite IssueToken Credentials RemoveCredentials", access.Accept: "NewRules AcceptRules",
 	} {
 		for method := range strings.FieldsSeq(methods) {
 			needs[method] = right

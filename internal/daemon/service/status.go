@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/baseline"
@@ -28,6 +29,8 @@ type Status struct {
 	Config     string              `json:"config"`
 	ConfigSum  string              `json:"config_sha256"` // of the file, when the daemon read it
 	Seal       string              `json:"seal"`          // armed, observe, off
+	Modes      config.Modes        `json:"modes"`
+	Unaccepted []string            `json:"unaccepted_rules,omitempty"` // responding rules that only page
 	Halted     bool                `json:"halted"`
 	Publish    string              `json:"publish"`
 	Budget     budget.Status       `json:"notifications"`

@@ -25,6 +25,7 @@ type Principal struct {
 	Person Person // for the two-person rule
 	Rights []Right
 	Admin  bool // has every right
+	Basis  Basis
 }
 
 // StoreReader is whoever has opened the store's files.
@@ -86,7 +87,7 @@ func (p Person) Is(other Person) bool {
 			return true
 		}
 	}
-	return p.Account != "" && p.Account == other.Account
+	return p.Account != "" && CanonicalKey(p.Account) == CanonicalKey(other.Account)
 }
 
 // Differs reports whether two are surely not the same person. A Unix user and an account, or accounts of two realms,

@@ -29,6 +29,9 @@ const Look Right = "look"
 // access to the store.
 const Read Right = "read"
 
+// Accept is the right to arm new responding rules. Only root has it, as only root can change the configuration.
+const Accept Right = "accept rules"
+
 // Rights are those that are granted by name.
 func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill, Invite} }
 

@@ -46,6 +46,9 @@ func (t Table) Principal(user UnixUser, nameOf func(uid uint32) string) Principa
 		if !grant.isFor(user) {
 			continue
 		}
+		if grant.Group {
+			p.Basis.GIDs = append(p.Basis.GIDs, grant.ID)
+		}
 		p.Rights = append(p.Rights, granted(grant.May, grant.Approve)...)
 	}
 	return p

@@ -94,6 +94,27 @@ var (
 			"the daemon sees by this file that you did",
 		Run: "enrich replay --report {store}/replay.json {home}/logs/alerts/*/*/ossec-alerts-*.json*",
 	})
+	RulesNotAccepted = responses.fault(Fault{
+		Code: "rules-not-accepted", Severity: Warning,
+		What: "a responding rule is new since its response was armed",
+		Why:  "it only pages, and does not stop an attack",
+		Do:   "review what it would have done, and accept it; or switch it off in a file of rules",
+		Run:  "enrich rules accept",
+	})
+	RuleReferenceDead = responses.fault(Fault{
+		Code: "rule-reference-dead", Severity: Warning,
+		What: "a rule of yours looks for a signal that no loaded rule leaves",
+		Why:  "that part of its condition never matches",
+		Do:   "correct the name in the file of rules, and reload the daemon",
+		Run:  "enrich config check",
+	})
+	ProviderUnusable = responses.fault(Fault{
+		Code: "oidc-provider-unusable", Severity: Warning,
+		What: "the identity provider's discovery document cannot be fetched, or names another issuer",
+		Why:  "no user can log in to the console with single sign-on, for example to approve a response",
+		Do:   "set console.oidc.issuer exactly as the document has it, with any slash at its end; check console.oidc.ca_file and proxy",
+		Run:  "enrich check",
+	})
 	NotArmedNode = responses.fault(Fault{
 		Code: "not-armed-node", Severity: Info,
 		What: "decide.armed_node names another manager than this one",

@@ -63,6 +63,7 @@ func TestWhatIsFoundBesideWazuhsRuleIsKnown(t *testing.T) {
 var reasons = map[string]func(*Input){
 	"observe-only":      func(in *Input) { in.State.ObserveOnly = true },
 	"mode":              func(in *Input) { in.State.Armed = nil },
+	"rule-not-accepted": func(in *Input) { in.State.Unaccepted = []string{"r", "article-exfiltration"} },
 	"halt":              func(in *Input) { in.State.Halted = true },
 	"foreign-agent":     func(in *Input) { in.State.Cluster = "" },
 	"foreign-source":    func(in *Input) { in.State.ForeignSource = true },

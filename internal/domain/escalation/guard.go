@@ -37,6 +37,7 @@ func Guards() []Guard { return slices.Clone(guards) }
 var guards = []Guard{
 	observeOnlyGuard(),
 	modeGuard(),
+	unacceptedGuard(),
 	haltGuard(),
 	notArmedNodeGuard(),
 	foreignAgentGuard(),

@@ -45,6 +45,7 @@ type State struct {
 	ArmedNode     string              `json:",omitempty"` // the only manager node that acts; empty: every one
 	Armed         map[Action]struct{} `json:",omitempty"` // actions that the configuration has armed
 	Approve       map[Action]struct{} `json:",omitempty"` // actions that a person has to approve
+	Unaccepted    []string            `json:",omitempty"` // responding rules that no operator has accepted yet
 	Questions     []Question          `json:",omitempty"` // that people were asked about the cluster lately
 	NoCarrier     bool                `json:",omitempty"` // no agent could be told to act
 	NoResponder   string              `json:",omitempty"` // why custom-vault cannot revoke and disable itself; empty: it can

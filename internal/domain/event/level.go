@@ -80,7 +80,7 @@ func (e Event) WazuhLevel() int {
 		return approvalLevel(e.Approval)
 	case KindIntruder:
 		return 14
-	case KindForeignSource, KindNoSources, KindHalted, KindResumed, KindUndelivered, KindSample:
+	case KindForeignSource, KindNoSources, KindHalted, KindResumed, KindCredential, KindUndelivered, KindSample:
 		return 12
 	case KindSilentLog:
 		return max(e.Level, 12)

@@ -187,6 +187,7 @@ func (p armedPast) Of(cluster, subject string, at time.Time) observe.Past {
 // have been.
 func unset(then, now escalation.State) escalation.State {
 	then.Armed, then.Approve, then.ArmedNode, then.ObserveOnly, then.NoCarrier = now.Armed, now.Approve, now.ArmedNode, now.ObserveOnly, now.NoCarrier
+	then.Unaccepted = now.Unaccepted
 	then.Halted, then.HaltUnknown, then.Changed, then.ChangeWait = now.Halted, now.HaltUnknown, now.Changed, now.ChangeWait
 	then.SealBudget, then.SealedLately = min(then.SealBudget, now.SealBudget), then.SealedLately || now.SealedLately
 	return then

@@ -59,6 +59,8 @@ type Answer struct {
 	Yes bool      `json:"yes"`
 	Why string    `json:"why,omitempty"`
 	At  time.Time `json:"at"`
+
+	Basis *access.Basis `json:"basis,omitempty"` // nil in what 0.2.0 stored
 }
 
 // Terms are what the configuration says of approvals.
@@ -178,6 +180,20 @@ func (a Approval) answer(said Answer) (Approval, error) {
 		a.Ended = said.At
 	}
 	return a, nil
+}
+
+// withoutLapsedVotes drops the votes of people who have lost the right to approve.
+func (a Approval) withoutLapsedVotes(roster *access.Roster) Approval {
+	if roster == nil || a.State != Waiting {
+		return a
+	}
+	a.Answers = slices.DeleteFunc(slices.Clone(a.Answers), func(vote Answer) bool {
+		if vote.Basis == nil {
+			return roster.Removals.Since(vote.By.Account, vote.At)
+		}
+		return !roster.StillMay(access.Approving(a.Proposal.Action), vote.By.Person, *vote.Basis, vote.At)
+	})
+	return a
 }
 
 // outcome says how an approval has ended.

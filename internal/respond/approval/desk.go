@@ -43,6 +43,8 @@ type Config struct {
 	// ClusterState says when a cluster was last sealed, and whether alerts are unread.
 	ClusterState func(ctx context.Context, cluster string) (escalation.State, error)
 	Halted       func() bool // nothing is carried out now; nil: never
+	// Roster says who may approve now. A vote counts only while its person may. nil: votes are not checked again.
+	Roster func(ctx context.Context) (*access.Roster, error)
 
 	Now    func() time.Time
 	Report report.Func
@@ -60,6 +62,9 @@ func NewDesk(cfg Config) *Desk {
 	}
 	if cfg.Halted == nil {
 		cfg.Halted = func() bool { return false }
+	}
+	if cfg.Roster == nil {
+		cfg.Roster = func(context.Context) (*access.Roster, error) { return nil, nil }
 	}
 	if cfg.Report == nil {
 		cfg.Report = report.Nobody
@@ -81,9 +86,15 @@ func (d *Desk) Answer(ctx context.Context, who access.Principal, id string, yes 
 	if err != nil {
 		return Approval{}, err
 	}
+	said.Basis = &who.Basis
+	said.Basis.Admin = who.Admin
+	roster, err := d.Roster(ctx)
+	if err != nil {
+		return Approval{}, err
+	}
 	var refused error // though something was kept
 	err = d.Store.ChangeApproval(ctx, id, func(a Approval) (Change, error) {
-		a = a.Under(states[a.Proposal.Cluster])
+		a = a.Under(states[a.Proposal.Cluster]).withoutLapsedVotes(roster)
 		now, refused = a, nil
 		if err := who.Check(access.Approving(a.Proposal.Action)); err != nil {
 			return Change{}, err
@@ -235,9 +246,13 @@ func (d *Desk) Waiting(ctx context.Context) ([]Approval, error) {
 	if err != nil {
 		return nil, err
 	}
+	roster, err := d.Roster(ctx)
+	if err != nil {
+		return nil, err
+	}
 	waiting, err := d.Store.WaitingApprovals(ctx)
 	for i, a := range waiting {
-		waiting[i] = a.Under(states[a.Proposal.Cluster])
+		waiting[i] = a.Under(states[a.Proposal.Cluster]).withoutLapsedVotes(roster)
 	}
 	return waiting, err
 }

@@ -111,7 +111,8 @@ func (p *Provider) token(w http.ResponseWriter, r *http.Request) {
 	who, now := asked.Get("who"), time.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodRS256, jwt.MapClaims{
 		"iss": p.URL, "aud": p.cfg.ClientID, "sub": "sub-" + who, "iat": now.Unix(), "exp": now.Add(5 * time.Minute).Unix(),
-		"nonce": asked.Get("nonce"), "preferred_username": who, "groups": p.cfg.Groups[who],
+		"auth_time": now.Unix(), // it keeps no session, so each login is fresh
+		"nonce":     asked.Get("nonce"), "preferred_username": who, "groups": p.cfg.Groups[who],
 	})
 	token.Header["kid"] = "lab"
 	signed, err := token.SignedString(p.key)

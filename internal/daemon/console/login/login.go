@@ -15,6 +15,7 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
 )
@@ -29,12 +30,13 @@ var (
 	ErrRejected   = errors.New("the passkey is not accepted")
 	ErrNoPasskey  = errors.New("you have no passkey yet")
 	ErrHasPasskey = errors.New("you have a passkey already: it takes that one to add another")
-	ErrStale      = errors.New("log in again: a first passkey is registered within five minutes of a login")
+	ErrStale      = errors.New("log in again: a first passkey needs a login at the provider within the last five minutes")
 )
 
 // Store keeps credentials.
 type Store interface {
-	ChangeCredentials(ctx context.Context, remove []string, add []access.Credential, entry ledger.Entry) error
+	ChangeCredentials(ctx context.Context, remove []string, add []access.Credential, entry ledger.Entry, events ...event.Message) error
+	Removals(ctx context.Context) (access.Removals, error)
 	UpdateCredential(ctx context.Context, c access.Credential) error
 	Credential(ctx context.Context, id string, now time.Time) (access.Credential, error)
 	Credentials(ctx context.Context, account string, now time.Time) ([]access.Credential, error)
@@ -47,8 +49,9 @@ type Session struct {
 	Expires time.Time
 	Notice  atomic.Pointer[Notice] // for the next page
 
-	began   time.Time
-	passkey string // that it rests on; empty: the provider's word
+	began         time.Time
+	authenticated time.Time // when the provider last checked the person; zero: it did not say
+	passkey       string    // that it rests on; empty: the provider's word
 }
 
 // Notice is what came of the last act.
@@ -64,6 +67,7 @@ type Memory struct {
 // Config is what a Gate works with.
 type Config struct {
 	Origin  string // https://host
+	Issuer  string // of the provider; empty: there is none
 	Session time.Duration
 	Grants  access.AccountGrants
 	Store   Store
@@ -97,14 +101,17 @@ func NewGate(cfg Config) (*Gate, error) {
 }
 
 // Admit begins a session for somebody whom the provider has named, and returns its secret.
-func (g *Gate) Admit(account access.Account) (secret string, err error) { return g.admit(account, "") }
+func (g *Gate) Admit(who Identity) (secret string, err error) {
+	return g.admit(who.Account, "", who.Authenticated)
+}
 
-func (g *Gate) admit(account access.Account, passkey string) (string, error) {
+func (g *Gate) admit(account access.Account, passkey string, authenticated time.Time) (string, error) {
 	if g.cfg.Grants.Principal(account).Check(access.Read) != nil {
 		return "", ErrNoRights
 	}
 	now, secret := time.Now(), rand.Text()
 	s := &Session{Account: account, CSRF: rand.Text(), Expires: now.Add(g.cfg.Session), began: now, passkey: passkey}
+	s.authenticated = authenticated
 	g.cfg.Memory.sessions.put(secret, account.Key(), s, s.Expires)
 	return secret, nil
 }
@@ -115,7 +122,7 @@ func (g *Gate) Session(secret string) *Session {
 	return s
 }
 
-// Principal gives a session the rights of now. It has ended if its passkey was removed, or the configuration names it no more.
+// Principal gives a session the rights of now. It has ended if its passkey or account was removed, or has no rights any more.
 func (g *Gate) Principal(ctx context.Context, s *Session) (access.Principal, error) {
 	if s == nil {
 		return access.Principal{}, ErrNobody
@@ -125,11 +132,26 @@ func (g *Gate) Principal(ctx context.Context, s *Session) (access.Principal, err
 			return access.Principal{}, err
 		}
 	}
+	if err := g.checkAccount(ctx, s.Account, s.began, ErrNobody); err != nil {
+		return access.Principal{}, err
+	}
 	who := g.cfg.Grants.Principal(s.Account)
 	if who.Check(access.Read) != nil {
 		return access.Principal{}, ErrNobody
 	}
 	return who, nil
+}
+
+// checkAccount returns ended if an account was removed since a time, or belongs to a provider that was replaced.
+func (g *Gate) checkAccount(ctx context.Context, account access.Account, since time.Time, ended error) error {
+	removals, err := g.cfg.Store.Removals(ctx)
+	if err != nil {
+		return err
+	}
+	if removals.Since(account.Key(), since) || (account.Method == access.ByOIDC && account.Issuer != g.cfg.Issuer) {
+		return ended
+	}
+	return nil
 }
 
 // Logout ends a session.

@@ -52,7 +52,24 @@ func NewProvider(cfg config.OIDC, redirect string, caPEM []byte) *Provider {
 		trust.RootCAs = x509.NewCertPool()
 		trust.RootCAs.AppendCertsFromPEM(caPEM)
 	}
-	return &Provider{cfg: cfg, redirect: redirect, transport: &http.Transport{TLSClientConfig: trust, DisableKeepAlives: true}}
+	transport := &http.Transport{TLSClientConfig: trust, DisableKeepAlives: true, Proxy: http.ProxyFromEnvironment}
+	if cfg.Proxy != "" {
+		transport.Proxy = func(*http.Request) (*url.URL, error) { return url.Parse(cfg.Proxy) }
+	}
+	return &Provider{cfg: cfg, redirect: redirect, transport: transport}
+}
+
+// Check fetches the discovery document. The error names both issuers if they differ.
+func (p *Provider) Check(ctx context.Context) error {
+	_, _, err := p.client(ctx)
+	return err
+}
+
+// Identity is what the provider says about a person.
+type Identity struct {
+	access.Account
+	Authenticated time.Time // the claim auth_time; zero: there is none
+	AboutGroups   string    // which groups came, or why none did
 }
 
 // RoundTrip implements http.RoundTripper: whatever discovery names, it is TLS, and its answer is bounded.
@@ -88,17 +105,22 @@ func (p *Provider) client(ctx context.Context) (_ *oidc.Provider, _ *oauth2.Conf
 }
 
 // Begin says where the browser is to go. The browser keeps attempt until it comes back; the daemon keeps nothing.
-func (p *Provider) Begin(ctx context.Context) (location, attempt string, err error) {
+// fresh makes the provider check the person again, whatever session it has.
+func (p *Provider) Begin(ctx context.Context, fresh bool) (location, attempt string, err error) {
 	_, client, err := p.client(ctx)
 	if err != nil {
 		return "", "", err
 	}
 	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
-	return client.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)), state + "." + nonce + "." + verifier, nil
+	options := []oauth2.AuthCodeOption{oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)}
+	if fresh {
+		options = append(options, oauth2.SetAuthURLParam("max_age", "0"), oauth2.SetAuthURLParam("prompt", "login"))
+	}
+	return client.AuthCodeURL(state, options...), state + "." + nonce + "." + verifier, nil
 }
 
 // Finish takes the query with which the browser has come back, and says who it is.
-func (p *Provider) Finish(ctx context.Context, attempt string, query url.Values) (none access.Account, err error) {
+func (p *Provider) Finish(ctx context.Context, attempt string, query url.Values) (none Identity, err error) {
 	parts := strings.Split(attempt, ".")
 	if len(parts) != 3 || parts[0] == "" || subtle.ConstantTimeCompare([]byte(parts[0]), []byte(query.Get("state"))) != 1 {
 		return none, fmt.Errorf("%w: this browser has not begun that login, or it took too long", ErrProvider)
@@ -132,23 +154,45 @@ func (p *Provider) Finish(ctx context.Context, attempt string, query url.Values)
 	if err != nil {
 		return none, fmt.Errorf("%w: %w", ErrProvider, err)
 	}
-	return accountOf(token, p.cfg.GroupsClaim)
+	who, claims, err := p.identityOf(token)
+	if err != nil {
+		return none, fmt.Errorf("%w: %w", ErrProvider, err)
+	}
+	groups := groupsIn(claims, p.cfg.GroupsClaim, "the ID token")
+	if groups.missing && provider.UserInfoEndpoint() != "" {
+		groups = groups.or(p.userInfoGroups(ctx, provider, tokens, token.Subject))
+	}
+	who.Groups, who.AboutGroups = groups.names, groups.about
+	return who, nil
 }
 
-func accountOf(token *oidc.IDToken, groupsClaim string) (access.Account, error) {
-	var claims map[string]json.RawMessage
-	if err := token.Claims(&claims); err != nil || token.Subject == "" || len(token.Subject) > maxSubject ||
-		display.Visible(token.Subject) != token.Subject {
-		return access.Account{}, fmt.Errorf("%w: the ID token names no subject", ErrProvider)
+func (p *Provider) identityOf(token *oidc.IDToken) (who Identity, all claims, err error) {
+	err = token.Claims(&all)
+	if err != nil || token.Subject == "" || len(token.Subject) > maxSubject || display.Visible(token.Subject) != token.Subject {
+		return who, nil, errors.New("the ID token names no subject")
 	}
-	text := func(claim string) (value string) {
-		_ = json.Unmarshal(claims[claim], &value) // one that is missing or no text is empty
-		return value
+	_, hasParty := all["azp"]
+	if (hasParty || len(token.Audience) > 1) && all.text("azp") != p.cfg.ClientID { // OpenID Connect Core 1.0, 3.1.3.7
+		return who, nil, errors.New("the ID token was not issued to this client: its azp is not console.oidc.client_id")
 	}
-	a := access.Account{Method: access.ByOIDC, ID: token.Subject}
-	a.Name = display.Line(cmp.Or(text("preferred_username"), text("email"), token.Subject), maxName)
-	if json.Unmarshal(claims[groupsClaim], &a.Groups) != nil {
-		a.Groups = []string{text(groupsClaim)} // some providers write a single group as a text
+	who.Account = access.Account{Method: access.ByOIDC, ID: token.Subject, Issuer: p.cfg.Issuer}
+	who.Name = display.Line(cmp.Or(all.text("preferred_username"), all.text("email"), token.Subject), maxName)
+	var seconds float64
+	if json.Unmarshal(all["auth_time"], &seconds) == nil && seconds > 0 {
+		who.Authenticated = time.Unix(int64(seconds), 0)
 	}
-	return a, nil
+	return who, all, nil
+}
+
+// userInfoGroups asks the UserInfo endpoint. Its answer counts only for the same subject (OpenID Connect Core 1.0, 5.3.2).
+func (p *Provider) userInfoGroups(ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, subject string) groups {
+	var all claims
+	info, err := provider.UserInfo(p.withClient(ctx), oauth2.StaticTokenSource(tokens))
+	if err != nil || info.Claims(&all) != nil {
+		return groups{about: "UserInfo could not be read"} // the error may repeat the access token
+	}
+	if info.Subject != subject {
+		return groups{about: "UserInfo is about another subject"}
+	}
+	return groupsIn(all, p.cfg.GroupsClaim, "UserInfo")
 }

@@ -16,6 +16,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,17 +37,22 @@ func TestOnlyAnIDTokenOfThisLoginIsBelieved(t *testing.T) {
 		noTrust bool
 		groups  []string // nil: it is refused
 	}{
-		"good":             {groups: []string{"a", "b"}},
-		"a single group":   {claims: claims{"roles": "a"}, groups: []string{"a"}},
-		"another state":    {state: "x"},
-		"another nonce":    {claims: claims{"nonce": "x"}},
-		"another client":   {claims: claims{"aud": "x"}},
-		"another issuer":   {claims: claims{"iss": "https://x"}},
-		"expired":          {claims: claims{"exp": time.Now().Add(-time.Hour).Unix()}},
-		"no subject":       {claims: claims{"sub": ""}},
-		"another key":      {key: other},
-		"an unknown CA":    {noTrust: true},
-		"a hidden subject": {claims: claims{"sub": "ann\x00"}},
+		"good":               {groups: []string{"a", "b"}},
+		"a single group":     {claims: claims{"roles": "a"}, groups: []string{"a"}},
+		"another party":      {claims: claims{"azp": "x"}},
+		"two audiences":      {claims: claims{"aud": []string{"console", "x"}}},
+		"our party":          {claims: claims{"aud": []string{"console", "x"}, "azp": "console"}, groups: []string{"a", "b"}},
+		"UserInfo":           {claims: claims{"roles": nil}, groups: []string{"u"}},
+		"another's UserInfo": {claims: claims{"roles": nil, "sub": "t"}, groups: []string{}},
+		"another state":      {state: "x"},
+		"another nonce":      {claims: claims{"nonce": "x"}},
+		"another client":     {claims: claims{"aud": "x"}},
+		"another issuer":     {claims: claims{"iss": "https://x"}},
+		"expired":            {claims: claims{"exp": time.Now().Add(-time.Hour).Unix()}},
+		"no subject":         {claims: claims{"sub": ""}},
+		"another key":        {key: other},
+		"an unknown CA":      {noTrust: true},
+		"a hidden subject":   {claims: claims{"sub": "ann\x00"}},
 	} {
 		var asked url.Values
 		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -64,6 +70,7 @@ func TestOnlyAnIDTokenOfThisLoginIsBelieved(t *testing.T) {
 			json.NewEncoder(w).Encode(claims{ // one answer for discovery, the keys and the token
 				"issuer": base, "authorization_endpoint": base, "token_endpoint": base, "jwks_uri": base,
 				"id_token_signing_alg_values_supported": []string{"ES256"}, "keys": []jose.JSONWebKey{{Key: good.Public()}},
+				"userinfo_endpoint": base, "sub": "s", "roles": []string{"u"},
 				"access_token": "a", "id_token": token,
 			})
 		}))
@@ -74,9 +81,16 @@ func TestOnlyAnIDTokenOfThisLoginIsBelieved(t *testing.T) {
 			ca = nil
 		}
 		p := NewProvider(config.OIDC{Issuer: server.URL, ClientID: "console", GroupsClaim: "roles"}, "https://console.example.com/back", ca)
-		location, attempt, _ := p.Begin(t.Context())
+		location, attempt, _ := p.Begin(t.Context(), true)
 		to, _ := url.Parse(location)
 		asked = to.Query()
+		if !c.noTrust && (asked.Get("max_age") != "0" || p.Check(t.Context()) != nil) {
+			t.Errorf("%s: %s", name, location)
+		}
+		slashed := NewProvider(config.OIDC{Issuer: server.URL + "/"}, "", ca)
+		if err := slashed.Check(t.Context()); !c.noTrust && !strings.Contains(fmt.Sprint(err), server.URL+"/") { // case 84
+			t.Errorf("an issuer with a slash: %v", err)
+		}
 		account, err := p.Finish(t.Context(), attempt, url.Values{"code": {"c"}, "state": {cmp.Or(c.state, asked.Get("state"))}})
 		if c.groups == nil && !errors.Is(err, ErrProvider) || c.groups != nil && (err != nil || !slices.Equal(account.Groups, c.groups)) {
 			t.Errorf("%s: %+v, %v", name, account, err)
@@ -102,5 +116,28 @@ func TestNobodyPushesOthersOutOfATable(t *testing.T) {
 	}
 	if len(rows.rows) != maxRows {
 		t.Errorf("%d rows", len(rows.rows))
+	}
+}
+
+// Case 75.
+func TestGroupsAreFoundOrExplained(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ token, claim, about string }{
+		{`{"_claim_names": {"groups": "src1"}}`, "groups", "overage"},
+		{`{"realm_access": {"roles": ["on-call"]}}`, "realm_access.roles", `["on-call"]`},
+		{`{"realm_access": {"roles": ["on-call"]}}`, "/realm_access/roles", `["on-call"]`},
+		{`{"https://a.example/groups": "on-call"}`, "https://a.example/groups", `["on-call"]`},
+		{`{"groups": ["/on-call"]}`, "groups", `["/on-call"]`},
+		{`{"groups": [{"id": "1", "name": "on-call"}]}`, "groups", "another type"},
+		{`{"a": 1}`, "a.groups", `no claim "a.groups"`},
+	} {
+		var all claims
+		if err := json.Unmarshal([]byte(c.token), &all); err != nil {
+			t.Fatal(err)
+		}
+		got := groupsIn(all, c.claim, "the ID token")
+		if !strings.Contains(got.about, c.about) || slices.Contains(got.names, "on-call") != (c.about == `["on-call"]`) {
+			t.Errorf("%s in %s: %+v", c.claim, c.token, got)
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
 )
@@ -47,10 +48,21 @@ func (h holder) WebAuthnName() string                       { return h.account.N
 func (h holder) WebAuthnDisplayName() string                { return h.account.Name }
 func (h holder) WebAuthnCredentials() []webauthn.Credential { return h.keys }
 
+// allowBackup lets a passkey change whether it can be backed up, as it does when a keychain is first synchronised.
+// The library rejects that, and nothing here depends on the flag.
+func (h holder) allowBackup(assertion *protocol.ParsedCredentialAssertionData) {
+	for i := range h.keys {
+		h.keys[i].Flags.BackupEligible = assertion.Response.AuthenticatorData.Flags.HasBackupEligible()
+	}
+}
+
 // Passkeys lists those of an account.
 func (g *Gate) Passkeys(ctx context.Context, account access.Account) ([]access.Credential, error) {
 	all, err := g.cfg.Store.Credentials(ctx, account.Key(), time.Now())
-	return slices.DeleteFunc(all, func(c access.Credential) bool { return c.Kind != access.Passkey }), err
+	return slices.DeleteFunc(all, func(c access.Credential) bool {
+		otherProvider := c.Account.Issuer != "" && c.Account.Issuer != account.Issuer
+		return c.Kind != access.Passkey || otherProvider
+	}), err
 }
 
 func (g *Gate) holder(ctx context.Context, account access.Account) (h holder, err error) {
@@ -94,17 +106,34 @@ func (g *Gate) BeginRegistration(ctx context.Context, from, invitation string, s
 // registrant is who may register a passkey in a ceremony.
 func (g *Gate) registrant(ctx context.Context, c ceremony) (holder, error) {
 	if c.session == nil {
-		return g.holder(ctx, c.invitation.Account)
+		return g.invitee(ctx, c.invitation)
+	}
+	if _, err := g.Principal(ctx, c.session); err != nil {
+		return holder{}, err
 	}
 	h, err := g.holder(ctx, c.session.Account)
 	switch {
 	case err != nil:
+		return h, err
 	case len(h.keys) > 0 || c.session.passkey != "":
-		err = ErrHasPasskey
-	case time.Since(c.session.began) > freshLogin:
-		err = ErrStale
+		return h, ErrHasPasskey
+	case time.Since(c.session.began) > freshLogin || time.Since(c.session.authenticated) > freshLogin:
+		return h, ErrStale
 	}
-	return h, err
+	wholeSecond := c.session.authenticated.Add(time.Second) // auth_time has no fraction
+	return h, g.checkAccount(ctx, c.session.Account, wholeSecond, ErrStale)
+}
+
+// invitee is the holder of an invitation, if that account still has access.
+func (g *Gate) invitee(ctx context.Context, invitation access.Credential) (holder, error) {
+	account := invitation.Account
+	if account.Method == access.ByPasskey && g.cfg.Grants.Principal(account).Check(access.Read) != nil {
+		return holder{}, ErrNoRights
+	}
+	if err := g.checkAccount(ctx, account, invitation.Created, ErrInvitation); err != nil {
+		return holder{}, err
+	}
+	return g.holder(ctx, account)
 }
 
 // FinishRegistration keeps the passkey, and uses the invitation up. An invited person is logged in by it: secret is then that of a new
@@ -128,7 +157,7 @@ func (g *Gate) FinishRegistration(ctx context.Context, response []byte) (account
 	}
 	id, err := g.keep(ctx, h.account, key, c.invitation)
 	if err == nil && h.account.Method == access.ByPasskey {
-		secret, err = g.admit(h.account, id)
+		secret, err = g.admit(h.account, id, time.Time{})
 	}
 	return h.account, secret, err
 }
@@ -148,11 +177,16 @@ func (g *Gate) keep(ctx context.Context, account access.Account, key *webauthn.C
 	if invitation.ID != "" {
 		used, passkey.By, how = []string{invitation.ID}, invitation.By, "by an invitation of "+invitation.By
 	}
-	err = g.cfg.Store.ChangeCredentials(ctx, used, []access.Credential{passkey}, ledger.Entry{
+	entry := ledger.Entry{
 		Kind: ledger.Credentialed, At: passkey.Created, By: account.Name,
 		Text: fmt.Sprintf("%s (account %s) has registered passkey %s, %s", account.Name, account.Key(), passkey.Short(), how),
 		Sums: map[string]string{"passkey": passkey.ID, "public_key": fmt.Sprintf("%x", sha256.Sum256([]byte(publicKey(key))))},
-	})
+	}
+	message, err := event.MessageFor(event.Analysisd, event.Credentialed(entry.Text, entry.At))
+	if err != nil {
+		return "", err
+	}
+	err = g.cfg.Store.ChangeCredentials(ctx, used, []access.Credential{passkey}, entry, message)
 	if errors.Is(err, store.ErrNoCredential) {
 		err = ErrInvitation
 	}
@@ -186,6 +220,7 @@ func (g *Gate) FinishLogin(ctx context.Context, response []byte) (account access
 	if err != nil {
 		return account, "", err
 	}
+	h.allowBackup(parsed)
 	key, err := g.rp.ValidateDiscoverableLogin(func(_, _ []byte) (webauthn.User, error) { return h, nil }, c.data, parsed)
 	if err == nil && h.account.Method != access.ByPasskey {
 		err = errors.New("it only signs for acts: log in with single sign-on")
@@ -196,7 +231,7 @@ func (g *Gate) FinishLogin(ctx context.Context, response []byte) (account access
 	if err := g.used(ctx, h, key); err != nil {
 		return account, "", err
 	}
-	secret, err = g.admit(h.account, passkey.ID)
+	secret, err = g.admit(h.account, passkey.ID, time.Time{})
 	return h.account, secret, err
 }
 
@@ -209,6 +244,7 @@ func (g *Gate) used(ctx context.Context, h holder, key *webauthn.Credential) err
 	for _, c := range h.stored {
 		if c.ID == access.CredentialID(access.Passkey, key.ID) && err == nil {
 			c.Key, c.Used = record, time.Now()
+			c.Account.Issuer = h.account.Issuer      // 0.2.0 did not store it
 			_ = g.cfg.Store.UpdateCredential(ctx, c) // a full disk keeps nobody from halting; it is a fault of its own
 		}
 	}

@@ -78,6 +78,7 @@ func (g *Gate) FinishProof(ctx context.Context, s *Session, act Act, response []
 	if err != nil {
 		return proof, err
 	}
+	h.allowBackup(parsed)
 	key, err := g.rp.ValidateLogin(h, c.data, parsed)
 	if err != nil {
 		return proof, rejected(err)
