@@ -38,6 +38,7 @@ if [ "$role" = manager ]; then
 else
   rm -rf /etc/vault-seal $home/var/vault-seal
   if [ -f $home/etc/local_internal_options.conf ]; then
+    sed -i '/^# custom-vault: follow a/{$!N;/\nlogcollector\.vcheck_files=2$/d;D}' $home/etc/local_internal_options.conf
     sed -i '/^# custom-vault: room for/{$!N;/\nlogcollector\.queue_size=100000$/d;D}' $home/etc/local_internal_options.conf
   fi
   if [ -d /run/systemd/system ]; then

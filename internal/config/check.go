@@ -153,6 +153,9 @@ func (w *Wazuh) check(c *checker) {
 	c.matches("$.wazuh.version", w.Version, version, "a version such as 4.14")
 	c.within("$.wazuh.api.timeout", w.API.Timeout, time.Second, 5*time.Minute)
 	c.within("$.wazuh.api.check_every", w.API.CheckEvery, 10*time.Second, 24*time.Hour)
+	if w.API.MeasureEvery != 0 {
+		c.within("$.wazuh.api.measure_every", w.API.MeasureEvery, time.Second, time.Minute)
+	}
 	c.matches("$.wazuh.api.drill_command", w.API.DrillCommand, command, "the name of an active response")
 	c.matches("$.wazuh.api.command", w.API.Command, command, "the name of an active response")
 	for i, address := range w.API.Addresses {

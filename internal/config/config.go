@@ -55,6 +55,7 @@ type WazuhAPI struct {
 	OrderKeyFile string        `yaml:"order_key_file" doc:"File with the key that signs orders, mode 0400 or 0600: enrich keys init makes it. Without this file orders to agents are not signed, and direct ones cannot be sent. It counts without addresses, too."`
 	Timeout      time.Duration `yaml:"timeout" doc:"Deadline of one call. The API gives up on its own work after 10 s."`
 	CheckEvery   time.Duration `yaml:"check_every" doc:"How often the daemon looks whether the API and the agents could carry out a seal, while sealing is armed."`
+	MeasureEvery time.Duration `yaml:"measure_every" doc:"How often the daemon asks the agents for their line counts. 0 switches it off."`
 	Command      string        `yaml:"command" doc:"Active response to run on the agents: !vault-seal needs no registration on the manager; vault-seal0 needs the <command> and <active-response> blocks."`
 	DrillCommand string        `yaml:"drill_command" doc:"Active response for drills and roll calls. The default cannot seal, whichever vault-seal a node has. Set !vault-seal only while nodes lack vault-seal-drill: one from before December 2026 then seals."`
 }
@@ -215,7 +216,7 @@ func Default() Config {
 		Wazuh: Wazuh{
 			Home: "/var/ossec", Version: "4.14",
 			API: WazuhAPI{OrderKeyFile: "/etc/custom-vault/secrets/order.key", Timeout: 15 * time.Second, CheckEvery: 5 * time.Minute, Command: "!vault-seal",
-				DrillCommand: "!vault-seal-drill"},
+				DrillCommand: "!vault-seal-drill", MeasureEvery: 20 * time.Second},
 		},
 		Lookup: Lookup{Timeout: 2 * time.Second, Cache: time.Minute, Entries: 10_000, PerSecond: 100, CanaryEvery: 5 * time.Minute},
 		Decide: Decide{

@@ -283,6 +283,8 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	inst.firstLogin(ctx)
 	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(),
 		"journal": inst.cfg.Wazuh.JournalDir()}).Info("serve: following")
+	inst.storeMeters(ctx, false)
+	running.Go(func() error { inst.streams.Run(ctx); return nil })
 	running.Go(func() error { return inst.pipeline.Run(ctx, inst.sources...) })
 	for _, publisher := range inst.publishers {
 		running.Go(func() error { return publisher.Run(ctx) })
@@ -302,6 +304,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	}
 	running.Go(func() error { inst.vaults.Run(ctx); return nil })
 	err = running.Wait()
+	inst.storeMeters(ctx, true)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		err = nil
 	}

@@ -65,6 +65,7 @@ type instance struct {
 	agents     *watch.Agents
 	carriers   *carriers.Watch
 	canaries   watch.Canaries
+	streams    *watch.Streams
 
 	arming   *arming.Rules // nil in a dry run
 	ruleHash string
@@ -193,6 +194,7 @@ func (inst *instance) workers() error {
 		inst.agents.Nodes = inst.term.WazuhNodes
 	}
 	failed := slices.ContainsFunc(inst.monitor.faults.Faults(), func(f health.Fault) bool { return f.Code.OfCanary() })
+	inst.streams = inst.newStreams()
 	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.api, inst.progress.alertsReadUntil, failed)
 	if inst.api != nil {
 		inst.closers = append(inst.closers, func() error { inst.api.Close(); return nil })

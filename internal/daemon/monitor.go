@@ -118,6 +118,7 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	for _, cluster := range cfg.Clusters {
 		watch.ReportLosses(r, inst.memory.Losses.Between(cluster.Name, r.Now.Add(-loss.Keep), r.Now))
 	}
+	inst.streams.Report(r)
 	inst.vaults.Report(r, inst.seals)
 	m.analysisd.Report(r, backlog.Events[event.Analysisd])
 	for _, to := range inst.receivers {

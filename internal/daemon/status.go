@@ -92,6 +92,7 @@ func (inst *instance) status(ctx context.Context) service.Status {
 	if inst.term != nil {
 		s.Manager, s.Managers = inst.term.Managers(ctx)
 	}
+	s.AuditStream = inst.streams.Status(f.At)
 	for _, source := range f.Sources {
 		s.Sources = append(s.Sources, service.Source{Name: source.Name, Unread: source.Unread})
 	}

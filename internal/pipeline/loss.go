@@ -10,12 +10,12 @@ import (
 	"custom-vault/internal/domain/observe"
 )
 
-// trackLosses hands the audit records of the sources to the tracker, our own requests too.
+// trackLosses hands the lines of the sources to the tracker, our own requests too.
 func (p *Pipeline) trackLosses(batch []Accepted) {
 	now := p.deps.Now()
 	for i := range batch {
-		if a := &batch[i]; a.Alert.Record != nil && a.Cluster != "" && a.Trust != config.Elsewhere {
-			p.Losses.Record(a.Cluster, a.Alert, now)
+		if a := &batch[i]; a.Trust == config.Declared && a.Cluster != "" && a.Alert.Kind != alert.KindReport {
+			p.Losses.Count(a.Cluster, a.Alert, now)
 		}
 	}
 }

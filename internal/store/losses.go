@@ -12,8 +12,26 @@ import (
 // losses is the kind of memory under which lost audit records are kept.
 const losses = "loss"
 
-// KeepLosses adds losses, or brings them up to date.
-func (s *Store) KeepLosses(ctx context.Context, all []loss.Loss) error {
+// auditMeters is the kind of memory for how far each stream of audit records is measured.
+const auditMeters = "audit-meter"
+
+// Meters returns those that were in use at a time or later.
+func (s *Store) Meters(ctx context.Context, since time.Time) ([]loss.Meter, error) {
+	memories, err := s.Memories(ctx, auditMeters, since)
+	if err != nil {
+		return nil, err
+	}
+	meters := make([]loss.Meter, len(memories))
+	for i, memory := range memories {
+		if err := json.Unmarshal([]byte(memory.Detail), &meters[i]); err != nil {
+			return nil, fmt.Errorf("read the counts of audit records: %w", err)
+		}
+	}
+	return meters, nil
+}
+
+// KeepLosses adds losses and the meters that found them, or brings them up to date.
+func (s *Store) KeepLosses(ctx context.Context, all []loss.Loss, meters ...loss.Meter) error {
 	memories := make([]Memory, len(all))
 	for i, l := range all {
 		detail, err := json.Marshal(l)
@@ -21,6 +39,14 @@ func (s *Store) KeepLosses(ctx context.Context, all []loss.Loss) error {
 			return fmt.Errorf("encode a loss of audit records: %w", err)
 		}
 		memories[i] = Memory{Kind: losses, Cluster: l.Cluster, Subject: l.Key(), Last: l.Until, Detail: string(detail)}
+	}
+	for _, m := range meters {
+		detail, err := json.Marshal(m)
+		if err != nil {
+			return fmt.Errorf("encode the counts of audit records: %w", err)
+		}
+		subject := fmt.Sprintf("%s %+q", m.Agent, m.Location)
+		memories = append(memories, Memory{Kind: auditMeters, Cluster: m.Cluster, Subject: subject, Last: m.Used, Detail: string(detail)})
 	}
 	return s.write(ctx, func(w *transaction) error { return w.memories(memories) })
 }

@@ -41,6 +41,8 @@ func asked() map[string]func(context.Context, *Client) {
 			_ = c.Withdraw(ctx, "vault-seal", "vault_seal")
 		},
 		"Agents":            func(ctx context.Context, c *Client) { _, _ = c.Agents(ctx, all) },
+		"CollectorStats":    func(ctx context.Context, c *Client) { _, _ = c.CollectorStats(ctx, "001") },
+		"CollectorSettings": func(ctx context.Context, c *Client) { _, _ = c.CollectorSettings(ctx, "001") },
 		"Clock":             func(ctx context.Context, c *Client) { _, _ = c.Clock(ctx) },
 		"Machines":          func(ctx context.Context, c *Client) { _, _ = c.Machines(ctx) },
 		"ResponsesDisabled": func(ctx context.Context, c *Client) { _, _ = c.ResponsesDisabled(ctx, "001") },

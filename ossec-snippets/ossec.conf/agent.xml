@@ -1,10 +1,12 @@
 <!-- Add these blocks to /var/ossec/etc/ossec.conf of the agent on each Vault node. In the agent.conf of a group, write agent_config in place of ossec_config.
      -->
 <ossec_config>
-  <!-- The file of the audit device. log_format syslog means one event a line. With json, the agent drops every line that has a prefix. -->
+  <!-- The file of the audit device. log_format syslog means one event a line. With json, the agent drops every line that has a prefix.
+       Without only-future-events the agent loses what Vault writes while the agent restarts or reloads. -->
   <localfile>
     <log_format>syslog</log_format>
     <location>/var/log/vault_audit.log</location>
+    <only-future-events max-size="1GB">no</only-future-events>
   </localfile>
 
   <!-- Vault's server log, if Vault or its service unit writes it to a file. The lines have no syslog header, so out_format adds one. Without it Wazuh loses the
@@ -12,6 +14,7 @@
   <localfile>
     <log_format>syslog</log_format>
     <location>/var/log/vault/vault.log</location>
+    <only-future-events max-size="1GB">no</only-future-events>
     <out_format>$(timestamp) $(hostname) vault: $(log)</out_format>
   </localfile>
 
@@ -19,6 +22,7 @@
   <localfile>
     <log_format>journald</log_format>
     <location>journald</location>
+    <only-future-events max-size="1GB">no</only-future-events>
     <filter field="_SYSTEMD_UNIT">^(?:snap[.])?(?:vault|openbao)\b</filter>
   </localfile>
   -->
@@ -27,6 +31,7 @@
   <localfile>
     <log_format>syslog</log_format>
     <location>/var/log/containers/vault-*.log</location>
+    <only-future-events max-size="1GB">no</only-future-events>
   </localfile>
   -->
 

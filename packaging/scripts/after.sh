@@ -24,6 +24,12 @@ if [ "$role" = agent ]; then
     sed -i '1i # custom-vault: room for bursts of audit lines\nlogcollector.queue_size=100000' $options
     echo "the agent's queue for log lines is larger after: systemctl restart wazuh-agent"
   fi
+  # By default logcollector looks for a rotated file every 64 s, and sends nothing of the new one until then.
+  seconds=$(sed -n 's/^logcollector\.vcheck_files=[[:space:]]*\([0-9][0-9]*\).*/\1/p' $options | head -n 1)
+  if [ "${seconds:-64}" -gt 2 ]; then
+    sed -i '1i # custom-vault: follow a rotated audit log at once\nlogcollector.vcheck_files=2' $options
+    echo "the agent follows a rotated log at once after: systemctl restart wazuh-agent"
+  fi
 fi
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload

@@ -36,6 +36,9 @@ func TestThePackageEnlargesLogcollectorsQueue(t *testing.T) {
 		if _, first, _ := strings.Cut(string(text), "queue_size="); err != nil || !strings.HasPrefix(first, want+"\n") {
 			t.Errorf("%q became %q, %v", before, text, err)
 		}
+		if strings.Count(string(text), "\nlogcollector.vcheck_files=2\n") != 1 {
+			t.Errorf("%q does not look for a rotated log every 2 s", text)
+		}
 		runScript(t, root, "agent", "purge.sh")
 		if text, err = os.ReadFile(options); err != nil || string(text) != before {
 			t.Errorf("after the purge %q is %q, %v", before, text, err)

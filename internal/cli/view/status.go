@@ -61,6 +61,9 @@ func (s Status) Write(w io.Writer, now time.Time) error {
 	for _, source := range s.Sources {
 		say(source.Name, "%s to read", display.Count(source.Unread, "byte"))
 	}
+	for _, line := range auditStreamLines(s.AuditStream, now) {
+		say("audit log", "%s", line)
+	}
 	say("events", "publishing %s; %d to send, %d sent and not yet in alerts.json", s.Publish, s.Outbox.Pending, s.Outbox.Sent)
 	if b := s.Budget; b.PerDay > 0 {
 		say("budget", "%d of %d notifications used today (UTC); %d held back", b.Used, b.PerDay, b.Held)

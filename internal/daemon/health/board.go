@@ -124,6 +124,9 @@ func (b *Board) enter(at place, f catalog.Finding, now time.Time) *entry {
 		e = &entry{Fault: Fault{Since: now}}
 		b.there[at] = e
 	}
+	if b.table[f.Code].Recurs && f.Since.After(e.Since) {
+		e.shown = false
+	}
 	since := e.Since
 	if !f.Since.IsZero() {
 		since = f.Since

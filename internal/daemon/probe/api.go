@@ -59,6 +59,7 @@ func (i *Installation) api(ctx context.Context) (found []catalog.Finding, err er
 		}
 		ready, err = watch.CheckAgents(ctx, lookout, i.Config.Clusters)
 		i.agentsSeen.Store(ready.Checked)
+		found = append(found, i.collectors(ctx, client)...)
 	}
 	if err != nil {
 		ready = watch.APIFailed(err, firstLine(err))

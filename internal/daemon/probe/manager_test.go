@@ -157,11 +157,13 @@ func TestQuietFaultsOfAManager(t *testing.T) {
 
 func TestWhetherAnAgentCollectsTheLog(t *testing.T) {
 	t.Parallel()
-	const conf = `<agent_config name="^vault-1$"><localfile><log_format>syslog</log_format><location>/a.log</location></localfile>` +
+	const conf = `<agent_config name="^vault-1$"><localfile><log_format>syslog</log_format><location>/a.log</location>` +
+		`<only-future-events>no</only-future-events></localfile>` +
 		`<client_buffer><queue_size>100000</queue_size><events_per_second>1000</events_per_second></client_buffer></agent_config>`
 	for _, c := range [][3]string{
 		{"", "", ""}, {` name="^vault-1$"`, "", ""}, {"^vault-1$", "web|Vault", ""}, {"</localfile>", "", "agent-conf-broken"},
-		{"100000", "5000", "agent-buffer-small"},
+		{"100000", "5000", "agent-buffer-small"}, {">no<", ">yes<", "agent-skips-records"},
+		{"<only-future-events>no</only-future-events>", "", "agent-skips-records"},
 		{"vault-1", "vault-10", "audit-log-uncollected"}, {"syslog", "multi-line:3", "audit-log-uncollected"}, {"a.log", "a.log.1", "audit-log-uncollected"},
 	} {
 		i := emptyManager(t)

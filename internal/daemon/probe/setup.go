@@ -132,6 +132,9 @@ func (i *Installation) collected(of, agent, log string) (found []catalog.Finding
 			if buffer := file.Buffer(agent, ossecconf.DefaultBuffer()); buffer.Small() {
 				return fault(catalog.AgentBufferSmall, of, nil, "by %s, the buffer of agent %s has %s", path, agent, buffer)
 			}
+			if !file.Resumes(agent, log) {
+				return fault(catalog.AgentSkipsRecords, of, nil, "by %s, agent %s reads %s from its end after each restart", path, agent, log)
+			}
 			return nil
 		}
 	}

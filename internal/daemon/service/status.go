@@ -44,6 +44,8 @@ type Status struct {
 	StoreMost  int64               `json:"store_max_bytes"`
 	Workers    map[string]int64    `json:"workers_ms"` // since each last showed that it goes on
 
+	AuditStream AuditStream `json:"audit_stream"`
+
 	// With a store in PostgreSQL: this manager, and all that share the store. The daemon's own fields are then this one's, and the
 	// rest is the leader's.
 	Manager  string    `json:"manager,omitempty"`

@@ -28,6 +28,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/loss"
+	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
@@ -287,9 +288,14 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 			found.Clashes = slices.Grow(found.Clashes, 1)[:1]
 			(&InstalledRules{checked: r.Now, found: found}).Report(r, config.Config{})
 		})},
-		"log-not-understood":  {records(23*hour, unknownLine(config.Declared))},
-		"records-ahead":       {records(time.Minute, fromTheFuture)},
-		"records-undated":     {records(0, func(w *Records) { w.Undated(prod, "001") })},
+		"log-not-understood": {records(23*hour, unknownLine(config.Declared))},
+		"records-ahead":      {records(time.Minute, fromTheFuture)},
+		"records-undated":    {records(0, func(w *Records) { w.Undated(prod, "001") })},
+		"audit-stream-unmeasured": {by(func(r *catalog.Report) {
+			cluster := config.Cluster{Name: "prod", Sources: []config.Source{{Agent: "001", Kind: config.SourceAudit}}}
+			states := map[wazuh.AgentID]measurement{"001": {failingSince: r.Now.Add(-unmeasuredFor), reason: "the agent is disconnected"}}
+			(&Streams{Config: config.Config{Clusters: []config.Cluster{cluster}}, Tracker: loss.NewTracker(), states: states}).Report(r)
+		})},
 		"audit-records-lost":  {by(func(r *catalog.Report) { ReportLosses(r, []loss.Loss{{Agent: "001"}, {Agent: "001", Full: true}}) })},
 		"store-replaced":      {lastEvent(event.KindStore, hour)},
 		"alerts-lost":         {lastEvent(event.KindGap, hour)},

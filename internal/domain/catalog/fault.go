@@ -34,6 +34,7 @@ type Fault struct {
 	Or       string        // the command where a part of Run is not known
 	Steps    []string      // what enrich texts prints besides
 	After    time.Duration // how long it must last before log and metrics show it; status does so at once
+	Recurs   bool          // a finding with a later Since is a new occurrence, and is reported again
 	OwnEvent bool          // another event reports it, so it gets no event "fault"
 
 	Probed bool // the probes of enrich check find it, and no component of the daemon

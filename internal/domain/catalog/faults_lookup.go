@@ -98,13 +98,19 @@ var (
 		Run:  writePolicy,
 	})
 	RecordsLost = lookups.fault(Fault{
-		Code: "audit-records-lost", Severity: Warning,
+		Code: "audit-records-lost", Severity: Warning, Recurs: true,
 		What: "within the last 24 hours an agent lost lines of Vault's audit log",
 		Why:  "an attack in them was not seen. Counts, lists of what to rotate and certificates of that time are marked as incomplete",
-		Do: "read Vault's own audit file for that time; enlarge the agent's two queues, which enrich check and enrich drill look at; " +
-			"limit the rate of requests " +
-			"with a quota in Vault. A local rule that drops the records of requests has the same effect",
+		Do: "read Vault's own audit file for that time; run enrich check, which looks at the agent's settings; limit the rate of " +
+			"requests with a quota in Vault. A local rule that drops audit records has the same effect",
 		Run: "ssh root@{node} grep -E 'queue is full|buffer is full' /var/ossec/logs/ossec.log",
+	})
+	StreamUnmeasured = lookups.fault(Fault{
+		Code: "audit-stream-unmeasured", Severity: Warning,
+		What: "for three minutes the Wazuh API has not returned the logcollector statistics of an agent that collects audit records",
+		Why:  "if the agent drops lines, the daemon does not notice it",
+		Do:   "start the agent, or give the API user agent:read on it. wazuh.api.measure_every: 0 switches the measurement off",
+		Run:  "enrich check --config {config}",
 	})
 	RecordsUndated = lookups.fault(Fault{
 		Code: "records-undated", Severity: Warning,

@@ -15,6 +15,21 @@ var (
 		Do:   "let enrich setup write <client_buffer>; vault-seal check on the node reads logcollector's queue, too",
 		Run:  "enrich setup --config {config} --home {home} --node {address} --yes --restart",
 	})
+	AgentSkipsRecords = site.fault(Fault{
+		Code: "agent-skips-records", Severity: Warning,
+		What: "the <localfile> of an audit log lacks <only-future-events>no</only-future-events>",
+		Why:  "the agent loses what Vault writes while it restarts or reloads, and each change of its group's agent.conf reloads it",
+		Do:   "let enrich setup write the block again, or add the setting to the block in the agent's own ossec.conf",
+		Run:  "enrich setup --config {config} --home {home} --node {address} --yes --restart",
+	})
+	AgentCollectorSlow = site.fault(Fault{
+		Code: "agent-collector-untuned", Severity: Warning,
+		What: "an agent's logcollector looks for a rotated log too rarely, or has a small queue",
+		Why:  "after a log rotation the daemon sees no request for up to 64 s, and a burst of requests loses audit lines",
+		Do: "upgrade the agent's package, or set logcollector.vcheck_files=2 and logcollector.queue_size=100000 in its " +
+			"local_internal_options.conf; then restart the agent",
+		Run: "ssh root@{node} systemctl restart wazuh-agent",
+	})
 	NoVaultUnit = site.fault(Fault{
 		Code: "no-vault-unit", Severity: Warning,
 		What: "vault-seal may not restart Vault on a node of a raft cluster",

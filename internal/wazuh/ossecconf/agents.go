@@ -13,8 +13,11 @@ type Log struct {
 	Server bool // the server log, not that of an audit device
 }
 
+// resumeSetting has logcollector continue where it stopped. Without it each restart or reload begins at the end of the file.
+const resumeSetting = "    <only-future-events max-size=\"1GB\">no</only-future-events>\n"
+
 func (l Log) block() string {
-	text := "  <localfile>\n    <log_format>syslog</log_format>\n    <location>" + l.Path + "</location>\n"
+	text := "  <localfile>\n    <log_format>syslog</log_format>\n    <location>" + l.Path + "</location>\n" + resumeSetting
 	if l.Server { // its lines have no header, and without one Wazuh loses the level
 		text += "    <out_format>$(timestamp) $(hostname) vault: $(log)</out_format>\n"
 	}
@@ -75,6 +78,18 @@ func (f *File) Collects(agent, path string) bool {
 		for _, block := range root.Children {
 			if format := block.Value("log_format"); block.Name == "localfile" && block.Value("location") == path && (format == "syslog" || format == "json") {
 				return true
+			}
+		}
+	}
+	return false
+}
+
+// Resumes reports whether the file tells an agent to continue a log after a restart where it stopped.
+func (f *File) Resumes(agent, path string) bool {
+	for _, root := range f.Roots {
+		for _, block := range root.Children {
+			if block.Name == "localfile" && block.Value("location") == path && appliesTo(root, agent) {
+				return block.Value("only-future-events") == "no"
 			}
 		}
 	}

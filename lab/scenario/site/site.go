@@ -55,6 +55,8 @@ type Config struct {
 	Manager manager.Config
 	// AgentPoll is how often the agent reads its files.
 	AgentPoll time.Duration
+	// Disorder, when not 0, seeds the reordering of the first agent's lines.
+	Disorder uint64
 	// Files are further ones that the node's agent collects; Agents are further agents, on machines of no cluster.
 	Files  []agent.File
 	Agents []agent.Config
@@ -229,10 +231,11 @@ func (s *Site) startManager(ctx context.Context) error {
 	var agents []agent.Config
 	for _, h := range s.hosts {
 		agents = append(agents, agent.Config{ID: h.agent, Name: h.name, Home: h.home(), Poll: s.cfg.AgentPoll, Files: []agent.File{
-			{Path: h.audit, Location: AuditLocation},
-			{Path: h.vault.LogFile(), Location: ServerLocation, OutFormat: "$(timestamp) $(hostname) vault: $(log)"},
+			{Path: h.audit, Location: AuditLocation, Resume: true},
+			{Path: h.vault.LogFile(), Location: ServerLocation, OutFormat: "$(timestamp) $(hostname) vault: $(log)", Resume: true},
 		}})
 	}
+	agents[0].Disorder = s.cfg.Disorder
 	agents[0].Files = append(agents[0].Files, s.cfg.Files...)
 	cfg.Agents = append(agents, s.cfg.Agents...)
 	s.Manager, err = manager.Start(ctx, cfg)
@@ -251,6 +254,8 @@ type Settings struct {
 	Access      string // a section of the configuration; empty: only root may
 	// Crowd are agents of a second cluster, which has no Vault: who acted is said by the records alone.
 	Crowd []string
+	// MeasureEvery is wazuh.api.measure_every; empty: the default.
+	MeasureEvery string
 }
 
 // crowd is the second cluster, if there is one.
@@ -290,6 +295,10 @@ func (s *Site) Configure(set Settings) (string, error) {
 		fmt.Fprintf(&nodes, "      - {name: %s, address: %q, agent: %q%s}\n", h.name, h.vault.Address(), h.agent, direct)
 		fmt.Fprintf(&sources, "      - {agent: %[1]q, location: %[2]s, kind: audit}\n      - {agent: %[1]q, location: %[3]s, kind: server}\n", h.agent, AuditLocation, ServerLocation)
 	}
+	measure := ""
+	if set.MeasureEvery != "" {
+		measure = "    measure_every: " + set.MeasureEvery + "\n"
+	}
 	text := fmt.Sprintf(`wazuh:
   home: %q
   api:
@@ -298,7 +307,7 @@ func (s *Site) Configure(set Settings) (string, error) {
     user: %s
     password_file: %q
     order_key_file: %q
-clusters:
+%sclusters:
   - name: %s
     ca_file: %q
     token_file: %q
@@ -320,7 +329,7 @@ store:
 control:
   socket: %q
 %s`, s.ManagerHome(), s.Manager.URL(), s.Manager.CAFile(), APIUser, password, filepath.Join(secrets, "order.key"),
-		Cluster, s.Vault.CAFile(), token, &nodes, &sources, s.crowd(set.Crowd),
+		measure, Cluster, s.Vault.CAFile(), token, &nodes, &sources, s.crowd(set.Crowd),
 		set.Rules, set.Seal, set.SealsPerDay, s.Path("halt"), set.Publish, set.SeenWithin, set.Store, cmp.Or(set.Socket, s.Path("control.sock")), set.Access)
 	path := s.Path("config.yml")
 	if err := os.WriteFile(path, []byte(text), 0o640); err != nil {

@@ -35,6 +35,8 @@ type Report struct {
 	OtherIDs  int // events that tell a step of a plan again under another id
 	Loops     int // events of ours in group vault
 
+	Records Records // of Vault's audit log, on their way to the manager
+
 	Plans int
 	PlannedTwice,
 	ObeyedTwice int
@@ -82,6 +84,8 @@ func (r Report) Problems() []string {
 	}
 	check(r.Alerts == 0, "there was no alert")
 	check(r.Seen != r.Alerts, "%d alerts were lost", r.Alerts-r.Seen)
+	check(r.Records.Unreported > 0, "%d audit records were lost without a report", r.Records.Unreported)
+	check(r.Records.DespiteSetup > 0, "%d audit records were lost with the settings of enrich setup", r.Records.DespiteSetup)
 	check(r.Repeats > sum(r.Kills), "%d repeats for %d kills", r.Repeats, sum(r.Kills))
 	check(r.Unknown > 0, "%d events are about no alert", r.Unknown)
 	check(r.OtherIDs > 0, "%d events came again under other ids", r.OtherIDs)
@@ -126,6 +130,8 @@ func (r Report) Print(out io.Writer) {
 		fmt.Fprintf(out, "  at %s after %s: %s%s: %s\n", e.at.Format(time.TimeOnly), e.lived.Round(time.Millisecond), why, e.how, e.last)
 	}
 	fmt.Fprintf(out, "destroyed by truncation before anybody had read them: %d; events of ours %d; repeats where the echo was destroyed: %d\n", r.Destroyed, r.Events, r.Excused)
+	fmt.Fprintf(out, "audit records %d, lost %d, gaps reported %d, lost without a report %d\n",
+		r.Records.Written, r.Records.Lost, r.Records.Gaps, r.Records.Unreported)
 	fmt.Fprintf(out, "thefts %d, sealed %d\n", r.Thefts, r.Sealed)
 	for _, reason := range r.NotSealed {
 		fmt.Fprintf(out, "  not sealed in time at %s\n", reason)
@@ -226,13 +232,16 @@ func (r *Report) countResponses(l *ledger, s *site.Site) error {
 	for _, n := range obeyed {
 		r.ObeyedTwice += n - 1
 	}
-	records, err := vault.ReadAudit(s.Story.AuditFile)
-	if err != nil {
-		return err
-	}
-	for _, record := range records {
-		if record.Request.Path == "sys/seal" && record.Type == "request" {
-			r.Seals++
+	files, _ := filepath.Glob(s.Story.AuditFile + "*") // with the rotated ones; the pattern is valid
+	for _, file := range files {
+		records, err := vault.ReadAudit(file)
+		if err != nil {
+			return err
+		}
+		for _, record := range records {
+			if record.Request.Path == "sys/seal" && record.Type == "request" {
+				r.Seals++
+			}
 		}
 	}
 	r.ObeyedTwice = max(r.ObeyedTwice, r.Seals-ordered)

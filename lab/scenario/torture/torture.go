@@ -67,6 +67,7 @@ type run struct {
 	world          *world
 	load           *load
 	thefts         *thefts
+	stream *stream
 	store, journal string
 	mayMount       bool
 	report         Report
@@ -75,7 +76,7 @@ type run struct {
 
 // Run tortures once. The error is about what could not be done; what the product did wrong is in the report.
 func Run(ctx context.Context, o Options) (report Report, err error) {
-	r := &run{o: o, bus: newBus(), began: time.Now()}
+	r := &run{o: o, bus: newBus(), began: time.Now(), stream: &stream{arrived: make(map[string]bool)}}
 	r.zone.Store(firstZone())
 	r.ledger = newLedger(r.bus)
 	r.hooks = &hooks{bus: r.bus, total: o.Hooks, rand: r.random(1), counts: make(map[string]int)}
@@ -111,7 +112,7 @@ func (r *run) set(ctx context.Context) (err error) {
 	bin := filepath.Join(r.o.Repository, "build", "bin")
 	r.site, err = site.Start(ctx, site.Config{
 		Dir: r.o.Dir, Repository: r.o.Repository, Bin: bin,
-		AgentPoll: 100 * time.Millisecond, Installed: r.mount,
+		AgentPoll: 100 * time.Millisecond, Installed: r.mount, Disorder: r.o.Seed,
 		Manager: manager.Config{
 			Now:        func() time.Time { return time.Now().In(r.zone.Load()) },
 			FlushEvery: 100 * time.Millisecond, IntegratorPoll: 100 * time.Millisecond,
@@ -122,7 +123,12 @@ func (r *run) set(ctx context.Context) (err error) {
 		return err
 	}
 	r.ledger.setOwn(r.site.Story.Lookup.Accessor)
+	measureEvery := "2s"
+	if r.o.Break == breakStream {
+		measureEvery = "0s"
+	}
 	config, err := r.site.Configure(site.Settings{
+		MeasureEvery: measureEvery,
 		Rules: "article", Seal: "armed", SealsPerDay: sealsPerDay, Publish: "all", SeenWithin: r.o.SeenWithin, Store: r.store, Crowd: crowd,
 	})
 	if err != nil {
@@ -133,7 +139,8 @@ func (r *run) set(ctx context.Context) (err error) {
 		return err
 	}
 	r.daemon = &daemon{command: []string{r.site.Enrich()}, config: config, log: log, bus: r.bus}
-	if r.o.Break != "" {
+	r.stream.site, r.stream.config, r.stream.from = r.site, config, time.Now()
+	if r.o.Break != "" && r.o.Break != breakStream {
 		r.tell("building the daemon broken: %s", r.o.Break)
 		if r.daemon.command, err = buildBroken(ctx, r.o.Repository, r.o.Break, r.site.Path("brokenserve")); err != nil {
 			return err
@@ -147,6 +154,7 @@ func (r *run) set(ctx context.Context) (err error) {
 	r.thefts = &thefts{vault: r.site.Vault, story: r.site.Story, bus: r.bus, ledger: r.ledger, every: theftEvery, reports: r.reports()}
 	r.world = &world{
 		site: r.site, daemon: r.daemon, killer: r.killer, hooks: r.hooks, load: r.load, thefts: r.thefts, ledger: r.ledger, rand: r.random(4),
+		stream: r.stream,
 		time: r.o.Time, zone: &r.zone, store: r.store, mayMount: r.mayMount, counts: make(map[string]int),
 	}
 	return r.thefts.prepare(ctx)
@@ -154,6 +162,7 @@ func (r *run) set(ctx context.Context) (err error) {
 
 // event is told each datagram that analysisd takes.
 func (r *run) event(frame []byte) {
+	r.stream.note(frame)
 	if bytes.Contains(frame, []byte(`{"integration":"custom-vault"`)) {
 		r.bus.tell(topicDatagram)
 	}
@@ -162,6 +171,9 @@ func (r *run) event(frame []byte) {
 // mount gives the journal a file system of its own, where that is allowed.
 func (r *run) mount(s *site.Site) error {
 	r.store, r.journal = s.Path("state"), s.Journal()
+	if err := os.WriteFile(filepath.Join(s.AgentHome(), "etc", "local_internal_options.conf"), []byte(agentOptions), 0o640); err != nil {
+		return err
+	}
 	if err := os.MkdirAll(r.store, 0o700); err != nil {
 		return err
 	}
@@ -239,6 +251,12 @@ func (r *run) play(ctx context.Context) (err error) {
 		served <- err
 	}()
 	if err := r.hurt(hurting); err != nil {
+		return err
+	}
+	if err := r.thefts.open(hurting); err != nil {
+		return err
+	}
+	if err := r.stream.judge(hurting, &r.report); err != nil {
 		return err
 	}
 	r.drain(hurting)

@@ -54,6 +54,7 @@ func TestSlowABrokenProductIsCaught(t *testing.T) {
 	lost := func(r Report) bool { return r.Seen < r.Alerts }
 	for way, caught := range map[string]func(Report) bool{
 		"dedupe": func(r Report) bool { return r.Repeats > sum(r.Kills) }, "bookmark": lost, "torn": lost,
+		breakStream: func(r Report) bool { return r.Records.Unreported > 0 },
 	} {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()

@@ -27,6 +27,7 @@ type world struct {
 	load   *load
 	thefts *thefts
 	ledger *ledger
+	stream *stream
 	rand   *rand.Rand
 	time   time.Duration
 	zone   *atomic.Pointer[time.Location]
@@ -57,6 +58,9 @@ func (w *world) ills() []ill {
 		{"socket missing", 2, w.missingSocket},
 		{"daemon down for long", 2, w.downDaemon},
 		{"disk full", 4, w.fillDisk},
+		{"agent restarted", 6, w.stream.restartAgent},
+		{"agent reloaded", 6, w.stream.reloadAgent},
+		{"audit log rotated", 6, w.stream.rotate},
 	}
 }
 

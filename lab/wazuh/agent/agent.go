@@ -71,6 +71,9 @@ type Agent struct {
 	stop      context.CancelFunc
 	wait      sync.WaitGroup
 	collect   chan chan struct{}
+	files     []File // that logcollector was last started with
+	conf      []*osxml.Element
+	positions map[string]position // by path
 
 	mu         sync.Mutex
 	execd      *execd.Daemon
@@ -80,6 +83,7 @@ type Agent struct {
 	suspended  chan struct{} // not nil while agentd is suspended
 	runs       []execd.Run
 	lastActive time.Time
+	state      *collectorState // nil while logcollector is stopped
 }
 
 // Start makes the agent's folders and log and starts its daemons. Files that are there already are followed from their
@@ -105,10 +109,14 @@ func Start(cfg Config) (*Agent, error) {
 }
 
 func (a *Agent) startLogcollector(files []File, conf []*osxml.Element) {
-	a.followers = nil
+	a.followers, a.files, a.conf = nil, slices.Clone(files), conf
+	check := time.Duration(a.startState(files).rotationCheck) * time.Second
 	for _, f := range append(slices.Clone(files), File{Path: filepath.Join(a.cfg.Home, responsesLog), Location: "/var/ossec/" + responsesLog}) {
-		follower := &follower{file: f, log: a.logger("wazuh-logcollector")}
-		follower.lines() // stand at the end of what is there
+		follower := &follower{file: f, log: a.logger("wazuh-logcollector"), checkEvery: check, checked: time.Now()}
+		saved, known := a.positions[f.Path]
+		if opened := follower.reopen(true); opened && known && f.Resume {
+			follower.resume(saved)
+		}
 		a.followers = append(a.followers, follower)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -124,9 +132,18 @@ func (a *Agent) startLogcollector(files []File, conf []*osxml.Element) {
 func (a *Agent) stopLogcollector() {
 	a.stop()
 	a.wait.Wait()
+	if a.positions == nil {
+		a.positions = make(map[string]position)
+	}
 	for _, f := range a.followers {
+		if f.open != nil {
+			a.positions[f.file.Path] = positionIn(f.open, f.at)
+		}
 		f.close()
 	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.state = nil
 }
 
 // TakeFiles has logcollector read these files besides the configured ones: agentd restarts it when the manager has
@@ -174,6 +191,7 @@ func (a *Agent) logcollector(ctx context.Context) {
 		case <-tick.C:
 		}
 		a.sendBatch(ctx)
+		a.renewStatistics()
 		if done != nil {
 			close(done)
 		}
@@ -183,7 +201,19 @@ func (a *Agent) logcollector(ctx context.Context) {
 func (a *Agent) sendBatch(ctx context.Context) {
 	var batch [][]byte
 	for _, f := range a.followers {
-		for _, line := range f.lines() {
+		lines, rotated := f.lines()
+		dropped := 0
+		if a.queues != nil {
+			dropped = min(len(lines), max(0, len(batch)+len(lines)-a.queues.sizes.lines))
+		}
+		a.count(f.file.location(), len(lines), dropped, false)
+		if rotated {
+			a.count(f.file.location(), 0, 0, true)
+			fresh := f.read()
+			a.count(f.file.location(), len(fresh), 0, false)
+			lines = append(lines, fresh...)
+		}
+		for _, line := range lines {
 			batch = append(batch, frame(a.cfg.ID, a.cfg.Name, f.file.location(), f.file.dress(line, a.cfg.Now(), a.cfg.Name)))
 		}
 	}

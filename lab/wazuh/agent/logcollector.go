@@ -35,6 +35,8 @@ type File struct {
 	OutFormat string
 	// HostName fills $(hostname); empty means the agent's name.
 	HostName string
+	// Resume is <only-future-events>no: after a restart the file is read on from where logcollector stopped.
+	Resume bool
 }
 
 // dress applies <out_format>.
@@ -64,7 +66,9 @@ type follower struct {
 	open    *os.File
 	inode   uint64
 	at      int64
-	started bool
+
+	checkEvery time.Duration // logcollector.vcheck_files
+	checked time.Time
 }
 
 func (f *follower) close() {
@@ -74,29 +78,30 @@ func (f *follower) close() {
 	}
 }
 
-// lines returns the whole lines that are new, as they are sent.
-func (f *follower) lines() [][]byte {
-	atEnd := !f.started
-	f.started = true
-	if f.open == nil && !f.reopen(atEnd) {
-		return nil
+// lines returns the whole lines that are new, as they are sent. If the file was rotated, read gives those of the new one.
+func (f *follower) lines() (sent [][]byte, rotated bool) {
+	if f.open == nil && !f.reopen(false) {
+		return nil, false
 	}
-	sent := f.read()
+	if time.Since(f.checked) < f.checkEvery {
+		return f.read(), false
+	}
+	f.checked = time.Now()
 	info, err := os.Stat(f.file.Path)
+	sent = f.read()
 	if err != nil {
-		return sent
+		return sent, false
 	}
-	switch {
-	case inodeOf(info) != f.inode:
+	if inodeOf(info) != f.inode {
 		f.close()
-		if f.reopen(false) {
-			sent = append(sent, f.read()...)
-		}
-	case info.Size() < f.at:
+		return sent, f.reopen(false)
+	}
+	if now, err := f.open.Stat(); err == nil && now.Size() < f.at {
 		f.log.Info("logcollector.c:500 at LogCollectorStart()", "(1959): File size reduced. File: '%s'.", f.file.location())
 		f.at = 0
+		return sent, true
 	}
-	return sent
+	return sent, false
 }
 
 func (f *follower) reopen(atEnd bool) bool {

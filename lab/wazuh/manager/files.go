@@ -96,6 +96,8 @@ func sharedFiles(text []byte, name string) (files []agent.File, own []*osxml.Ele
 					file.Path = strings.TrimSpace(setting.Content)
 				case "log_format":
 					file.Format = setting.Content
+				case "only-future-events":
+					file.Resume = setting.Content == "no"
 				case "out_format":
 					file.OutFormat = setting.Content
 				}

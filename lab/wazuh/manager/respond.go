@@ -231,3 +231,11 @@ func (m *Manager) Commands() []string {
 	defer m.mu.Unlock()
 	return m.conf.names()
 }
+
+// AskLogcollector implements serverapi.Logcollectors.
+func (m *Manager) AskLogcollector(id, question string) map[string]any {
+	if a := m.Agent(id); a != nil {
+		return a.AskLogcollector(question)
+	}
+	return nil
+}

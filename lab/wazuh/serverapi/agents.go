@@ -117,12 +117,12 @@ func (a Agent) object(selected []string) object {
 }
 
 // agentConfig answers GET /agents/ID/config/com/active-response, for which the manager asks the agent itself. It knows
-// no other part of an agent's configuration. The answer is that of execd (os_execd/config.c, getARConfig); it was not
+// besides only logcollector's configuration. The answer is that of execd (os_execd/config.c, getARConfig); it was not
 // recorded.
 func (s *Server) agentConfig(ctx context.Context, c *call) answer {
 	parts := strings.Split(strings.Trim(c.r.URL.Path, "/"), "/") // agents, 001, config, com, active-response
 	id := parts[1]
-	if what := strings.Join(parts[3:], "/"); what != "com/active-response" {
+	if what := strings.Join(parts[3:], "/"); what != "com/active-response" && parts[3] != "logcollector" {
 		return badRequest("the lab's stand-in does not know configuration %s of an agent", what)
 	}
 	agent, known := find(s.cfg.Fleet.Agents(), func(a Agent) bool { return a.ID == id })
@@ -139,6 +139,9 @@ func (s *Server) agentConfig(ctx context.Context, c *call) answer {
 		return errUnknownAgent().answer(http.StatusNotFound, "Resource Not Found")
 	case agent.Status != "active":
 		return failure{1740, "Action only available for active agents", ""}.answer(http.StatusBadRequest, "Bad Request")
+	}
+	if parts[3] == "logcollector" {
+		return s.logcollectorConfig(c, id, parts[4])
 	}
 	disabled, err := s.cfg.Fleet.ActiveResponseDisabled(ctx, id)
 	if err != nil {

@@ -48,6 +48,7 @@ func endpoints() []endpoint {
 		{path: "/", method: http.MethodGet, query: []string{pretty}, run: (*Server).root},
 		{path: "/active-response", method: http.MethodPut, query: []string{"agents_list", pretty, wait}, body: activeResponseBody, run: (*Server).activeResponse},
 		{path: "/agents", method: http.MethodGet, query: agents, run: (*Server).listAgents},
+		{path: "/agents/{}/stats/logcollector", method: http.MethodGet, query: []string{pretty, wait}, run: (*Server).agentStats},
 		{path: "/agents/{}/config/{}/{}", method: http.MethodGet, query: []string{pretty, wait}, run: (*Server).agentConfig},
 		{path: "/events", method: http.MethodPost, query: []string{pretty, wait}, body: eventsBody, run: (*Server).ingest},
 		{path: "/logtest", method: http.MethodPut, query: []string{pretty, wait}, body: logtestBody, run: (*Server).logtest},

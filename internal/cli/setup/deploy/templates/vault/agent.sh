@@ -2,7 +2,7 @@
 etc=/var/ossec/etc kept=/var/ossec/queue/logcollector/client.keys
 install -o root -g wazuh -m 0640 /etc/custom-vault-agent/authd.pass $etc/authd.pass
 # With the default queue the agent drops lines of a busy Vault, and it looks for a rotated file once a minute.
-printf '%s\n' logcollector.queue_size=100000 logcollector.vcheck_files=5 >>$etc/local_internal_options.conf
+printf '%s\n' logcollector.queue_size=100000 logcollector.vcheck_files=2 >>$etc/local_internal_options.conf
 # The agent's key has to outlive the container: wazuh-kubernetes refuses a name that was connected within the last hour.
 [ ! -s $kept ] || install -o wazuh -g wazuh -m 0640 $kept $etc/client.keys
 while sleep 2; do

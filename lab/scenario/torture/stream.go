@@ -1,0 +1,192 @@
+package torture
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/testbed/pause"
+)
+
+// breakStream is the BREAK in which the daemon does not measure the audit stream.
+const breakStream = "stream"
+
+// agentOptions make logcollector renew its statistics each second instead of each minute.
+const agentOptions = "logcollector.state_interval=1\nlogcollector.vcheck_files=1\n"
+
+// stream restarts and reloads the Vault node's agent and rotates its log. It then compares Vault's own files with what reached
+// analysisd: each record must have arrived, or lie in a gap that enrich status reports.
+type stream struct {
+	site   *site.Site
+	config string
+
+	mu      sync.Mutex
+	arrived map[string]bool
+	from    time.Time // of the records that are judged
+	rotated int
+}
+
+// auditRecord is what identifies a record.
+type auditRecord struct {
+	Time    time.Time
+	Type    string
+	Request struct{ ID string }
+}
+
+func (r auditRecord) key() string { return r.Request.ID + r.Type + r.Time.String() }
+
+// note is told each datagram that analysisd takes.
+func (s *stream) note(frame []byte) {
+	line, ok := bytes.CutPrefix(frame, []byte("1:["+site.Agent+"] ("+site.Node+") any->"+site.AuditLocation+":"))
+	var record auditRecord
+	if ok && json.Unmarshal(bytes.TrimSuffix(line, []byte{0}), &record) == nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.arrived[record.key()] = true
+	}
+}
+
+// requests makes 20 audit records.
+func (s *stream) requests(ctx context.Context) {
+	for range 10 {
+		_, _ = s.site.Vault.Root().Read(ctx, "sys/mounts") // a sealed Vault writes no record, and then none is expected
+	}
+}
+
+func (s *stream) restartAgent(ctx context.Context) error {
+	return s.site.Manager.Agent(site.Agent).Restart(func() { s.requests(ctx) })
+}
+
+func (s *stream) reloadAgent(ctx context.Context) error {
+	s.site.Manager.Agent(site.Agent).Reload(func() { s.requests(ctx) })
+	return nil
+}
+
+// rotate returns when logcollector has had its next look at the file. docs/limits.md has what a restart before that loses.
+func (s *stream) rotate(ctx context.Context) error {
+	file := s.site.Story.AuditFile
+	s.rotated++
+	if err := os.Rename(file, fmt.Sprintf("%s.%d", file, s.rotated)); err != nil {
+		return err
+	}
+	for { // a sealed Vault opens the file when it is unsealed
+		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
+		err := s.site.Vault.ReopenAuditFiles(attempt, file)
+		cancel()
+		if err == nil || ctx.Err() != nil {
+			break
+		}
+	}
+	s.requests(ctx)
+	pause.For(ctx, 1100*time.Millisecond)
+	return s.site.Manager.Agent(site.Agent).Collect(ctx)
+}
+
+// gap is one that the product reports.
+type gap struct{ From, Until time.Time }
+
+type auditStream struct {
+	Gaps   []gap
+	Agents []struct {
+		Agent    string
+		Measured bool
+	}
+}
+
+func (s *stream) status(ctx context.Context) auditStream {
+	var status struct {
+		Stream auditStream `json:"audit_stream"`
+	}
+	out, _ := exec.CommandContext(ctx, s.site.Enrich(), "status", "--json", "--config", s.config).Output() // a fault is exit code 1
+	_ = json.Unmarshal(out, &status)                                                                     // no answer reports no gap
+	return status.Stream
+}
+
+// streamPatience is how long the product has to report a gap, with statistics each second.
+const streamPatience = 20 * time.Second
+
+// judge first restarts the agent with the settings of release 0.2.0, which loses records for certain.
+func (s *stream) judge(ctx context.Context, report *Report) error {
+	s.await(ctx, func(now auditStream) bool { return len(now.Agents) > 0 && now.Agents[0].Measured })
+	agent, legacy := s.site.Manager.Agent(site.Agent), time.Now()
+	if err := agent.Collect(ctx); err != nil {
+		return err
+	}
+	agent.SetResume(false)
+	if err := s.restartAgent(ctx); err != nil {
+		return err
+	}
+	written, err := s.written()
+	if err == nil {
+		err = agent.Collect(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	s.await(ctx, func(now auditStream) bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		report.Records = Records{Written: len(written), Gaps: len(now.Gaps)}
+		for _, record := range written {
+			if !s.arrived[record.key()] {
+				report.Records.addLost(record.Time, now.Gaps, legacy)
+			}
+		}
+		return report.Records.Unreported == 0
+	})
+	return nil
+}
+
+func (s *stream) await(ctx context.Context, done func(auditStream) bool) {
+	deadline := time.Now().Add(streamPatience)
+	for !done(s.status(ctx)) && time.Now().Before(deadline) {
+		if !pause.For(ctx, 500*time.Millisecond) {
+			return
+		}
+	}
+}
+
+func (s *stream) written() (records []auditRecord, err error) {
+	files, _ := filepath.Glob(s.site.Story.AuditFile + "*") // the pattern is valid
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		for line := range bytes.Lines(text) {
+			var record auditRecord
+			if json.Unmarshal(line, &record) == nil && record.Time.After(s.from) {
+				records = append(records, record)
+			}
+		}
+	}
+	return records, nil
+}
+
+// Records is what became of the records in Vault's audit files.
+type Records struct {
+	Written, Lost int
+	Unreported    int // lost, and in no gap that the product reports
+	DespiteSetup  int // lost while the agent had the settings of enrich setup
+	Gaps          int
+}
+
+func (r *Records) addLost(at time.Time, gaps []gap, legacy time.Time) {
+	r.Lost++
+	if at.Before(legacy) {
+		r.DespiteSetup++
+	}
+	for _, g := range gaps {
+		if !at.Before(g.From) && !at.After(g.Until) {
+			return
+		}
+	}
+	r.Unreported++
+}
