@@ -29,6 +29,7 @@ type batch struct {
 type parser struct {
 	matcher *detection.Matcher
 	record  alert.LogLine
+	overlap *overlap // nil for one file
 }
 
 func (p *parser) parse(lines []recorded.Line) batch {
@@ -45,7 +46,7 @@ func (p *parser) add(b *batch, line *recorded.Line) error {
 	switch {
 	case !line.Record:
 		a, err := alert.Parse(line.Text)
-		if err == nil {
+		if err == nil && !p.overlap.isSecondCopy(a.Record, false) {
 			b.alerts = append(b.alerts, a)
 		}
 		return err
@@ -58,7 +59,9 @@ func (p *parser) add(b *batch, line *recorded.Line) error {
 		if rule := p.matcher.Match(&p.record); rule.Level >= lowestLevel {
 			a := p.record.Alert(rule, line.At)
 			a.Agent, a.Location = alert.Agent{ID: "000", Name: "scan"}, "audit log" // rotated files and nodes are one log
-			b.alerts = append(b.alerts, a)
+			if !p.overlap.isSecondCopy(a.Record, true) {
+				b.alerts = append(b.alerts, a)
+			}
 		}
 	}
 	return nil

@@ -48,6 +48,9 @@ func Run(ctx context.Context, files []string, opts Options) (Result, error) {
 	}
 	s := newScanner(opts)
 	p := &parser{matcher: detection.NewMatcher()}
+	if len(files) > 1 {
+		p.overlap = newOverlap()
+	}
 	next := func(context.Context) (batch, bool, error) {
 		some, err := lines.Next(atOnce)
 		b := p.parse(some)

@@ -32,12 +32,16 @@ type file struct {
 	source *source
 	line   []byte // the next that may be an alert of ours; nil: it is not read yet
 	at     time.Time
-	number int // of lines that were read
+	number int   // of lines that were read
+	taken  int64 // records and alerts; a line of an export can have many
 	ended  bool
 
 	records  bool // audit records are wanted, too
 	isRecord bool // line is one
 	scratch  alert.LogLine
+	exported bool // it is an export of a log store, which has headers and other entries, too
+	damaged  bool // an odd line may be what is left of a record
+	alone    bool // no other file is read
 
 	sample         []byte // its beginning
 	fits, concerns bool   // a line is of a wanted kind; one may be about Vault
@@ -111,9 +115,7 @@ func (f *file) next() (faults []Fault, err error) {
 	}
 	for f.line == nil {
 		line, long, err := f.source.line()
-		if len(line) > 0 || long {
-			f.number++
-		}
+		f.number, f.exported = f.source.number, f.source.exported
 		if err != nil && !errors.Is(err, io.EOF) {
 			return append(faults, f.end(err)...), f.ctx.Err()
 		}
@@ -156,6 +158,7 @@ func (f *file) take(line []byte, tooLong bool) error {
 	default:
 		if len(bytes.TrimSpace(line)) > 0 && !serverLine.Match(line[:min(len(line), maxSample)]) {
 			f.odd, f.firstOdd = f.odd+1, cmp.Or(f.firstOdd, f.number)
+			f.damaged = f.damaged || bytes.Contains(line, []byte("hmac-sha256:")) || bytes.Contains(line, []byte("remote_address"))
 		}
 		return nil
 	}
@@ -168,12 +171,15 @@ func (f *file) take(line []byte, tooLong bool) error {
 // verdict says what is wrong with a file that was read to its end.
 func (f *file) verdict() []Fault {
 	fault := Fault{File: f.path}
+	if f.exported && !f.damaged {
+		f.odd = 0
+	}
 	switch empty := len(bytes.TrimSpace(f.sample)) == 0; {
 	case f.fits && f.odd > 0 && f.records:
 		fault.Line, fault.Err = f.firstOdd, fmt.Errorf("neither an audit record nor an alert (%s in all)", display.Count(f.odd, "such line"))
 	case f.fits && f.odd > 0:
 		fault.Line, fault.Err = f.firstOdd, alert.ErrNotJSON
-	case f.fits && (f.concerns || !f.records), empty && !f.records:
+	case f.fits && (f.concerns || !f.records), empty && (!f.records || !f.alone):
 		return nil
 	case f.fits:
 		fault.Err = errNotOfVault
@@ -220,6 +226,15 @@ type source struct {
 	unpack io.ReadCloser // nil for a plain file
 	lines  *bufio.Reader
 	buffer []byte
+	rest   []byte // of a line that comes in pieces
+	number int    // of lines that were read
+
+	joiner   joiner
+	exporter exporter
+	exported bool     // a line has wrapped records
+	pending  [][]byte // what the last line holds
+	single   [1][]byte
+	ended    error // follows pending
 }
 
 // maxWindow is how far zstd may look back, in bytes: as far as zstd --long does.
@@ -245,7 +260,7 @@ func (f *file) unpack(opened *os.File) (*source, error) {
 		return nil, errors.Join(fmt.Errorf("unpack it: %w", err), opened.Close())
 	}
 	if s.unpack != nil {
-		s.readFrom(s.unpack)
+		s.readFrom(cancellable{f, s.unpack})
 	}
 	if head, _ := s.lines.Peek(6); stillPacked(head) != nil {
 		return nil, errors.Join(stillPacked(head), s.Close())
@@ -279,18 +294,71 @@ func isZstd(head []byte) bool {
 	return bytes.Equal(head, []byte{0x28, 0xb5, 0x2f, 0xfd}) || len(head) == 4 && head[0]&0xf0 == 0x50 && bytes.Equal(head[1:], []byte{0x2a, 0x4d, 0x18})
 }
 
-// line reads a line, which is good until the next one is read. One that is longer than an alert can be is passed over.
+// line returns the next line, which is good until the next call. Lines that were split are joined, and a line of an export is
+// replaced by the records in it.
 func (s *source) line() (line []byte, tooLong bool, err error) {
-	s.buffer = s.buffer[:0]
-	for {
-		part, err := s.lines.ReadSlice('\n')
-		if tooLong = tooLong || len(s.buffer)+len(part) > alert.MaxLine+1; !tooLong {
-			s.buffer = append(s.buffer, part...)
+	if len(s.pending) == 0 && s.ended == nil {
+		line, tooLong, err = s.rawLine()
+		if tooLong {
+			return nil, true, err
 		}
-		if !errors.Is(err, bufio.ErrBufferFull) {
-			return unwrap(bytes.TrimPrefix(s.buffer, []byte("\ufeff"))), tooLong, err
+		line = s.joiner.join(line)
+		s.pending = s.exporter.extract(line)
+		s.exported = s.exported || len(s.pending) > 0
+		if len(s.pending) == 0 {
+			s.pending = append(s.single[:0], line)
+		}
+		if s.ended = err; err != nil {
+			s.pending = append(s.pending, s.joiner.unfinished()...)
 		}
 	}
+	if len(s.pending) > 0 {
+		line, s.pending = s.pending[0], s.pending[1:]
+	}
+	if len(s.pending) > 0 {
+		return line, false, nil
+	}
+	return line, false, s.ended
+}
+
+// rawLine reads a line. One that is longer than an alert can be comes in pieces if it is an export, and is passed over otherwise.
+func (s *source) rawLine() (line []byte, tooLong bool, err error) {
+	s.buffer = append(s.buffer[:0], s.rest...)
+	s.rest = nil
+	for {
+		part, err := s.lines.ReadSlice('\n')
+		if !tooLong {
+			s.buffer = append(s.buffer, part...)
+		}
+		more := errors.Is(err, bufio.ErrBufferFull)
+		if !tooLong && len(s.buffer) > alert.MaxLine+1 {
+			head, rest := splitDocument(s.buffer)
+			tooLong = head == nil || !s.exported && len(s.exporter.extract(head)) == 0
+			if !tooLong && more {
+				s.rest = rest
+				return head, false, nil
+			}
+		}
+		if !more {
+			if len(s.buffer) > 0 {
+				s.number++
+			}
+			return unwrap(bytes.TrimLeft(bytes.TrimPrefix(s.buffer, []byte("\ufeff")), " \t")), tooLong, err
+		}
+	}
+}
+
+// cancellable ends the unpacking with its context: a few bytes of an archive can hold gigabytes.
+type cancellable struct {
+	*file
+	from io.Reader
+}
+
+func (c cancellable) Read(p []byte) (int, error) {
+	if err := c.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return c.from.Read(p)
 }
 
 // Close closes the file.

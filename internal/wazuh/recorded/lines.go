@@ -70,7 +70,7 @@ func open(ctx context.Context, paths []string, lateness time.Duration, records b
 		if path == "-" {
 			path = "/dev/stdin"
 		}
-		f := &file{ctx: ctx, path: path, read: &lines.read, records: records}
+		f := &file{ctx: ctx, path: path, read: &lines.read, records: records, alone: len(paths) == 1}
 		size, faults, err := f.measure()
 		if err != nil {
 			lines.Close()
@@ -132,7 +132,8 @@ func (l *Lines) first() *file {
 // take lets the next line of a file wait, and reads on.
 func (l *Lines) take(f *file) error {
 	if f.line != nil {
-		line := &Line{Text: f.line, At: f.at, Record: f.isRecord, place: int64(f.number), file: f.path, number: f.number}
+		f.taken++
+		line := &Line{Text: f.line, At: f.at, Record: f.isRecord, place: f.taken, file: f.path, number: f.number}
 		if !line.Record {
 			line.place = placeOf(f.line)
 		}
