@@ -118,7 +118,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/metadata/.</field>
-    <field name="request.data.delete_version_after" type="pcre2">\S</field>
+    <field name="request.data.delete_version_after" type="pcre2">^(?!(?:[+-]?[0.]++(?:[num]?s|[mhd])?)+$)\S</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.</regex>
     <description>[Vault E3] Secret will delete itself after a time: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
@@ -132,7 +132,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/metadata/.</field>
-    <field name="request.data.max_versions" type="pcre2">\S</field>
+    <field name="request.data.max_versions" type="pcre2">^(?![+-]?[0.]++$)\S</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.</regex>
     <description>[Vault E3] Number of versions kept changed for a secret: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>

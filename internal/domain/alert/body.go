@@ -15,10 +15,36 @@ func bodyOf(line []byte) (body []byte, inner bool) {
 	if text, wrapped := bytes.CutPrefix(body, []byte(dockerLog)); wrapped && bytes.HasPrefix(text, []byte(`"`)) { // it may be cut
 		return fromObject(unquoted(text))
 	}
+	if record := listed(line[:len(line)-len(body)], body); record != nil {
+		return record, false
+	}
 	if inner || bytes.HasPrefix(body, []byte(`{"auth":`)) { // nearly every line
 		return body, inner
 	}
 	return unwrapped(body)
+}
+
+// listed takes a record out of a list that begins in the line's header and ends with the line, as in tag: [time, {record}]. Other
+// elements may stand before and behind it. The header of a further part of a cut record has the name of a member.
+func listed(header, body []byte) (record []byte) {
+	opens := bytes.Count(header, []byte("[")) > bytes.Count(header, []byte("]"))
+	if !opens || bytes.Contains(header, []byte(`":`)) || !bytes.HasSuffix(bytes.TrimSpace(body), []byte("]")) {
+		return nil
+	}
+	for len(body) > 0 {
+		element, whole := mended(body)
+		if !whole {
+			return nil
+		}
+		if element.get("request").isObject() {
+			return element
+		}
+		var inner bool
+		if body, inner = fromObject(body[len(element):]); inner {
+			return nil
+		}
+	}
+	return nil
 }
 
 // dockerLog is how a line of Docker's json-file begins.

@@ -33,7 +33,7 @@ func run(ctx context.Context, args []string) int {
 	flags := flag.NewFlagSet("torture", flag.ContinueOnError)
 	seed := flags.Uint64("seed", 0, "of all that is random; 0 draws one")
 	minutes := flags.Float64("minutes", wholeMinutes, "how long; fewer than 10 make everything happen less often")
-	breaking := flags.String("break", "", "dedupe, bookmark or torn: take that out of the product first, to see that it is noticed")
+	breaking := flags.String("break", "", "dedupe, bookmark, torn or stream: take that out of the product first, to see that it is noticed")
 	seenWithin := flags.Duration("seen-within", 20*time.Second, "publish.seen_within of the configuration")
 	repository := flags.String("repository", ".", "root of the checkout, with build/bin in it")
 	dir := flags.String("dir", "", "folder of the run; empty: build/torture of the checkout")

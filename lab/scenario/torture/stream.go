@@ -105,7 +105,7 @@ func (s *stream) status(ctx context.Context) auditStream {
 		Stream auditStream `json:"audit_stream"`
 	}
 	out, _ := exec.CommandContext(ctx, s.site.Enrich(), "status", "--json", "--config", s.config).Output() // a fault is exit code 1
-	_ = json.Unmarshal(out, &status)                                                                     // no answer reports no gap
+	_ = json.Unmarshal(out, &status)                                                                       // no answer reports no gap
 	return status.Stream
 }
 

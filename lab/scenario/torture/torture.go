@@ -67,7 +67,7 @@ type run struct {
 	world          *world
 	load           *load
 	thefts         *thefts
-	stream *stream
+	stream         *stream
 	store, journal string
 	mayMount       bool
 	report         Report
@@ -129,7 +129,7 @@ func (r *run) set(ctx context.Context) (err error) {
 	}
 	config, err := r.site.Configure(site.Settings{
 		MeasureEvery: measureEvery,
-		Rules: "article", Seal: "armed", SealsPerDay: sealsPerDay, Publish: "all", SeenWithin: r.o.SeenWithin, Store: r.store, Crowd: crowd,
+		Rules:        "article", Seal: "armed", SealsPerDay: sealsPerDay, Publish: "all", SeenWithin: r.o.SeenWithin, Store: r.store, Crowd: crowd,
 	})
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (r *run) set(ctx context.Context) (err error) {
 	r.world = &world{
 		site: r.site, daemon: r.daemon, killer: r.killer, hooks: r.hooks, load: r.load, thefts: r.thefts, ledger: r.ledger, rand: r.random(4),
 		stream: r.stream,
-		time: r.o.Time, zone: &r.zone, store: r.store, mayMount: r.mayMount, counts: make(map[string]int),
+		time:   r.o.Time, zone: &r.zone, store: r.store, mayMount: r.mayMount, counts: make(map[string]int),
 	}
 	return r.thefts.prepare(ctx)
 }

@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"strconv"
 	"time"
-
 )
 
 // options are logcollector's settings in local_internal_options.conf.
@@ -36,7 +35,7 @@ type position struct {
 }
 
 func positionIn(file *os.File, offset int64) position {
-	hash := sha1.New()                                        //nolint:gosec // see above
+	hash := sha1.New()                                         //nolint:gosec // see above
 	_, _ = io.Copy(hash, io.NewSectionReader(file, 0, offset)) // what cannot be read gives another hash
 	return position{offset, [sha1.Size]byte(hash.Sum(nil))}
 }
@@ -79,10 +78,10 @@ type counters struct{ events, drops int }
 // collectorState is what a running logcollector answers (state.c, config.c).
 type collectorState struct {
 	options
-	files              []File
-	started, renewed   time.Time
-	global, interval   map[string]counters
-	published          map[string]any // nil during the first interval
+	files            []File
+	started, renewed time.Time
+	global, interval map[string]counters
+	published        map[string]any // nil during the first interval
 }
 
 func (a *Agent) startState(files []File) options {

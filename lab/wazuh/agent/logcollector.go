@@ -61,14 +61,14 @@ func (f File) location() string {
 // follower reads the new lines of one file. A file that is there at the start is followed from its end, one that
 // appears later, or takes the place of another, from its beginning.
 type follower struct {
-	file    File
-	log     osseclog.Logger
-	open    *os.File
-	inode   uint64
-	at      int64
+	file  File
+	log   osseclog.Logger
+	open  *os.File
+	inode uint64
+	at    int64
 
 	checkEvery time.Duration // logcollector.vcheck_files
-	checked time.Time
+	checked    time.Time
 }
 
 func (f *follower) close() {

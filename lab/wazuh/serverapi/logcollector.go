@@ -2,8 +2,9 @@ package serverapi
 
 import (
 	"context"
-	"encoding/json"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -24,8 +25,26 @@ func (s *Server) askLogcollector(id, question string) any {
 	if said == nil {
 		return nil
 	}
-	text, _ := json.Marshal(said) // maps, lists, strings and numbers
-	value, _ := decodeAnswer(text)
+	return pythonValue(said)
+}
+
+func pythonValue(value any) any {
+	switch value := value.(type) {
+	case map[string]any:
+		members := object{}
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			members = append(members, member{name, pythonValue(value[name])})
+		}
+		return members
+	case []any:
+		items := []any{}
+		for _, item := range value {
+			items = append(items, pythonValue(item))
+		}
+		return items
+	case int:
+		return integer(value)
+	}
 	return value
 }
 
@@ -46,7 +65,7 @@ func (s *Server) agentStats(_ context.Context, c *call) answer {
 	if stats := s.askLogcollector(id, "stats"); stats != nil {
 		result.items = []any{stats}
 	} else {
-		result.fail(id, errNoComponent())
+		result.fail(errNoComponent(), id)
 	}
 	return ok(result.object(), c.indent())
 }
