@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/daemon/metrics"
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/platform/report"
@@ -43,6 +44,19 @@ func (inst *instance) newStreams() *watch.Streams {
 			return ""
 		},
 	}
+}
+
+func (inst *instance) auditGauges(now time.Time) map[string]metrics.Audit {
+	gauges := make(map[string]metrics.Audit)
+	for _, agent := range inst.streams.Status(now).Agents {
+		audit := gauges[agent.Cluster]
+		audit.Gaps = len(inst.memory.Losses.Between(agent.Cluster, now.Add(-loss.Keep), now))
+		if !agent.Measured {
+			audit.Unmeasured++
+		}
+		gauges[agent.Cluster] = audit
+	}
+	return gauges
 }
 
 // storeMeters stores the counts of received lines after the pipeline has stopped, and removes them before it runs. Counts that a

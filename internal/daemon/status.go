@@ -22,6 +22,7 @@ func (inst *instance) snapshot(ctx context.Context) metrics.Snapshot {
 		At: time.Now(), Suspects: inst.screen.Waiting(), Receivers: make(map[string]notify.State), Clocks: make(map[string]time.Duration),
 	}
 	s.Modes, s.Unaccepted = inst.cfg.Decide.Modes().ByAction(), inst.arming.Unaccepted()
+	s.Audit = inst.auditGauges(s.At)
 	s.Budget = inst.memory.Budget(inst.cfg.Publish, s.At)
 	s.Store, _ = inst.store.Backlog(ctx) // a store that fails is a fault
 	for _, source := range inst.sources {

@@ -23,6 +23,7 @@ import (
 type Snapshot struct {
 	At         time.Time
 	Sources    []Source
+	Audit      map[string]Audit // by cluster
 	Suspects   int
 	Modes      map[string]string // by action
 	Unaccepted []string          // rules
@@ -31,6 +32,20 @@ type Snapshot struct {
 	Receivers  map[string]notify.State  // by name
 	Clusters   []Cluster                // that we have a token for
 	Clocks     map[string]time.Duration // by cluster: how far its worst node runs ahead
+}
+
+// Audit is how complete the audit stream of a cluster is.
+type Audit struct {
+	Gaps       int // within the last 24 hours
+	Unmeasured int // agents
+}
+
+func auditGaps() gauge {
+	return gauge{"audit_gaps", "Gaps in the audit stream within the last 24 hours.", []string{"cluster"}, prometheus.GaugeValue}
+}
+
+func auditUnmeasured() gauge {
+	return gauge{"audit_unmeasured_agents", "Agents whose lost audit records cannot be counted.", []string{"cluster"}, prometheus.GaugeValue}
 }
 
 // Source is a source of alerts.
@@ -157,6 +172,7 @@ func auditTrip() gauge {
 
 func gauges() []gauge {
 	return []gauge{
+		auditGaps(), auditUnmeasured(),
 		auditTrip(), notificationBudget(), responseMode(), rulesUnaccepted(),
 		unread(), suspects(), outboxEvents(), outboxAge(), responses(), responsesAge(), storeBytes(), fault(),
 		tokenValid(), tokenExpires(), calls(), failures(), nodesAway(), cached(), indexed(), clockAhead(), notified(), notifyFailing(),
@@ -211,6 +227,10 @@ func (s *factsCollector) Collect(out chan<- prometheus.Metric) {
 	show(storeBytes(), float64(f.Store.Bytes))
 	for _, cluster := range f.Clusters {
 		collectCluster(cluster, show)
+	}
+	for cluster, audit := range f.Audit {
+		show(auditGaps(), float64(audit.Gaps), cluster)
+		show(auditUnmeasured(), float64(audit.Unmeasured), cluster)
 	}
 	for cluster, ahead := range f.Clocks {
 		show(clockAhead(), ahead.Seconds(), cluster)

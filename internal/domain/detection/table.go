@@ -227,7 +227,7 @@ var table = []row{
 		when: []condition{
 			{"request.operation", `^(?:read|list|scan|recover|help)\n?$`},
 			{"request.path", `\S`},
-			{"", `"type":"response"\}\s*\n?$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*\n?$`},
+			{"", `"type":"response"(?>(?:,\s*"(?>[^"]*)":\s*(?:"(?>(?:[^"\\]|\\.)*)"|(?>[\w.+-]+)|\{(?>(?:(?>[^{}]+)|\{(?>[^{}]*)\})*)\}|\[(?>[^][]*)]))*)\}[^{]*\n?$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*\n?$`},
 		},
 	},
 	{
@@ -933,7 +933,7 @@ var table = []row{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/metadata/.`},
-			{"request.data.delete_version_after", `\S`},
+			{"request.data.delete_version_after", `^(?!(?:[+-]?(?>[0.]+)(?:[num]?s|[mhd])?)+\n?$)\S`},
 			{"", `"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.`},
 		},
 	},
@@ -945,7 +945,7 @@ var table = []row{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/metadata/.`},
-			{"request.data.max_versions", `\S`},
+			{"request.data.max_versions", `^(?![+-]?(?>[0.]+)\n?$)\S`},
 			{"", `"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.`},
 		},
 	},

@@ -187,6 +187,9 @@ func TestAFileOfTheWrongKindIsNamed(t *testing.T) {
 		if end, ok := errors.AsType[*exit.Error](err); !ok || end.Code != exit.Usage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", content, err, want)
 		}
+		if content == "" { // a standby and a rotation leave an empty file
+			continue
+		}
 		report, _, err := run(t, []byte(content), text(story()))
 		if err != nil || len(report.Faults) != 1 || !strings.Contains(report.Faults[0].Text, want) || report.Records != 12 {
 			t.Errorf("%q beside a log: %v, %+v", content, err, report.Faults)
