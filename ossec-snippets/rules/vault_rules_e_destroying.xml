@@ -113,13 +113,15 @@
     </mitre>
   </rule>
 
+  <!-- Vault hashes both settings. Terraform sends 0 for both with each change of a secret's metadata, and equal values have equal hashes, so these two rules
+       pass over equal hashes. They also miss a request that sets both to another equal number, unless audit_non_hmac_request_keys names the two keys. -->
   <rule id="100837" level="8">
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/metadata/.</field>
     <field name="request.data.delete_version_after" type="pcre2">^(?!(?:[+-]?[0.]++(?:[num]?s|[mhd])?)+$)\S</field>
-    <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.</regex>
+    <regex type="pcre2">^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")</regex>
     <description>[Vault E3] Secret will delete itself after a time: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
     <mitre>
@@ -133,7 +135,7 @@
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/metadata/.</field>
     <field name="request.data.max_versions" type="pcre2">^(?![+-]?[0.]++$)\S</field>
-    <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.</regex>
+    <regex type="pcre2">^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")</regex>
     <description>[Vault E3] Number of versions kept changed for a secret: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
     <mitre>

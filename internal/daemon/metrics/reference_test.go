@@ -22,6 +22,7 @@ func complete() *Metrics {
 		return Snapshot{
 			At: time.Now(), Sources: []Source{{Name: "alerts"}}, Clusters: []Cluster{{Status: conn.Status{Name: "prod"}}},
 			Clocks: map[string]time.Duration{"prod": 0}, Receivers: map[string]notify.State{"pager": {}},
+			Audit: map[string]Audit{"prod": {}},
 		}
 	}, func() []health.Fault { return nil })
 	return m

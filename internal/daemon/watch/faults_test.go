@@ -386,6 +386,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 		source(nil, 0, 0, false), arrivals(0, 0, 0, 0), records(0, func(*Records) {}), retention(2), link(event.Queue{}, 0), trip(canary.Trip{}),
 		pager(notify.State{}, event.Queue{Pending: 1}), by(Readiness{}.Report), by(responder.New(responder.Config{}).ReportFaults),
 		by(func(r *catalog.Report) { new(Sealers).Report(r, configWith("")) }),
+		by((&Streams{Tracker: loss.NewTracker()}).Report),
 		unasked(func(cfg *config.Config) {
 			cfg.Decide.Seal, cfg.Declared.Protected = config.ModeArmed, []identity.Ref{"bob"}
 			must(t, os.WriteFile(cfg.Clusters[0].Responder, []byte("hvs.responder"), 0o600))

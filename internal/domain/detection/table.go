@@ -934,7 +934,7 @@ var table = []row{
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/metadata/.`},
 			{"request.data.delete_version_after", `^(?!(?:[+-]?(?>[0.]+)(?:[num]?s|[mhd])?)+\n?$)\S`},
-			{"", `"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.`},
+			{"", `^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")`},
 		},
 	},
 	{
@@ -946,7 +946,7 @@ var table = []row{
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/metadata/.`},
 			{"request.data.max_versions", `^(?![+-]?(?>[0.]+)\n?$)\S`},
-			{"", `"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.`},
+			{"", `^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")`},
 		},
 	},
 	{
