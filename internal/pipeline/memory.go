@@ -25,7 +25,8 @@ type Memory struct {
 	Losses *loss.Tracker
 
 	windows  *observe.Windows
-	fired    map[string]time.Time // by what records have in common: when a frequency rule last fired for them
+	recent   map[string]recentCount // by what records have in common
+	fired    map[string]time.Time   // by what records have in common: when a frequency rule last fired for them
 	findings *observe.Findings
 	pending  *pending.Queue[*Decided]
 	evicted  evictions // of alerts that waited for a better identity

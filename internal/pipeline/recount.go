@@ -17,12 +17,14 @@ const maxFired = 20_000
 // tuned on the manager, or for a declared job: Wazuh may be silent on purpose then.
 func (p *Pipeline) recount(in *Observed) {
 	a := in.Alert
+	ofToken := p.countForToken(in)
 	claim, fired := escalation.ClaimEndingIn(a)
 	if claim.Rule == "" || in.common == "" || in.Rule != "" && !fired {
 		return
 	}
 	if last, ok := p.fired[in.common]; !fired {
 		near := in.Seen.Last5m.Requests + p.windows.Later(in.Cluster, in.Seen.Subject, a.Record.Time) // another manager may have been quicker
+		near = max(near, ofToken)
 		if ok && a.Record.Time.Sub(last).Abs() <= claim.Within || near < claim.Times || p.deps.Tuned(claim.Rule) {
 			return
 		}
@@ -39,4 +41,28 @@ func (p *Pipeline) recount(in *Observed) {
 		p.fired = make(map[string]time.Time)
 	}
 	p.fired[in.common] = a.Record.Time
+}
+
+// recentCount is an upper bound of a token's requests within a minute: those since a time, and those of the minute before.
+type recentCount struct {
+	since           time.Time
+	current, before int
+}
+
+// countForToken counts a request by its token, as Wazuh's rule does. The subject's windows can have fewer: the subject changes
+// when Vault names the token's entity, which on a busy manager comes some requests late.
+func (p *Pipeline) countForToken(in *Observed) int {
+	if in.common == "" {
+		return 0
+	}
+	if p.recent == nil || len(p.recent) >= maxFired {
+		p.recent = make(map[string]recentCount)
+	}
+	count, at := p.recent[in.common], in.Alert.Record.Time
+	if at.Sub(count.since) > time.Minute {
+		count = recentCount{since: at, before: count.current}
+	}
+	count.current++
+	p.recent[in.common] = count
+	return count.current + count.before
 }

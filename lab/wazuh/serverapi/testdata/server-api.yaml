@@ -65,8 +65,8 @@ paths:
   /agents/{agent}/config/{component}/{configuration}:
     parameters:
       - {name: agent, in: path, required: true, schema: {type: string, pattern: '^\d{3,}$'}}
-      - {name: component, in: path, required: true, schema: {type: string, enum: [com]}}
-      - {name: configuration, in: path, required: true, schema: {type: string, enum: [active-response]}}
+      - {name: component, in: path, required: true, schema: {type: string, enum: [com, logcollector]}}
+      - {name: configuration, in: path, required: true, schema: {type: string, enum: [active-response, localfile, internal]}}
     get:
       parameters: [{$ref: "#/components/parameters/pretty"}, {$ref: "#/components/parameters/wait_for_complete"}]
       responses: &object
@@ -77,6 +77,12 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "429": {$ref: "#/components/responses/Problem"}
         "500": {$ref: "#/components/responses/Problem"}
+  /agents/{agent}/stats/logcollector:
+    parameters:
+      - {name: agent, in: path, required: true, schema: {type: string, pattern: '^\d{3,}$'}}
+    get:
+      parameters: [{$ref: "#/components/parameters/pretty"}, {$ref: "#/components/parameters/wait_for_complete"}]
+      responses: *object
   /security/users/me/policies:
     get:
       parameters: [{$ref: "#/components/parameters/pretty"}]
