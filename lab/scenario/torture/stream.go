@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -42,11 +43,20 @@ type auditRecord struct {
 
 func (r auditRecord) key() string { return r.Request.ID + r.Type + r.Time.String() }
 
+// recordIn reads the record behind the device's prefix.
+func recordIn(line []byte) (record auditRecord, ok bool) {
+	line = line[max(0, bytes.IndexByte(line, '{')):]
+	err := json.Unmarshal(bytes.TrimSuffix(line, []byte{0}), &record)
+	return record, err == nil
+}
+
 // note is told each datagram that analysisd takes.
 func (s *stream) note(frame []byte) {
 	line, ok := bytes.CutPrefix(frame, []byte("1:["+site.Agent+"] ("+site.Node+") any->"+site.AuditLocation+":"))
-	var record auditRecord
-	if ok && json.Unmarshal(bytes.TrimSuffix(line, []byte{0}), &record) == nil {
+	if !ok {
+		return
+	}
+	if record, ok := recordIn(line); ok {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.arrived[record.key()] = true
@@ -69,7 +79,7 @@ func (s *stream) reloadAgent(ctx context.Context) error {
 	return nil
 }
 
-// rotate returns when logcollector has had its next look at the file. docs/limits.md has what a restart before that loses.
+// rotate returns when logcollector has had its next look at the file. docs/operate.md has what a restart before that loses.
 func (s *stream) rotate(ctx context.Context) error {
 	file := s.site.Story.AuditFile
 	s.rotated++
@@ -141,6 +151,9 @@ func (s *stream) judge(ctx context.Context, report *Report) error {
 		}
 		return report.Records.Unreported == 0
 	})
+	if report.Records.Lost == 0 {
+		return errors.New("the restart at the end of the file lost no audit record, so nothing was judged")
+	}
 	return nil
 }
 
@@ -161,8 +174,7 @@ func (s *stream) written() (records []auditRecord, err error) {
 			return nil, err
 		}
 		for line := range bytes.Lines(text) {
-			var record auditRecord
-			if json.Unmarshal(line, &record) == nil && record.Time.After(s.from) {
+			if record, ok := recordIn(line); ok && record.Time.After(s.from) {
 				records = append(records, record)
 			}
 		}
