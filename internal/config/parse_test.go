@@ -52,7 +52,8 @@ func TestAWholeConfigurationIsReadOverTheDefaults(t *testing.T) {
 	want.Wazuh.Version = "4.10" // and not the number 4.1
 	want.Wazuh.API = WazuhAPI{
 		Addresses: []string{"https://localhost:55000"}, CAFile: "/etc/custom-vault/wazuh-api.pem", User: "vault-seal",
-		OrderKeyFile: "/etc/custom-vault/secrets/order.key", PasswordFile: "/etc/custom-vault/secrets/wazuh-api-password", Timeout: 20 * time.Second, CheckEvery: 5 * time.Minute,
+		OrderKeyFile: "/etc/custom-vault/secrets/order.key",
+		PasswordFile: "/etc/custom-vault/secrets/wazuh-api-password", Timeout: 20 * time.Second, CheckEvery: 5 * time.Minute,
 		MeasureEvery: 20 * time.Second, Command: "!vault-seal", DrillCommand: "!vault-seal-drill",
 	}
 	want.Clusters = []Cluster{{

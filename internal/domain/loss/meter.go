@@ -147,7 +147,10 @@ func (m *Meter) assumedBefore(first Reading, now time.Time) Reading {
 		return Reading{Run: "before " + first.Run, At: m.First}
 	}
 	if now.Sub(first.Started) > Keep {
-		return Reading{Run: first.Run, At: first.At.Add(-time.Minute), Events: first.Events - first.RecentEvents, Drops: first.Drops - first.RecentDrops}
+		return Reading{
+			Run: first.Run, At: first.At.Add(-time.Minute),
+			Events: first.Events - first.RecentEvents, Drops: first.Drops - first.RecentDrops,
+		}
 	}
 	m.await(first, sample{From: first.Started, At: first.Started, Active: now})
 	return Reading{Run: first.Run, At: first.Started}

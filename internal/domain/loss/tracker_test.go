@@ -48,7 +48,8 @@ func (s site) play() (losses []Loss, reportedAt time.Time) {
 			live.Run, live.Started = "second", now
 		}
 		for _, written := range due[second] {
-			a := &alert.Alert{Timestamp: now, Agent: alert.Agent{ID: "001"}, Location: "/a.log", Record: &alert.Record{Type: "response", Time: written}}
+			a := &alert.Alert{Timestamp: now, Agent: alert.Agent{ID: "001"}, Location: "/a.log"}
+			a.Record = &alert.Record{Type: "response", Time: written}
 			tracker.Count("prod", a, now)
 		}
 		if second%60 == 0 {

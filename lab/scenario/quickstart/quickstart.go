@@ -113,13 +113,15 @@ func (d *day) startWazuh(ctx context.Context) error {
 	}
 	agentHome := d.path("agent", "var", "ossec")
 	for path, text := range map[string]string{
-		filepath.Join(d.home(), "etc/ossec.conf"):                   string(conf),
-		filepath.Join(d.home(), "etc/client.keys"):                  agentID + " " + nodeName + " any 0123456789abcdef\n002 second any 0123456789abcdef\n",
-		filepath.Join(d.home(), "etc/shared/default/agent.conf"):    "<agent_config>\n  <!-- Shared agent configuration here -->\n</agent_config>\n",
-		filepath.Join(d.home(), "bin/wazuh-analysisd"):              fmt.Sprintf("#!/bin/sh\n[ \"$*\" = -t ] && exec '%s' %s '%s'\n", d.Self, CheckArgument, d.home()),
-		filepath.Join(d.home(), "bin/wazuh-control"):                fmt.Sprintf("#!/bin/sh\n[ \"$*\" = restart ] && touch '%s'\n", d.path("restart")),
-		filepath.Join(agentHome, "etc/client.keys"):                 agentID + " " + nodeName + " any 0123456789abcdef\n",
-		filepath.Join(agentHome, "etc/local_internal_options.conf"): "logcollector.vcheck_files=2\nlogcollector.queue_size=100000\n", // as the package
+		filepath.Join(d.home(), "etc/ossec.conf"):                string(conf),
+		filepath.Join(d.home(), "etc/client.keys"):               agentID + " " + nodeName + " any 0123456789abcdef\n002 second any 0123456789abcdef\n",
+		filepath.Join(d.home(), "etc/shared/default/agent.conf"): "<agent_config>\n  <!-- Shared agent configuration here -->\n</agent_config>\n",
+		filepath.Join(d.home(), "bin/wazuh-analysisd"):           fmt.Sprintf("#!/bin/sh\n[ \"$*\" = -t ] && exec '%s' %s '%s'\n", d.Self, CheckArgument, d.home()),
+		filepath.Join(d.home(), "bin/wazuh-control"):             fmt.Sprintf("#!/bin/sh\n[ \"$*\" = restart ] && touch '%s'\n", d.path("restart")),
+		filepath.Join(agentHome, "etc/client.keys"):              agentID + " " + nodeName + " any 0123456789abcdef\n",
+
+		// What the agent's package writes.
+		filepath.Join(agentHome, "etc/local_internal_options.conf"): "logcollector.vcheck_files=2\nlogcollector.queue_size=100000\n",
 	} {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o750), os.WriteFile(path, []byte(text), 0o750)); err != nil {
 			return err

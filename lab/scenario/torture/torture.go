@@ -128,8 +128,8 @@ func (r *run) set(ctx context.Context) (err error) {
 		measureEvery = "0s"
 	}
 	config, err := r.site.Configure(site.Settings{
+		Rules: "article", Seal: "armed", SealsPerDay: sealsPerDay, Publish: "all", SeenWithin: r.o.SeenWithin, Store: r.store, Crowd: crowd,
 		MeasureEvery: measureEvery,
-		Rules:        "article", Seal: "armed", SealsPerDay: sealsPerDay, Publish: "all", SeenWithin: r.o.SeenWithin, Store: r.store, Crowd: crowd,
 	})
 	if err != nil {
 		return err

@@ -86,7 +86,9 @@ type collectorState struct {
 
 func (a *Agent) startState(files []File) options {
 	now := a.cfg.Now()
-	state := &collectorState{options: a.readOptions(), started: now, renewed: now, global: map[string]counters{}, interval: map[string]counters{}}
+	state := &collectorState{options: a.readOptions(), started: now, renewed: now}
+	state.global = make(map[string]counters)
+	state.interval = make(map[string]counters)
 	state.files = append(state.files, files...)
 	for _, f := range files {
 		state.global[f.location()] = counters{}
@@ -145,7 +147,8 @@ func (a *Agent) AskLogcollector(question string) map[string]any {
 	case "stats":
 		return s.published
 	case "internal":
-		return map[string]any{"internal": map[string]any{"logcollector": map[string]any{"queue_size": s.queueSize, "vcheck_files": s.rotationCheck}}}
+		settings := map[string]any{"queue_size": s.queueSize, "vcheck_files": s.rotationCheck}
+		return map[string]any{"internal": map[string]any{"logcollector": settings}}
 	case "localfile":
 		files := []any{}
 		for _, f := range s.files {
