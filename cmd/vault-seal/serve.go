@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/tls"
@@ -133,7 +134,7 @@ func (s *service) obey(ctx context.Context, signed string, report func(direct.Re
 
 	s.admitting.Lock()
 	marks, err := memory.Marks()
-	marks.Direct = signing.Later(marks.Direct, s.mark)
+	marks.Direct = cmp.Or(s.mark, marks.Direct) // the file may lag behind
 	admission := sealer.AdmitDirect(cfg, signed, marks, time.Now())
 	if admission.Refused == "" && !admission.Drill {
 		s.mark = admission.Mark

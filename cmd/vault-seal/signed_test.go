@@ -159,7 +159,7 @@ func TestAnOrderThatFailedIsObeyedWhenTheManagerRepeatsIt(t *testing.T) {
 		t.Fatal("it succeeded with a wrong token")
 	}
 	a.write(t, "token", ownToken+"\n", 0o600)
-	o, err := signing.Verify(first, []ed25519.PublicKey{keyOf("a").Public().(ed25519.PublicKey)})
+	o, _, err := signing.Verify(first, []ed25519.PublicKey{keyOf("a").Public().(ed25519.PublicKey)})
 	if err != nil {
 		t.Fatal(err)
 	}

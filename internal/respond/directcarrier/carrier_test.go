@@ -42,7 +42,7 @@ func serve(t *testing.T) direct.Client {
 		Status:      func() direct.Status { return direct.Status{Cluster: "prod", Node: "vault-0"} },
 		Rejected:    func(netip.Addr, error) {},
 		Obey: func(signed string, report func(direct.Report)) {
-			if _, err := order.Verify(signed, keys); err == nil {
+			if _, _, err := order.Verify(signed, keys); err == nil {
 				report(direct.Report{Level: "SUCCESS", Text: "sealed\n\x1b[2J"})
 				report(direct.Report{Level: "REFUSED"})
 			}

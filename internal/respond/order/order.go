@@ -90,22 +90,23 @@ func (o Order) text() string {
 	}, ":")
 }
 
-// Verify reads an order that one of the keys has signed.
-func Verify(text string, keys []ed25519.PublicKey) (Order, error) {
+// Verify reads an order that one of the keys has signed. signer is the fingerprint of that key.
+func Verify(text string, keys []ed25519.PublicKey) (o Order, signer string, err error) {
 	at := strings.LastIndexByte(text, ':')
 	if at < 0 || len(text) > maxText {
-		return Order{}, errors.New("it is not written as a signed order is")
+		return Order{}, "", errors.New("it is not written as a signed order is")
 	}
 	signature, err := signatures.DecodeString(text[at+1:])
 	if err != nil || len(signature) != ed25519.SignatureSize || strings.ContainsAny(text, "\r\n") { // the decoder skips these
-		return Order{}, errors.New("it is not written as a signed order is")
+		return Order{}, "", errors.New("it is not written as a signed order is")
 	}
 	for _, key := range keys {
 		if ed25519.Verify(key, []byte(context+text[:at]), signature) {
-			return parse(text[:at])
+			o, err = parse(text[:at])
+			return o, Fingerprint(key), err
 		}
 	}
-	return Order{}, errors.New("no key of this host has signed it as it is")
+	return Order{}, "", errors.New("no key of this host has signed it as it is")
 }
 
 // UnsignedDrill takes the place of a drill that the manager cannot sign. IsDrill accepts it.

@@ -39,7 +39,7 @@ func TestASignedOrderIsReadAsItWasWritten(t *testing.T) {
 	if !strings.HasPrefix(text, "v1:plan-1:1:production:001:seal:1797508860:1797508800000:") {
 		t.Errorf("written as %s", text)
 	}
-	if got, err := Verify(text, []ed25519.PublicKey{public}); err != nil || got != sample() {
+	if got, _, err := Verify(text, []ed25519.PublicKey{public}); err != nil || got != sample() {
 		t.Errorf("read as %+v, %v", got, err)
 	}
 }
@@ -51,18 +51,18 @@ func TestAnOrderThatIsChangedInOneByteIsRefused(t *testing.T) {
 	for at := range len(text) {
 		for _, c := range []byte("0A_:\x00") {
 			changed := text[:at] + string(c) + text[at+1:]
-			if got, err := Verify(changed, []ed25519.PublicKey{public}); changed != text && err == nil {
+			if got, _, err := Verify(changed, []ed25519.PublicKey{public}); changed != text && err == nil {
 				t.Errorf("byte %d as %q is taken: %+v", at, c, got)
 			}
 		}
 		// The last character of a signature has bits that mean nothing: each of its neighbours is tried.
 		for _, bit := range []byte{1, 2, 4, 8} {
 			changed := text[:at] + string(text[at]^bit) + text[at+1:]
-			if got, err := Verify(changed, []ed25519.PublicKey{public}); err == nil {
+			if got, _, err := Verify(changed, []ed25519.PublicKey{public}); err == nil {
 				t.Errorf("byte %d with bit %d turned is taken: %+v", at, bit, got)
 			}
 		}
-		if _, err := Verify(text[:at], []ed25519.PublicKey{public}); err == nil {
+		if _, _, err := Verify(text[:at], []ed25519.PublicKey{public}); err == nil {
 			t.Errorf("the first %d bytes are taken", at)
 		}
 	}
@@ -78,15 +78,15 @@ func TestOnlyTheHostsKeysCount(t *testing.T) {
 		key  ed25519.PrivateKey
 		good bool
 	}{"the key in use": {ours, true}, "the next key": {next, true}, "a stranger's": {stranger, false}} {
-		if _, err := Verify(signed(t, sample(), c.key), keys); (err == nil) != c.good {
+		if _, _, err := Verify(signed(t, sample(), c.key), keys); (err == nil) != c.good {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if _, err := Verify(signed(t, sample(), ours), nil); err == nil {
+	if _, _, err := Verify(signed(t, sample(), ours), nil); err == nil {
 		t.Error("a host without keys takes an order")
 	}
 	text := sample().text()
-	if _, err := Verify(text+":"+signatures.EncodeToString(ed25519.Sign(ours, []byte(text))), keys); err == nil {
+	if _, _, err := Verify(text+":"+signatures.EncodeToString(ed25519.Sign(ours, []byte(text))), keys); err == nil {
 		t.Error("a signature over the same text for another purpose is taken")
 	}
 }
@@ -125,16 +125,16 @@ func TestWhenAHostObeys(t *testing.T) {
 	}{
 		"the first order":                      {o, here(func(*Host) {}), ""},
 		"a host that does not say its cluster": {o, here(func(h *Host) { h.Cluster = "" }), ""},
-		"after an earlier plan":                {o, here(func(h *Host) { h.Last = Mark{o.Fence - 1, 9} }), ""},
-		"after an earlier step":                {o, here(func(h *Host) { h.Last = Mark{o.Fence, 1} }), ""},
+		"after an earlier plan":                {o, here(func(h *Host) { h.Last = Mark{Fence: o.Fence - 1, Step: 9} }), ""},
+		"after an earlier step":                {o, here(func(h *Host) { h.Last = Mark{Fence: o.Fence, Step: 1} }), ""},
 		"in its last moment":                   {o, here(func(h *Host) { h.Now = o.Expires.Add(-1) }), ""},
 		"another action":                       {sample(func(o *Order) { o.Action = "burn" }), here(func(*Host) {}), "to burn"},
 		"another agent":                        {o, here(func(h *Host) { h.Agent = "002" }), "for agent 001, and this is agent 002"},
 		"another cluster":                      {o, here(func(h *Host) { h.Cluster = "test" }), "for cluster production"},
 		"expired":                              {o, here(func(h *Host) { h.Now = o.Expires }), "expired 0s ago"},
 		"the same again":                       {o, here(func(h *Host) { h.Last = o.Mark() }), "has had it before"},
-		"an earlier step":                      {o, here(func(h *Host) { h.Last = Mark{o.Fence, 3} }), "has had it before"},
-		"an earlier plan":                      {o, here(func(h *Host) { h.Last = Mark{o.Fence + 1, 1} }), "a later plan"},
+		"an earlier step":                      {o, here(func(h *Host) { h.Last = Mark{Fence: o.Fence, Step: 3} }), "has had it before"},
+		"an earlier plan":                      {o, here(func(h *Host) { h.Last = Mark{Fence: o.Fence + 1, Step: 1} }), "a later plan"},
 	} {
 		if why := c.order.Refusal(c.host); (why == "") != (c.why == "") || !strings.Contains(why, c.why) {
 			t.Errorf("%s: %q, want %q", name, why, c.why)
@@ -168,7 +168,7 @@ func FuzzVerify(f *testing.F) {
 	f.Add(good + ":")
 	f.Add("v1:::::::" + strings.Repeat("A", 86))
 	f.Fuzz(func(t *testing.T, text string) {
-		if o, err := Verify(text, []ed25519.PublicKey{public}); err == nil && text != good {
+		if o, _, err := Verify(text, []ed25519.PublicKey{public}); err == nil && text != good {
 			t.Errorf("%q is taken as %+v", text, o)
 		}
 	})
@@ -210,7 +210,7 @@ func TestAnOrderOfTheReleaseIsVerified(t *testing.T) {
 	const signedBy010 = "v1:plan-1:1:production:001:seal:1797508860:1797508800000:" +
 		"3Cb8ywmAwuKc1pgzWSxxzinVob3E_TgY5R2QYFVldz98KOwaGVbrI7gkIaQQXTzUccQRWG7GNA8D8F3TY6BYBQ"
 	_, public := newKey("a")
-	if got, err := Verify(signedBy010, []ed25519.PublicKey{public}); err != nil || got != sample() {
+	if got, _, err := Verify(signedBy010, []ed25519.PublicKey{public}); err != nil || got != sample() {
 		t.Errorf("read as %+v, %v", got, err)
 	}
 }

@@ -7,20 +7,6 @@ import (
 	"custom-vault/internal/domain/wazuh"
 )
 
-// Mark is how far a host has come with its orders. It never goes back.
-type Mark struct{ Fence, Step int64 }
-
-// Mark is how far a host has come that has had this order.
-func (o Order) Mark() Mark { return Mark{o.Fence, o.Step} }
-
-// Later is the further of two marks.
-func Later(a, b Mark) Mark {
-	if a.Fence > b.Fence || a.Fence == b.Fence && a.Step > b.Step {
-		return a
-	}
-	return b
-}
-
 // Host is what a host knows when an order reaches it. It has an agent where execd brings the order, and a node where the
 // service takes it, so an order is good on one way only.
 type Host struct {
@@ -33,6 +19,9 @@ type Host struct {
 
 // longestLife is more than the manager gives any order.
 const longestLife = 2 * time.Minute
+
+// longestSealLife is how far ahead an order to seal may expire. It allows for a slow clock, which must not keep Vault open.
+const longestSealLife = longestLife + MaxClockOffset
 
 // Repeated is why a host refuses the second copy of an order. It may still be at work on the first.
 const Repeated = "this host has had it before: somebody has sent it again"
@@ -58,6 +47,9 @@ func (o Order) Refusal(h Host) string {
 	case o.Action == Drill && o.Expires.Sub(h.Now) > longestLife:
 		return fmt.Sprintf("the clock of this host is about %s behind the manager's, so it would obey orders that have expired: set it",
 			o.Expires.Sub(h.Now).Round(time.Minute))
+	case o.Expires.Sub(h.Now) > longestSealLife:
+		return fmt.Sprintf("it expires at %s, later than any order of a manager: set the clock of this host, or rotate the signing key",
+			o.Expires.UTC().Format(time.RFC3339))
 	case o.Fence < h.Last.Fence:
 		return Overtaken
 	case o.Fence == h.Last.Fence && o.Step <= h.Last.Step:

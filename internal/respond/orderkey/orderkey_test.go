@@ -39,7 +39,7 @@ func (n node) believes(t *testing.T, dir string) bool {
 	t.Helper()
 	signer := Signer{File: filepath.Join(dir, "order.key"), Report: func(any) { t.Error("the order cannot be signed") }}
 	text := signer.Sign(order.Order{Plan: "p", Step: 1, Cluster: "c", Agent: "001", Action: order.Seal, Expires: time.Now(), Fence: 1})
-	_, err := order.Verify(text, n)
+	_, _, err := order.Verify(text, n)
 	return err == nil
 }
 

@@ -63,15 +63,17 @@ func Admit(cfg Config, m Message, last Marks, now time.Time) Admission {
 func AdmitDirect(cfg Config, signed string, last Marks, now time.Time) Admission {
 	a := Admission{Plan: NoPlan, Drill: order.IsDrill(signed)}
 	var o order.Order
+	var signer string
 	keys, err := cfg.PublicKeys()
 	if err == nil {
-		o, err = order.Verify(signed, keys)
+		o, signer, err = order.Verify(signed, keys)
 	}
 	if err != nil {
 		a.Refused = err.Error()
 		return a
 	}
-	a = a.judge(o, order.Host{Cluster: cfg.Cluster, Node: cfg.Nodes[0].Name, Now: now, Last: last.Direct}, last.Agent)
+	last = last.binding(keys, now)
+	a = a.judge(o, signer, order.Host{Cluster: cfg.Cluster, Node: cfg.Nodes[0].Name, Now: now, Last: last.Direct}, last.Agent)
 	if a.Refused == "" && !a.Drill {
 		a.Refused = cfg.halted()
 	}
@@ -88,8 +90,15 @@ func (c Config) halted() string {
 }
 
 // judge decides about an order with a good signature. other is how far the host has come on the other way.
-func (a Admission) judge(o order.Order, host order.Host, other order.Mark) Admission {
-	a.Plan, a.Mark, a.Refused, a.Overtaken = o.Plan, o.Mark(), o.Refusal(host), o.Fence < other.Fence
+func (a Admission) judge(o order.Order, signer string, host order.Host, other order.Mark) Admission {
+	a.Plan = o.Plan
+	a.Mark = o.Mark()
+	a.Mark.Signer = signer
+	a.Refused = o.Refusal(host)
+	a.Overtaken = o.Fence < other.Fence
+	if a.Drill && a.Overtaken && a.Refused == "" { // a seal with this number would be refused, too
+		a.Refused = order.Overtaken
+	}
 	return a
 }
 
@@ -118,7 +127,7 @@ func (a Admission) unsigned(policy Policy, why string) Admission {
 }
 
 func (a Admission) signed(cfg Config, m Message, keys []ed25519.PublicKey, last Marks, now time.Time) Admission {
-	o, err := order.Verify(m.Signed, keys)
+	o, signer, err := order.Verify(m.Signed, keys)
 	if err != nil {
 		a.Plan, a.Refused = NoPlan, err.Error() // which plan it names means nothing
 		return a
@@ -129,7 +138,8 @@ func (a Admission) signed(cfg Config, m Message, keys []ed25519.PublicKey, last 
 		a.Refused = err.Error()
 		return a
 	}
-	return a.judge(o, order.Host{Cluster: cfg.Cluster, Agent: agent, Now: now, Last: last.Agent}, last.Direct)
+	last = last.binding(keys, now)
+	return a.judge(o, signer, order.Host{Cluster: cfg.Cluster, Agent: agent, Now: now, Last: last.Agent}, last.Direct)
 }
 
 // OwnAgent reads the id of this host's agent. The errors do not tell what the file holds.

@@ -2,6 +2,7 @@ package sealer
 
 import (
 	"cmp"
+	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -192,6 +193,11 @@ const (
 // Marks are how far this host has come with signed orders on each way: the zero mark where it has had none.
 type Marks struct{ Agent, Direct order.Mark }
 
+// binding keeps the marks that still hold other orders back.
+func (m Marks) binding(keys []ed25519.PublicKey, now time.Time) Marks {
+	return Marks{Agent: m.Agent.Binding(keys, now), Direct: m.Direct.Binding(keys, now)}
+}
+
 // Marks gives the zero mark for one that cannot be read.
 func (m *Memory) Marks() (Marks, error) {
 	agent, err := m.mark(agentMark)
@@ -208,7 +214,7 @@ func (m *Memory) mark(markFile string) (mark order.Mark, err error) {
 		return order.Mark{}, nil
 	}
 	if err == nil {
-		_, err = fmt.Sscanf(string(text), "%d %d\n", &mark.Fence, &mark.Step)
+		mark, err = order.ParseMark(string(text))
 	}
 	if err != nil {
 		return order.Mark{}, fmt.Errorf("memory of obeyed orders: %s: %w", markFile, err)
@@ -227,7 +233,7 @@ func (m *Memory) advance(markFile string, to order.Mark) error {
 	if to == (order.Mark{}) || m == nil {
 		return nil
 	}
-	return m.replace(markFile, fmt.Sprintf("%d %d\n", to.Fence, to.Step))
+	return m.replace(markFile, to.Text())
 }
 
 // replace writes a file anew. A crash leaves the old one or the new one.
