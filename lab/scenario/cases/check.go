@@ -152,7 +152,7 @@ func (p *stage) checkAlerts(events []service.Event, claimed map[int]bool) (probl
 	}
 	for _, unwanted := range p.c.Never {
 		for _, event := range events {
-			if unwanted.holds(event) {
+			if unwanted.forbids(event) {
 				problems = append(problems, fmt.Sprintf("never: expected no %s, got %s", unwanted, shownEvent(event)))
 			}
 		}

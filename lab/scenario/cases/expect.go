@@ -82,6 +82,17 @@ func (a Alert) holds(e service.Event) bool {
 	return a.Level.holds(e.Level()) && a.Says.in(e.Sentence()) && a.NeverSays.notIn(e.Sentence())
 }
 
+// forbids is holds for an entry of never. Vault does not know the tokens that a fed line invents, so the guard unsure holds back every
+// response to them. The case is about what would happen to a live token, so such a response counts as carried out.
+func (a Alert) forbids(e service.Event) bool {
+	takesAccess := a.Action == "revoke" || a.Action == "disable"
+	wanted := e.Ours().Get("decision.wanted").String() == string(a.Action)
+	if takesAccess && wanted && heldBy(e.Ours(), "unsure") {
+		a.Action = ""
+	}
+	return a.holds(e)
+}
+
 func contains(list gjson.Result, want string) bool {
 	for _, item := range list.Array() {
 		if item.String() == want {

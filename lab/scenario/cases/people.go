@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/scenario/story"
@@ -78,6 +79,10 @@ func (p *stage) furnish(s *site.Site) error {
 func (p *stage) introduce(ctx context.Context, s *site.Site) (err error) {
 	root := s.Vault.Root()
 	if p.providers, err = provider.New(root); err != nil {
+		return err
+	}
+	policies := filepath.Join(p.repository, "ossec-snippets", "vault-policies")
+	if p.responder, err = s.Story.MachineToken(ctx, policies, "wazuh-respond", time.Hour); err != nil {
 		return err
 	}
 	for _, engine := range p.c.Engines {

@@ -16,6 +16,7 @@ import (
 	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed/pause"
+	"custom-vault/lab/vault"
 	"custom-vault/lab/vault/provider"
 	"custom-vault/lab/vault/vaultproxy"
 	"custom-vault/lab/wazuh/agent"
@@ -30,6 +31,7 @@ type stage struct {
 	changes   []map[string]any // of the configuration, the last one wins
 	proxy     *vaultproxy.Proxy
 	providers *provider.Providers
+	responder vault.Auth // the token with which the daemon revokes and disables
 	clock     *clock
 	people    map[string]*known
 	replacer  *strings.Replacer // of what the files of the case say, by what is true here
@@ -111,6 +113,7 @@ func (p *stage) set(ctx context.Context, repository string) (err error) {
 		return err
 	}
 	for _, do := range []func() error{
+		p.armRevocation,
 		p.interpose,
 		func() error { return p.change(p.c.Config) },
 		func() error { return p.tryRules(ctx) },
@@ -122,6 +125,18 @@ func (p *stage) set(ctx context.Context, repository string) (err error) {
 		}
 	}
 	return nil
+}
+
+// armRevocation arms the two responses that site.Settings leaves alone.
+func (p *stage) armRevocation() error {
+	file := p.Path("secrets", "vault-responder-token")
+	if err := p.responder.WriteTokenFile(file); err != nil {
+		return err
+	}
+	return p.change(map[string]any{
+		"clusters": []any{map[string]any{"responder_token_file": file}},
+		"decide":   map[string]any{"revoke": "armed", "disable": "armed"},
+	})
 }
 
 // tryRules does what the daemon wants of everybody who arms responses: it looks what the rules do about old alerts.
