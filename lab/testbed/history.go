@@ -7,8 +7,11 @@ import (
 	"testing"
 )
 
-// Release010 is the commit of version 0.1.0.
-const Release010 = "1385fcef"
+// The commits of the releases.
+const (
+	Release010 = "1385fcef"
+	Release020 = "b74f1de0"
+)
 
 // OldProgram builds a command as it was at a commit. It skips the test in a checkout without that history.
 func OldProgram(t testing.TB, checkout, commit, command string) []byte {

@@ -106,8 +106,10 @@ func (c contract) wantAll(t *testing.T, release, prefix string) {
 func TestTheContractOfEachReleaseHolds(t *testing.T) {
 	t.Parallel()
 	s := install(t, today)
+	console := s.serveConsole(t)
 	must(t, s.Daemon.Start(t.Context()))
 	found := playIncident(t, s)
+	found.addAPI(t, console)
 	found.addReference(t, s, today)
 	for _, release := range releases(t) {
 		found.wantAll(t, release, "")
@@ -117,10 +119,15 @@ func TestTheContractOfEachReleaseHolds(t *testing.T) {
 // The routes of the control socket: the released CLI gets the same answers from today's daemon.
 func TestSlowTheReleasedCLICommandsTodaysDaemon(t *testing.T) {
 	t.Parallel()
-	old := testbed.OldProgram(t, today, testbed.Release010, "enrich")
-	s := install(t, today)
-	must(t, s.Daemon.Start(t.Context()))
-	must(t, scratch.WriteProgram(s.Enrich()+".new", old, 0o750))
-	must(t, os.Rename(s.Enrich()+".new", s.Enrich()))
-	playIncident(t, s).wantAll(t, "testdata/0.1.0", "run ")
+	for release, commit := range map[string]string{"0.1.0": testbed.Release010, "0.2.0": testbed.Release020} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			old := testbed.OldProgram(t, today, commit, "enrich")
+			s := install(t, today)
+			must(t, s.Daemon.Start(t.Context()))
+			must(t, scratch.WriteProgram(s.Enrich()+".new", old, 0o750))
+			must(t, os.Rename(s.Enrich()+".new", s.Enrich()))
+			playIncident(t, s).wantAll(t, filepath.Join("testdata", release), "run ")
+		})
+	}
 }

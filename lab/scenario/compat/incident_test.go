@@ -45,7 +45,17 @@ func releases(t *testing.T) []string {
 	return folders
 }
 
-type installation struct{ *service.Service }
+type installation struct {
+	*service.Service
+	changes []map[string]any // of the configuration
+}
+
+// configure changes the configuration, besides what was changed before.
+func (s *installation) configure(t *testing.T, change map[string]any) {
+	t.Helper()
+	s.changes = append(s.changes, change)
+	must(t, s.Configure(s.changes...))
+}
 
 // install installs the programs of a checkout beside a real Vault. A seal needs an approval, which this user may give.
 func install(t *testing.T, checkout string) installation {
@@ -68,11 +78,12 @@ func install(t *testing.T, checkout string) installation {
 	token, err := root.CreateOrphanPeriodicToken(t.Context(), vault.Token{Policies: []string{"wazuh-respond"}, Period: time.Hour})
 	must(t, err)
 	must(t, token.WriteTokenFile(s.Path("secrets", "responder")))
-	must(t, s.Configure(map[string]any{
+	installed := installation{Service: s}
+	installed.configure(t, map[string]any{
 		"clusters": []any{map[string]any{"responder_token_file": s.Path("secrets", "responder")}},
 		"store":    map[string]any{"keep": "87600h"}, // a recorded store grows old
-	}))
-	return installation{s}
+	})
+	return installed
 }
 
 // must runs a command that has to succeed.

@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,11 +10,6 @@ import (
 	"testing"
 
 	"github.com/tidwall/gjson"
-)
-
-var (
-	record  = flag.String("record", "", "a built checkout of a release, which TestRecord records")
-	version = flag.String("version", "", "the version of that release")
 )
 
 func tar(t *testing.T, args ...string) {
@@ -110,50 +104,29 @@ func TestTheStoreOfEachReleaseLoadsWhole(t *testing.T) {
 	for _, release := range releases(t) {
 		t.Run(filepath.Base(release), func(t *testing.T) {
 			t.Parallel()
-			s := install(t, today)
-			must(t, os.MkdirAll(s.Store(), 0o700))
-			tar(t, "--no-same-owner", "-xzf", filepath.Join(release, "store.tar.gz"), "-C", s.Store())
-			must(t, s.Daemon.Start(t.Context()))
-			must(t, s.Daemon.Stop())
-			if log := s.Daemon.Log(); strings.Contains(log, "cannot be read") {
-				t.Errorf("the daemon did not load all: %s", log)
-			}
-			for file, got := range stored(t, s) {
-				wantValues(t, corrections[filepath.Base(release)], file, gjson.Parse(read(t, release, "stored", file)), gjson.Parse(got))
-			}
-			s.must(t, "ledger", "verify")
+			wantStoreLoaded(t, install(t, today), release)
 		})
 	}
 }
 
-// TestRecord writes a release's folder below testdata. Some fields depend on what comes first, so it keeps the lines of
-// the contract that each of three runs shows.
-func TestRecord(t *testing.T) {
-	if *record == "" || *version == "" {
-		t.Skip("only with -record and -version")
+// wantStoreLoaded starts the daemon on a recorded store, and compares what the commands print with what the release printed.
+func wantStoreLoaded(t *testing.T, s installation, recorded string) {
+	t.Helper()
+	must(t, os.MkdirAll(s.Store(), 0o700))
+	tar(t, "--no-same-owner", "-xzf", filepath.Join(recorded, "store.tar.gz"), "-C", s.Store())
+	must(t, s.Daemon.Start(t.Context()))
+	wantOpenWorkTakenUp(t, s, recorded)
+	must(t, s.Daemon.Stop())
+	if log := s.Daemon.Log(); strings.Contains(log, "cannot be read") {
+		t.Errorf("the daemon did not load all: %s", log)
 	}
-	dir := filepath.Join("testdata", *version)
-	must(t, os.MkdirAll(filepath.Join(dir, "stored"), 0o755))
-	var s installation
-	var kept contract
-	for range 3 {
-		s = install(t, *record)
-		must(t, s.Daemon.Start(t.Context()))
-		found := playIncident(t, s)
-		must(t, s.Daemon.Stop())
-		if kept == nil {
-			kept = found
-		}
-		for line := range kept {
-			if !found[line] {
-				delete(kept, line)
-			}
+	corrected := corrections[strings.TrimPrefix(recorded, "testdata/")]
+	for file, got := range stored(t, s) {
+		want := gjson.Parse(read(t, recorded, "stored", file))
+		// PostgreSQL returns the alerts of one millisecond in any order.
+		if filepath.Base(recorded) != "postgres" || !includesInAnyOrder(gjson.Parse(got), want) {
+			wantValues(t, corrected, file, want, gjson.Parse(got))
 		}
 	}
-	kept.addReference(t, s, *record)
-	must(t, os.WriteFile(filepath.Join(dir, "contract.txt"), []byte(strings.Join(kept.lines(), "\n")+"\n"), 0o644))
-	tar(t, "--owner=0", "--group=0", "-czf", filepath.Join(dir, "store.tar.gz"), "-C", s.Store(), ".")
-	for file, text := range stored(t, s) {
-		must(t, os.WriteFile(filepath.Join(dir, "stored", file), []byte(gjson.Get(text, "@pretty").Raw), 0o644))
-	}
+	s.must(t, "ledger", "verify")
 }

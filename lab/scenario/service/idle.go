@@ -43,7 +43,6 @@ func (s *Service) Metrics(ctx context.Context) (map[string]float64, error) {
 
 // work is what the daemon has to do yet, by its own numbers.
 var work = []string{
-	`custom_vault_unread_bytes{source="alerts"}`, `custom_vault_unread_bytes{source="journal"}`,
 	`custom_vault_outbox_events{destination="analysisd",state="pending"}`, `custom_vault_outbox_events{destination="analysisd",state="sent"}`,
 	`custom_vault_responses_open{state="waiting"}`, `custom_vault_responses_open{state="running"}`,
 	`custom_vault_suspects_waiting`,
@@ -80,7 +79,12 @@ func (s *Service) Idle(ctx context.Context) error {
 }
 
 func remaining(numbers map[string]float64) string {
-	for _, name := range work {
+	sources := []string{`custom_vault_unread_bytes{source="alerts"}`, `custom_vault_unread_bytes{source="journal"}`}
+	const inbox = `custom_vault_unread_bytes{source="inbox"}` // the only source of a daemon on PostgreSQL
+	if _, shared := numbers[inbox]; shared {
+		sources = []string{inbox}
+	}
+	for _, name := range append(sources, work...) {
 		if n, ok := numbers[name]; !ok || n != 0 {
 			return fmt.Sprintf("%s is %g", name, n)
 		}
