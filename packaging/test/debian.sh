@@ -5,11 +5,10 @@ shopt -s inherit_errexit
 self=$(realpath "$0")
 cd "$(dirname "$self")/../.."
 umask 022
+. packaging/test/checks.sh
 
-say() { echo "$*"; }
-fail() { echo "FAILED: $*" >&2; [ ! -s "${work-}/out" ] || cat "$work/out" >&2; exit 1; }
-
-base=build/debian
+# A script may ask for a system of its own, with other packages.
+: "${base:=build/debian}" "${packages:=curl,iproute2,openssl,strace,sudo}"
 if [ $$ != 1 ]; then
   [ "$(id -u)" = 0 ] && unshare --mount --net --pid --fork true || fail "this needs root, with the right to mount"
   for tool in debootstrap systemd-analyze; do
@@ -20,8 +19,8 @@ if [ $$ != 1 ]; then
     rm -rf --one-file-system $base
     # From where this machine has its own packages.
     release=$(. /etc/os-release && echo "$VERSION_CODENAME")
-    unshare --mount debootstrap --variant=minbase --include=curl,iproute2,openssl,strace,sudo "$release" $base \
-      "$(apt-get indextargets --format '$(SITE)' "Codename: $release" | head -n 1)" >build/debian.log 2>&1 || fail "debootstrap, see build/debian.log"
+    unshare --mount debootstrap --variant=minbase --include="$packages" "$release" $base \
+      "$(apt-get indextargets --format '$(SITE)' "Codename: $release" | head -n 1)" >$base.log 2>&1 || fail "debootstrap, see $base.log"
     touch $base.ready
   fi
   work=$(mktemp -d)
@@ -36,21 +35,6 @@ hostname localhost
 arch=$(dpkg --print-architecture)
 version=$(dpkg-deb -f build/packages/custom-vault_*_"$arch".deb Version)
 
-# in_root COMMAND... runs a command in the system $root. Its output is in $work/out.
-in_root() { chroot "$root" /usr/bin/env -i -C /root HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@" >"$work/out" 2>&1; }
-must() { in_root "$@" || fail "$* in $root"; }
-said() { grep -qF -- "$1" "$work/out" || fail "it does not say: $1"; }
-refused() { if in_root "$@"; then fail "not refused: $*"; fi; }
-
-# soon COMMAND... repeats a command until it succeeds, for about two minutes.
-soon() {
-  local end=$((SECONDS + 120))
-  until "$@"; do
-    [ $SECONDS -lt $end ] || fail "waited for: $*"
-    sleep 0.2
-  done
-}
-
 # fresh NAME: a Debian system, in $root.
 fresh() {
   root=$work/$1
@@ -59,7 +43,7 @@ fresh() {
   mount -t proc proc "$root/proc"
   echo '127.0.0.1 localhost vault-1.example.com' >"$root/etc/hosts"
   mkdir -p "$root/run/systemd/system" "$root/etc/systemd/system/multi-user.target.wants"
-  install packaging/test/systemctl "$root/usr/bin/"
+  [ -e "$root/lib/systemd/systemd" ] || install packaging/test/systemctl "$root/usr/bin/"
   cp build/packages/* "$root/root/"
 }
 
@@ -90,16 +74,27 @@ expand() {
   done
 }
 
+# allowed_calls UNIT: the system calls that a unit allows. As in systemd, each line adds to or takes from those before it.
+allowed_calls() {
+  local sets calls=
+  while read -r sets; do
+    case $sets in
+      '~'*) calls=$(comm -23 <(echo "$calls") <(expand ${sets#'~'} | sort -u)) ;;
+      *) calls=$({ echo "$calls"; expand $sets; } | sort -u) ;;
+    esac
+  done < <(sed -n 's/^SystemCallFilter=//p' "$1")
+  echo "$calls"
+}
+
 # obeys UNIT PROGRAM compares what a unit did in its last run with what systemctl does not enforce: system calls, kinds of sockets, and memory that is both
 # written and run.
 obeys() {
-  expand $(sed -n 's/^SystemCallFilter=\([^~]\)/\1/p' "$1") | sort -u >"$work/allowed"
-  expand $(sed -n 's/^SystemCallFilter=~//p' "$1") | sort -u >"$work/denied"
+  allowed_calls "$1" >"$work/allowed"
   sed -n "\\|execve(\"$2\"|,\$p" "$root/run/${1##*/}.trace" >"$work/calls"
   sed -n 's/^[0-9]* *\([a-z_0-9]*\)(.*/\1/p' "$work/calls" | sort -u >"$work/used"
   [ "$(wc -l <"$work/used")" -gt 20 ] || fail "$2 was not watched"
   {
-    comm -23 "$work/used" <(comm -23 "$work/allowed" "$work/denied")
+    comm -23 "$work/used" "$work/allowed"
     grep -o 'socket(AF_[A-Z0-9]*' "$work/calls" | grep -vwE "$(sed -n 's/^RestrictAddressFamilies=//p' "$1" | tr ' ' '|')" || true
     grep 'PROT_WRITE|PROT_EXEC' "$work/calls" || true
   } >"$work/out"

@@ -14,12 +14,16 @@ import (
 	"custom-vault/lab/wazuh/serverapi"
 )
 
+// vaultWrapper starts the lab's Vault as user vault. Package vault tells the lab's build from a stock one by the file's
+// name, so the wrapper has the same name in another folder.
+const vaultWrapper = "/usr/local/libexec/vaultserver"
+
 // Serve is the Vault and the Wazuh of packaging/test/site.sh, at their usual ports, until ctx ends. It runs in the
 // system of the Vault node; other is the root of the manager's system. It leaves the administrators' secrets in /root
 // there.
 func Serve(ctx context.Context, other string) error {
 	server, err := vault.Start(ctx, vault.Config{
-		Binary: "/usr/local/bin/vault-service", Dir: "/var/log/vault", Storage: vault.File, Listen: "127.0.0.1:8200",
+		Binary: vaultWrapper, Dir: "/var/log/vault", Storage: vault.File, Listen: "127.0.0.1:8200",
 		DNSNames: []string{nodeName + ".example.com"}, RefuseAuditPrefix: true,
 	})
 	if err != nil {
