@@ -160,7 +160,7 @@ lab-postgres: $(if $(POSTGRES_BIN),,build/postgres/bin)
 .PHONY: test-postgres
 test-postgres: lab-postgres build vaultserver ## run the store's suite, the daemon and several managers on a real PostgreSQL: [POSTGRES_BIN=DIR]
 	$(WITH_POSTGRES) $(GO_TEST) -count=1 -parallel 4 -run '^TestPostgres' ./internal/store/postgres ./internal/daemon ./test/decidereport
-	export $(WITH_POSTGRES); $(LAB_TEST) -run '^TestPostgres' ./scenario/managers
+	export $(WITH_POSTGRES); $(LAB_TEST) -run '^TestPostgres' ./scenario/managers ./scenario/compat
 
 .PHONY: demo-cluster
 demo-cluster: lab-postgres build lab-vault ## a theft across three managers on a real PostgreSQL, whose leader is killed halfway
@@ -264,6 +264,7 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/deadcode ## check style, mistakes and unus
 	$(TOOLS)/golangci-lint run ./...
 	cd lab && ../$(TOOLS)/golangci-lint run --config ../.golangci.yml ./...
 	cd packaging/packages && ../../$(TOOLS)/golangci-lint run --config ../../.golangci.yml ./...
+	for module in . lab packaging/packages; do (cd $$module && '$(CURDIR)/$(TOOLS)/golangci-lint' run --config '$(CURDIR)/.golangci-new.yml' ./...); done
 	bash tools/deadcode.sh $(TOOLS)/deadcode
 
 ##@ Longer checks
@@ -440,13 +441,13 @@ host-packages:
 test-packages: host-packages ## install, upgrade, remove and purge the packages in fresh Debian systems, as root
 	@bash packaging/test/packages.sh
 
+.PHONY: test-systemd
+test-systemd: host-packages quickstart ## run the packages under systemd, in a Debian system that QEMU boots, as root
+	@bash packaging/test/systemd.sh
+
 .PHONY: test-docs
 test-docs: host-packages quickstart ## run the commands of the documentation in such systems, as root; needs Vault's command vault
 	@bash packaging/test/docs.sh
-
-.PHONY: test-indexer
-test-indexer: ## try the index template on an empty OpenSearch: INDEXER=http://127.0.0.1:9200 WAZUH_FILES=DIR (wazuh-template.json, pipeline.json) ALERTS=FILE
-	go test -count=1 -v ./internal/daemon/probe -run RealIndexer -indexer $(INDEXER) -wazuh-files $(abspath $(WAZUH_FILES)) -alerts $(abspath $(ALERTS))
 
 OPENSEARCH ?= build/opensearch
 
@@ -454,9 +455,22 @@ build/opensearch:
 	@command -v micromamba >/dev/null || { echo 'micromamba is missing: install it, or name a prefix with opensearch=2.19.1 and openjdk=21 by OPENSEARCH=DIR' >&2; exit 2; }
 	micromamba create -q -y -p '$(CURDIR)/$@' -c conda-forge opensearch=2.19.1 openjdk=21
 
+# Wazuh's wazuh-template.json and pipeline.json, or a short stand-in of ours.
+WAZUH_FILES ?= internal/daemon/probe/testdata/indexer
+DEMO_ALERTS := build/demo-theft/manager/var/ossec/logs/alerts/alerts.json
+ALERTS ?= $(DEMO_ALERTS)
+
+$(DEMO_ALERTS):
+	@$(MAKE) --no-print-directory demo
+
+.PHONY: test-indexer
+test-indexer: $(if $(INDEXER),,$(OPENSEARCH)) $(ALERTS) ## try the index template on a real OpenSearch: [ALERTS=FILE] [WAZUH_FILES=DIR] [INDEXER=http://127.0.0.1:9200, an empty one]
+	$(if $(INDEXER),INDEXER='$(INDEXER)',bash tools/opensearch.sh '$(OPENSEARCH)') bash -c '$(GO_TEST) -count=1 -v ./internal/daemon/probe \
+		-run TemplateOnARealIndexer -indexer $$INDEXER -wazuh-files "$(abspath $(WAZUH_FILES))" -alerts "$(abspath $(ALERTS))"'
+
 .PHONY: test-dashboard
-test-dashboard: $(OPENSEARCH) ## run each panel's query on a real OpenSearch that holds a company's alerts: COMPANY=DIR WAZUH_FILES=DIR [OPENSEARCH=DIR]
-	@test -n "$(COMPANY)" -a -n "$(WAZUH_FILES)" || { echo 'usage: make test-dashboard COMPANY=DIR WAZUH_FILES=DIR (wazuh-template.json, pipeline.json)' >&2; exit 2; }
+test-dashboard: $(OPENSEARCH) ## run each panel's query on a real OpenSearch that holds a company's alerts: COMPANY=DIR [WAZUH_FILES=DIR] [OPENSEARCH=DIR]
+	@test -n "$(COMPANY)" || { echo 'usage: make test-dashboard COMPANY=DIR [WAZUH_FILES=DIR]' >&2; exit 2; }
 	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)" -export build/company-alerts.json'
 	bash tools/opensearch.sh '$(OPENSEARCH)' bash -c '$(GO_TEST) -count=1 -v ./internal/daemon/probe -run EachPanel -indexer $$INDEXER \
 		-wazuh-files "$(abspath $(WAZUH_FILES))" -alerts "$(CURDIR)/build/company-alerts.json"'
