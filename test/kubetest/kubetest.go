@@ -73,10 +73,14 @@ func Start(t testing.TB) *Server {
 
 // StartControllers runs the real controllers of StatefulSets and service accounts, so that pods are made and deleted as
 // the replicas change. They stay pending.
-func (s *Server) StartControllers() {
+func (s *Server) StartControllers(further ...string) {
+	more := strings.Join(append([]string{""}, further...), ",")
 	s.start("kube-controller-manager", "--kubeconfig=kubeconfig", "--secure-port=0", "--leader-elect=false",
-		"--controllers=statefulset-controller,serviceaccount-controller")
+		"--controllers=statefulset-controller,serviceaccount-controller"+more)
 }
+
+// Kubeconfig is the administrator's file, for other clients than Kubectl.
+func (s *Server) Kubeconfig() string { return s.path("kubeconfig") }
 
 // Kubectl runs kubectl as the cluster's administrator, and returns its stdout. The error has its stderr.
 func (s *Server) Kubectl(stdin string, args ...string) (string, error) {

@@ -164,10 +164,10 @@ func (s *Setup) deploySteps(site deploy.Site) string {
 		}
 	}
 	fmt.Fprintf(&out, "\nIn %s:\n", filepath.Dir(s.Print))
-	if c := site.Chart; c != nil {
+	if site.Chart != nil {
 		step(true, "Give Vault's pods the containers. For a Vault that runs already, read docs/kubernetes.md first.",
 			"kubectl -n wazuh get secret wazuh-authd-pass -o jsonpath='{.data.authd\\.pass}' | base64 -d > %s/vault/authd.pass\nkubectl apply -k %[1]s/vault\n"+
-				"helm upgrade --install %s hashicorp/vault -n %s -f %[1]s/vault/values-tls.yaml -f %[1]s/vault/values.yaml\n", dir, c.StatefulSet, c.Namespace)
+				"bash %[1]s/vault/upgrade.sh # keeps the release's values; for a new Vault, add: install\n", dir)
 	}
 	step(site.Chart == nil, "Install custom-vault-agent on each Vault node.", "")
 	step(true, "Prepare Vault, with VAULT_ADDR, VAULT_CACERT and an administrator's token:", "bash %s/vault.sh\n", dir)

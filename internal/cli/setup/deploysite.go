@@ -66,6 +66,7 @@ func (s *Setup) site() (site deploy.Site, err error) {
 		Target: deploy.Target(s.Deploy), Folder: filepath.Base(s.Print), Image: s.image(), AuditLog: s.AuditLog, StoreURL: s.StoreURL,
 		Cluster: s.hostedCluster(), Responds: exists(filepath.Join(s.Print, "secrets", "vault-responder-token")),
 	}
+	site.ClaimSize = s.claimSize()
 	if names := chartName.FindStringSubmatch(s.VaultChart); names != nil {
 		site.Chart = &deploy.Chart{
 			Namespace: names[1], StatefulSet: names[2], Replicas: s.VaultReplicas, TLSSecret: s.VaultTLSSecret, ScaleToZero: s.ScaleToZero,
@@ -99,4 +100,21 @@ func (s *Setup) hostedCluster() config.Cluster {
 		}
 	}
 	return cluster
+}
+
+var claimRequest = regexp.MustCompile(`storage: (\d+[GT]i)\b`)
+
+// claimSize is that of an earlier run, if there was one: Kubernetes rejects a change of the claims in a StatefulSet.
+func (s *Setup) claimSize() string {
+	const size = "20Gi"
+	before, _ := os.ReadFile(filepath.Join(s.Print, "database.yaml")) // a first run has none
+	found := claimRequest.FindSubmatch(before)
+	if found == nil {
+		return size
+	}
+	if string(found[1]) == "10Gi" {
+		s.say("WARNING: 10Gi is too small for a full store. Unless you have enlarged the claim, run:\n"+
+			`  kubectl -n wazuh patch pvc data-custom-vault-db-0 -p '{"spec":{"resources":{"requests":{"storage":"%s"}}}}'`, size)
+	}
+	return string(found[1])
 }

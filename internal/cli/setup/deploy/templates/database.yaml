@@ -68,4 +68,5 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         storageClassName: wazuh-storage
-        resources: {requests: {storage: 10Gi}}
+        # For store.max_size (4 GiB), an inbox of 4 GiB for each of two workers, the write-ahead log, and dead rows.
+        resources: {requests: {storage: {{.ClaimSize -}} }}

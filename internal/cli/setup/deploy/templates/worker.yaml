@@ -22,7 +22,7 @@ spec:
           ports:
             - {name: cv-metrics, containerPort: 9464}
           # No readiness probe: it would count for Wazuh's pod.
-          startupProbe: {httpGet: {path: /readyz, port: cv-metrics}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120}
+          startupProbe: {httpGet: {path: /healthz, port: cv-metrics}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120}
           livenessProbe: {httpGet: {path: /healthz, port: cv-metrics}, periodSeconds: 20, timeoutSeconds: 5}
           resources:
             requests: {cpu: 100m, memory: 128Mi}

@@ -1,4 +1,4 @@
-# The chart's default has no TLS, and custom-vault talks to Vault over TLS only. Leave this file out if your values have TLS.
+# The chart's default has no TLS, and custom-vault talks to Vault over TLS only. Only `upgrade.sh install` uses this file.
 # It replaces Vault's whole configuration: add your seal stanza and other settings, and do not use it with other storage.
 # The Secret {{.Chart.TLSSecret}} needs tls.crt, tls.key and ca.crt, for *.{{.Chart.Domain}}, 127.0.0.1 and your clients' names.
 global:

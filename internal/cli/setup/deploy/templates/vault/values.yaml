@@ -1,5 +1,5 @@
-# custom-vault in HashiCorp's Vault chart. Helm replaces lists: if your values have postStart, volumes, volumeMounts or
-# extraContainers, or extraArgs, join them with these.
+# custom-vault in HashiCorp's Vault chart. Helm replaces lists: upgrade.sh joins your postStart, volumes, volumeMounts,
+# extraContainers and extraArgs with these.
 server:
   auditStorage:
     enabled: true
