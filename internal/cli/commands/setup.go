@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/setup"
@@ -55,6 +56,7 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags.StringVar(&s.Print, "print", "", "`folder` for the new files of each host; change nothing here, nor in Vault, nor at the Wazuh API")
 	flags.BoolVar(&undo, "undo", false, "put everything back as it was before the first enrich setup")
 	command.RunE = func(cmd *cobra.Command, _ []string) error {
+		cmd.Flags().Visit(func(flag *pflag.Flag) { s.Flags = append(s.Flags, flag.Name) })
 		if answers != "" {
 			if err := s.Read(answers, flags.Changed); err != nil {
 				return cli.Usage(err)

@@ -29,31 +29,43 @@ const (
 
 // api is the manager's server API. An administrator of it makes the daemon's user.
 type api struct {
-	address    string
+	address    string           // that setup uses
+	addresses  []string         // that the daemon uses
 	serverName string           // that its certificate has; empty: that of the address
 	trusted    []byte           // its certificate
 	admin      *wazuhapi.Client // nil with --print
 }
 
-// apiOf makes the administrator's client.
-func (s *Setup) apiOf(m manager.Manager) (*api, error) {
-	path := cmp.Or(s.APICA, m.API.Certificate)
-	trusted, err := readCertificates(path)
+// endpointOf finds where the API is, and how it is verified: by the flags, else by the configuration, else this manager's own.
+func (s *Setup) endpointOf(m manager.Manager) (*api, error) {
+	addresses := s.apiAddresses(m)
+	trusted, path, err := s.apiTrust(m, addresses)
 	if err != nil {
 		return nil, fmt.Errorf("the certificate of the Wazuh API (--api-ca): %w", err)
 	}
-	a := &api{address: cmp.Or(s.APIAddress, fmt.Sprintf("https://localhost:%d", m.API.Port)), trusted: trusted}
+	a := &api{address: cmp.Or(s.APIAddress, addresses[0]), addresses: addresses, trusted: trusted}
+	sameTrust := path == s.configuredAPI.CAFile
+	if sameTrust && slices.Equal(addresses, s.configuredAPI.Addresses) {
+		a.serverName = s.configuredAPI.ServerName
+		return a, nil
+	}
 	if own := certificates(trusted)[0]; len(own.DNSNames) > 0 { // it is the API's own, and no CA's
 		if time.Now().After(own.NotAfter) {
 			return nil, fmt.Errorf("the certificate of the Wazuh API, %s, expired on %s. Wazuh's own lasts a year: move it and its key away, and restart the manager, which makes a new one",
 				path, own.NotAfter.Format(time.DateOnly))
 		}
-		if own.VerifyHostname(hostOf(a.address)) != nil {
+		if slices.ContainsFunc(addresses, func(address string) bool { return own.VerifyHostname(hostOf(address)) != nil }) {
 			a.serverName = strings.Replace(own.DNSNames[0], "*", "wazuh", 1)
 		}
 	}
-	if s.Print != "" {
-		return a, nil
+	return a, nil
+}
+
+// apiOf makes the administrator's client.
+func (s *Setup) apiOf(m manager.Manager) (*api, error) {
+	a, err := s.endpointOf(m)
+	if err != nil || s.Print != "" {
+		return a, err
 	}
 	a.admin, err = a.as(s.APIUser, func() ([]byte, error) {
 		text, err := secret.ReadFile(s.APIPassword)
@@ -66,8 +78,8 @@ func (a *api) as(user string, password func() ([]byte, error)) (*wazuhapi.Client
 	return wazuhapi.New(wazuhapi.Config{Addresses: []string{a.address}, CAPEM: a.trusted, ServerName: a.serverName, User: user, Password: password})
 }
 
-// addresses adds to the agents the addresses that they have connected from. client.keys often says "any".
-func (a *api) addresses(ctx context.Context, agents []manager.Agent) error {
+// addAgentAddresses adds to the agents the addresses that they have connected from. client.keys often says "any".
+func (a *api) addAgentAddresses(ctx context.Context, agents []manager.Agent) error {
 	found, err := a.admin.Machines(ctx)
 	for _, machine := range found {
 		at := slices.IndexFunc(agents, func(known manager.Agent) bool { return known.ID == machine.ID })

@@ -42,7 +42,7 @@ func (s *Setup) connect(ctx context.Context, m manager.Manager) (err error) {
 	if s.api, err = s.apiOf(m); err != nil {
 		return err
 	}
-	if err := s.api.addresses(ctx, m.Agents); err != nil {
+	if err := s.api.addAgentAddresses(ctx, m.Agents); err != nil {
 		return fmt.Errorf("log in to the Wazuh API as %s (--api-user, --api-password-file, --api-address): %w", s.APIUser, err)
 	}
 	return nil
@@ -101,13 +101,14 @@ func (s *Setup) askForUnit(ctx context.Context, nodes int) error {
 // known are the clusters of the configuration, if this run speaks of Vault. Setup does not change what a person may
 // have written there.
 func (s *Setup) known(ctx context.Context, clusters []config.Cluster, m manager.Manager) ([]config.Cluster, error) {
-	if err := s.knownDirect(clusters); err != nil {
+	if err := errors.Join(s.knownDirect(clusters), s.checkConfigured(clusters), s.checkAgents(clusters, m)); err != nil {
 		return nil, err
 	}
 	first := clusters[0]
 	if s.hasToken() && len(clusters) == 1 && !exists(cmp.Or(first.TokenFile, first.AppRole.SecretIDFile)) {
 		s.say("The daemon has no token of Vault yet.")
-	} else if len(s.Nodes) == 0 && !s.Direct && !s.Responder && s.APIPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.DirectCert+s.Group+s.Print == "" {
+	} else if !isWorker(m) && len(s.Nodes) == 0 && !s.Direct && !s.Responder &&
+		s.APIPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.DirectCert+s.Group+s.Print == "" {
 		return nil, nil
 	}
 	if len(clusters) > 1 && s.VaultToken+s.VaultCA != "" {

@@ -62,6 +62,9 @@ func (s *Setup) secretCommands(cluster config.Cluster) string {
 		create(fmt.Sprintf("vault auth enable -path=%s approle\nvault write %s role_id=%s %s\nvault write -f -field=secret_id %[2]s/secret-id", ownMount, s.role().path(), login.RoleID, roleSettings(health.PolicyOf(cluster))),
 			"custom-vault", login.SecretIDFile)
 	}
+	if s.onWorker { // the master has the files of the nodes
+		return out.String()
+	}
 	for _, node := range cluster.Nodes {
 		create(fmt.Sprintf(token, sealPolicy, "720h"), "root", filepath.Join(s.nodesDir(), node.Name, "token"))
 	}
@@ -153,6 +156,9 @@ func (s *Setup) print(ctx context.Context, m manager.Manager) (err error) {
 	}
 	if there, _ := os.ReadDir(s.Print); len(there) > 0 { // if it cannot be read, writing fails
 		return fmt.Errorf("%s is not empty, and may hold a key that is in use: name a new folder", s.Print)
+	}
+	if cfg, err := s.configured(); err == nil { // changes reports an error
+		s.configuredAPI = cfg.Wazuh.API
 	}
 	if s.api, err = s.apiOf(m); err != nil {
 		s.say("WARNING: the user of the Wazuh API is left out, so custom-vault cannot seal Vault: %v", err)

@@ -28,10 +28,11 @@ import (
 // Setup is one run.
 type Setup struct {
 	Answers
-	Config  string // the daemon's configuration
-	Print   string // folder for the new files, which are then not installed here; empty: they are
-	Backups string // folder with the journal of changes, and with copies of how things were
-	Version string // of this program
+	Config  string   // the daemon's configuration
+	Print   string   // folder for the new files, which are then not installed here; empty: they are
+	Backups string   // folder with the journal of changes, and with copies of how things were
+	Version string   // of this program
+	Flags   []string // names of the flags on the command line
 	In      io.Reader
 	Out     io.Writer
 
@@ -40,6 +41,10 @@ type Setup struct {
 
 	worker  bool                  // this process is the worker of Run
 	earlier changeset.Interrupted // what a killed worker has left
+
+	configuredAPI config.WazuhAPI // as the configuration has it
+	onWorker      bool            // the manager is a worker of a Wazuh cluster
+	hasClusters   bool            // the configuration has some
 
 	api     *api                     // nil: nobody has named an administrator
 	vault   *vaultclient.Client      // the same
@@ -87,10 +92,10 @@ func (s *Setup) Do(ctx context.Context) (err error) {
 		}
 	case !s.marked(restartDue):
 		s.say("Nothing has to be changed.")
-		return s.unmark(takenBack)
+		return errors.Join(s.unmark(takenBack), s.startUnchanged(ctx, clusters))
 	}
 	commands := [][]string{restarts(host)}
-	if len(clusters) > 0 && s.vaultCommands(clusters) == "" {
+	if s.canStart(clusters) {
 		commands = append(commands, s.starts()...)
 	}
 	err = s.restart(ctx, commands)
@@ -100,6 +105,29 @@ func (s *Setup) Do(ctx context.Context) (err error) {
 	}
 	return s.unmark(restartDue)
 }
+
+// canStart reports whether the daemon has a cluster, and its secrets.
+func (s *Setup) canStart(clusters []config.Cluster) bool {
+	return (len(clusters) > 0 || s.hasClusters) && s.vaultCommands(clusters) == ""
+}
+
+// startUnchanged is --restart where nothing was changed: Wazuh is left alone, and the daemon is started if it does not run.
+func (s *Setup) startUnchanged(ctx context.Context, clusters []config.Cluster) error {
+	if !s.Restart {
+		return nil
+	}
+	s.say("--restart: Wazuh needs no restart.")
+	if !s.canStart(clusters) || s.starts() == nil {
+		return nil
+	}
+	if err := run(ctx, restartTime, "systemctl", "enable", "--now", "custom-vault"); err != nil {
+		return err
+	}
+	s.say("done: systemctl enable --now custom-vault")
+	return nil
+}
+
+func (s *Setup) configDir() string { return filepath.Dir(s.Config) }
 
 func exists(path string) bool {
 	_, err := os.Stat(path)
@@ -141,17 +169,28 @@ func (s *Setup) changes(ctx context.Context, host manager.Manager) ([]changeset.
 	if err != nil {
 		return nil, nil, err
 	}
+	s.configuredAPI, s.hasClusters, s.onWorker = cfg.Wazuh.API, len(cfg.Clusters) > 0, isWorker(host)
 	s.article = exists(filepath.Join(host.Home, articleRules))
 	changes, err := managerFiles(ctx, host, jobList(cfg))
 	if err != nil {
 		return nil, nil, err
 	}
 	clusters, err := s.clusters(ctx, cfg, host)
-	if err != nil || len(clusters) == 0 {
-		return changes, nil, err
+	if err != nil {
+		return nil, nil, err
 	}
-	more, err := s.clusterFiles(ctx, cfg, host, clusters)
-	return append(changes, more...), clusters, err
+	if len(clusters) > 0 {
+		more, err := s.clusterFiles(ctx, cfg, host, clusters)
+		if err != nil {
+			return nil, nil, err
+		}
+		changes = append(changes, more...)
+	}
+	if err := s.checkEffect(host, clusters); err != nil {
+		return nil, nil, err
+	}
+	changes, err = s.withConfiguredAPI(ctx, host, changes)
+	return changes, clusters, err
 }
 
 // agree shows a plan, and returns when somebody has agreed.

@@ -21,6 +21,11 @@ const workerMark = "CUSTOM_VAULT_SETUP_WORKER"
 // killed, the worker gets SIGTERM, which has to end ctx. It then goes back to the old state or on to the new one, and
 // says which.
 func (s *Setup) Run(ctx context.Context, undo bool, stderr io.Writer) error {
+	if s.worker = os.Getenv(workerMark) != ""; !s.worker {
+		if err := s.checkMode(undo); err != nil {
+			return err
+		}
+	}
 	switch {
 	case s.Dashboard != "" && undo:
 		return exit.With(exit.Usage, errors.New("setup does not undo an import: delete the saved objects whose titles begin with \"Vault:\""))
@@ -33,7 +38,7 @@ func (s *Setup) Run(ctx context.Context, undo bool, stderr io.Writer) error {
 	case s.Image+s.VaultChart+s.StoreURL+s.StoreCA != "" || s.ScaleToZero:
 		return exit.With(exit.Usage, errors.New("--image, --vault-chart, --scale-to-zero, --store-url and --store-ca go with --deploy"))
 	}
-	if s.worker = os.Getenv(workerMark) != ""; !s.worker {
+	if !s.worker {
 		return s.runWorker(ctx, stderr)
 	}
 	if err := s.readEnvironment(s.In, os.Getenv); err != nil {
