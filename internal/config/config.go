@@ -187,6 +187,7 @@ type Store struct {
 	URL          string        `yaml:"url" doc:"PostgreSQL database in place of SQLite, as postgres://USER@HOST:5432/DATABASE. With several hosts, separated by commas, the one that takes writes is used. Managers with the same one act as one (docs/managers.md). Empty for SQLite in store.dir."`
 	PasswordFile string        `yaml:"password_file" doc:"File with the password of that user."`
 	CAFile       string        `yaml:"ca_file" doc:"Certificates of the authorities for that database. TLS is always used and verified."`
+	ServerName   string        `yaml:"server_name" doc:"Name or common name in the database's certificate. Empty: the host in store.url."`
 	Manager      string        `yaml:"manager" doc:"Name of this manager among those that share that database. Empty: its node_name in the Wazuh cluster, or else the host's name."`
 	Keep         time.Duration `yaml:"keep" doc:"How long incidents, their evidence, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
 	MaxSize      int           `yaml:"max_size" doc:"Most MiB that the database may use. Above it delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger never go early."`
@@ -197,6 +198,8 @@ func (s Store) Continues(old Store) error {
 	switch {
 	case s.Dir != old.Dir:
 		return fmt.Errorf("store.dir changes from %s to %s: that takes a restart", old.Dir, s.Dir)
+	case s.ServerName != old.ServerName:
+		return errors.New("store.server_name changes: that takes a restart")
 	case s.URL != old.URL || s.PasswordFile != old.PasswordFile || s.CAFile != old.CAFile || s.Manager != old.Manager:
 		return errors.New("store.url, store.password_file, store.ca_file or store.manager changes: that takes a restart")
 	}

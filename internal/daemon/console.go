@@ -17,6 +17,7 @@ func (inst *instance) newConsole() (*console.Console, error) {
 	}
 	c, err := console.New(console.Deps{
 		Config: inst.cfg, Service: inst.service, Store: inst.store, Memory: &inst.consoleMemory, Report: inst.report, Failing: failing,
+		Ping: inst.pingDatabase,
 	})
 	if err != nil {
 		return nil, &ConfigError{err}

@@ -109,7 +109,8 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	d.endpoints = listen.New(cfg, listen.Handlers{
 		Control: d.controlHandler(), Known: d.auth.Knows,
 		Metrics: d.monitor.Handler(), OnError: d.monitor.setEndpointError,
-		Alive: sidecar.Alive(d.monitor.watchdog.Workers), Ready: sidecar.Ready(func() bool { return d.monitor.current() != nil }),
+		Alive: sidecar.Alive(d.monitor.watchdog.Workers, d.databaseError),
+		Ready: sidecar.Ready(func() bool { return d.monitor.current() != nil && d.databaseError() == nil }),
 	}, d.log)
 	if d.first, err = newInstance(d.sharedState, cfg, cas, d.log); err != nil {
 		return nil, errors.Join(err, d.Close())

@@ -209,7 +209,7 @@ func TestPostgresManagersOutlastTheDatabase(t *testing.T) {
 	}
 	a.reload <- syscall.SIGHUP // the term has to end all the same
 	b.awaits("the fault", has(catalog.StoreFailing))
-	b.enrich(exit.Done, "halt")
+	b.enrich(exit.Unproved, "halt") // a manager that is cut off cannot know whether another one leads
 	b.enrich(exit.Unreachable, "resume")
 	if b.enrich(exit.Done, "seal", "--cluster", "c1", "--reason", "a stolen token", "--yes"); orders.Load() != 1 {
 		t.Errorf("%d orders", orders.Load())

@@ -70,3 +70,19 @@ func (inst *instance) mayAct() error {
 	}
 	return inst.store.Check()
 }
+
+// databaseError says why the shared database does not answer; nil: it does, or there is none.
+func (s *sharedState) databaseError() error {
+	if s.term == nil {
+		return nil
+	}
+	return s.term.Unavailable()
+}
+
+// pingDatabase is databaseError as of now.
+func (s *sharedState) pingDatabase(ctx context.Context) error {
+	if s.term == nil {
+		return nil
+	}
+	return s.term.Ping(ctx)
+}

@@ -98,45 +98,51 @@ const (
 	markSeen = `UPDATE outbox SET state='seen', seen=$3, body='' WHERE event_id=$1 AND destination=$2 AND state<>'seen' AND (attempts>0 OR due>0)`
 )
 
-// Commit writes everything in one transaction. When it returns nil, all of it is on the disk.
+// Commit writes everything in one transaction. When it returns nil, all of it is on the disk, but for rows that the
+// database can never store: Report names those.
 func (s *Store) Commit(ctx context.Context, c Commit) error {
-	err := s.write(ctx, func(w *transaction) error {
-		if err := cmp.Or(w.alerts(c.Alerts, c.At), w.routine(c.Routine, c.At)); err != nil {
-			return err
-		}
-		if err := w.late(c.Late); err != nil {
-			return err
-		}
-		if err := cmp.Or(w.incidents(c.Incidents), w.places(c.Alerts), w.leadUps(c.LeadUps)); err != nil {
-			return err
-		}
-		if err := w.events(c.Events, c.At); err != nil {
-			return err
-		}
-		if err := w.intents(c.Intents); err != nil {
-			return err
-		}
-		if err := w.record(c.Entries...); err != nil {
-			return err
-		}
-		if err := w.approvals(c.Approvals); err != nil {
-			return err
-		}
-		if err := w.suspects(c.Suspects, c.Settled); err != nil {
-			return err
-		}
-		if err := w.waits(c.Waits); err != nil {
-			return err
-		}
-		if err := errors.Join(w.memories(c.Memories), w.offspring(c.Offspring)); err != nil {
-			return err
-		}
-		return w.marks(c)
-	})
+	err := s.write(ctx, func(w *transaction) error { return w.commit(c) })
+	if errors.Is(err, ErrUnstorable) {
+		err = s.write(ctx, func(w *transaction) error { return w.commitAround(c) })
+	}
 	if err != nil {
 		return fmt.Errorf("store alerts (%d): %w", len(c.Alerts)+len(c.Routine), err)
 	}
 	return nil
+}
+
+func (w *transaction) commit(c Commit) error {
+	if err := cmp.Or(w.alerts(c.Alerts, c.At), w.routine(c.Routine, c.At)); err != nil {
+		return err
+	}
+	if err := w.late(c.Late); err != nil {
+		return err
+	}
+	if err := cmp.Or(w.incidents(c.Incidents), w.places(c.Alerts), w.leadUps(c.LeadUps)); err != nil {
+		return err
+	}
+	if err := w.events(c.Events, c.At); err != nil {
+		return err
+	}
+	if err := w.intents(c.Intents); err != nil {
+		return err
+	}
+	if err := w.record(c.Entries...); err != nil {
+		return err
+	}
+	if err := w.approvals(c.Approvals); err != nil {
+		return err
+	}
+	if err := w.suspects(c.Suspects, c.Settled); err != nil {
+		return err
+	}
+	if err := w.waits(c.Waits); err != nil {
+		return err
+	}
+	if err := errors.Join(w.memories(c.Memories), w.offspring(c.Offspring)); err != nil {
+		return err
+	}
+	return w.marks(c)
 }
 
 // alerts keeps alerts, and notes which of them somebody has taken before.

@@ -38,6 +38,12 @@ func steps() ([]string, error) {
 	return texts, nil
 }
 
+// SchemaVersion is the newest version that this release knows.
+func SchemaVersion() int {
+	files, _ := schema.ReadDir("schema") // it is embedded
+	return len(files)
+}
+
 // fillers do what portable SQL cannot, after the step of their version.
 var fillers = map[int]func(*transaction) error{
 	summed: (*transaction).sum, deduped: (*transaction).takeKept, tallied: (*transaction).deriveAll,

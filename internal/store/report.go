@@ -15,6 +15,9 @@ func (s *Store) Report(ctx context.Context, r *catalog.Report) (Backlog, error) 
 		return backlog, err
 	}
 	backlog.Report(r)
+	if err := s.reportQuarantine(ctx, r); err != nil {
+		return backlog, err
+	}
 	events, err := s.LastEvents(ctx, r.Now.Add(-catalog.Recently))
 	for _, e := range events {
 		e.Report(r)

@@ -37,7 +37,7 @@ func NewRoot(version string) *cobra.Command {
 	cli.Section(root, "Respond", sharing(opts, newSeal(opts)), sharing(opts, newRevoke(opts)), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
 		newAnswer(opts, "approve", "Approve a response that waits for people", true),
 		newAnswer(opts, "deny", "Refuse a response that waits for people", false),
-		sharing(opts, newHalting(opts, "halt", "Stop all responses until enrich resume", (*api.Client).Halt)),
+		sharing(opts, newHalting(opts, "halt", "Stop all responses until enrich resume", haltAll(opts))),
 		sharing(opts, newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume)))
 	cli.Section(root, "Try before you arm", newRules(opts), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
 	cli.Section(root, "Prove what was done", newLedger(opts), newVerify(opts), newReport(opts))

@@ -1,11 +1,17 @@
 package commands
 
 import (
+	"context"
+	"errors"
+	"fmt"
+
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/managers"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/store/sqlite"
 )
 
@@ -26,6 +32,24 @@ func sharing(opts *cli.Options, command *cobra.Command) *cobra.Command {
 		return run(cmd, args)
 	}
 	return command
+}
+
+// haltAll succeeds only once the halt counts on every manager.
+func haltAll(opts *cli.Options) func(*api.Client, context.Context, string) (service.Said, error) {
+	return func(daemon *api.Client, ctx context.Context, why string) (service.Said, error) {
+		said, err := daemon.Halt(ctx, why)
+		if !errors.Is(err, api.ErrHaltInFile) {
+			return said, err
+		}
+		cfg, err := opts.Load()
+		if err == nil {
+			err = managers.ShareHalt(ctx, cfg)
+		}
+		if err != nil {
+			return said, fmt.Errorf("%w\n%w", api.ErrHaltUnshared, err)
+		}
+		return service.Said{Text: "all managers are halted, until you run enrich resume here (" + cfg.Decide.HaltFile + ")"}, nil
+	}
 }
 
 func newStoreRetire(opts *cli.Options) *cobra.Command {

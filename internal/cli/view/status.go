@@ -92,12 +92,22 @@ func managerText(m service.Manager, this bool, now time.Time) string {
 	case m.Leads:
 		text += "leads"
 	default:
-		text += "follows"
+		text += "follows; " + takeoverText(m.Takeover, now)
 	}
 	if text += "; " + display.Count(m.Unread, "byte") + " to hand over"; len(m.Differs) > 0 {
 		text += "; differs in: " + strings.Join(m.Differs, ", ")
 	}
 	return text
+}
+
+func takeoverText(t *service.Takeover, now time.Time) string {
+	switch {
+	case t == nil:
+		return "takeover not checked yet"
+	case t.Ready:
+		return fmt.Sprintf("ready to take over (checked %s ago)", max(0, now.Sub(t.Checked)).Round(time.Second))
+	}
+	return "NOT ready to take over (" + display.Line(strings.Join(t.Obstacles, "; "), 1000) + ")"
 }
 
 // nodesText says what came of the last call to each node.

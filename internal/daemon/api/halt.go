@@ -8,12 +8,20 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/respond/halt"
 )
 
 // ErrConfig says that the configuration cannot be read, and so not where the halt file is.
 var ErrConfig = errors.New("to halt all responses without the configuration, make the file that decide.halt_file names: touch " +
 	"/etc/custom-vault/halt")
+
+// ErrHaltUnshared says that only this manager is halted.
+var ErrHaltUnshared = exit.With(exit.Unproved, errors.New("only this manager is halted, and the others may still respond: the database "+
+	"does not have the halt yet. Run enrich halt on the leading manager"))
+
+// ErrHaltInFile says that the halt file was made without the daemon, so the caller has to tell the other managers.
+var ErrHaltInFile = errors.New("the halt file counts only on this manager so far")
 
 // Halt stops all responses, and says what was done. Where the daemon does not answer, the halt file does it.
 func (c *Client) Halt(ctx context.Context, why string) (said service.Said, err error) {
@@ -29,9 +37,10 @@ func (c *Client) Halt(ctx context.Context, why string) (said service.Said, err e
 		}
 	}
 	switch {
-	case h.Unshared, place != "" && c.cfg.Store.URL != "":
-		return service.Said{Text: "this manager seals and revokes nothing from now on. The others stop once the database has the halt: " +
-			"run enrich status on one of them to be sure"}, nil
+	case h.Unshared:
+		return said, ErrHaltUnshared
+	case place != "" && c.cfg.Store.URL != "":
+		return said, ErrHaltInFile
 	case !h.Changed && place != "":
 		return service.Said{Text: "all responses were halted before: " + place + " is there"}, nil
 	case !h.Changed:

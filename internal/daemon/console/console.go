@@ -37,6 +37,8 @@ type Deps struct {
 	Report  report.Func
 	// Failing says why this manager, one of several, may not be the leader any more. Nothing but a halt is carried out then.
 	Failing func() error
+	// Ping fails while the database is unavailable; nil: it always is available.
+	Ping func(context.Context) error
 }
 
 // Console is the console under one configuration.

@@ -79,7 +79,7 @@ func (c *Console) newMux() *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.Handle("/", site)
 	mux.Handle("GET /static/", pages.Static())
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "ok") })
+	mux.HandleFunc("GET /healthz", c.serveHealth)
 	mux.HandleFunc("GET /api/openapi.json", c.serveOpenAPI)
 	mux.HandleFunc("/api/", c.serveAPI)
 	return mux
@@ -154,6 +154,9 @@ func (v *visit) refuse(err error) {
 		}
 	case status == http.StatusGone:
 		status = http.StatusNotFound
+	case status == http.StatusInternalServerError && v.isDatabaseDown(v.ctx):
+		status, text = http.StatusServiceUnavailable, databaseDown
+		v.w.Header().Set("Retry-After", "5")
 	case status == http.StatusInternalServerError:
 		v.Report(report.Failure("console: a request has failed", err, fields))
 		if v.session == nil {

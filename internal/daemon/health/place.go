@@ -21,6 +21,9 @@ func (p Place) Fill(found []catalog.Finding) []catalog.Finding {
 		with := p.of(f.Of)
 		maps.Copy(with, f.With)
 		found[i].With = with
+		if p.Config.Store.URL != "" {
+			found[i] = found[i].OnPostgres()
+		}
 	}
 	return found
 }

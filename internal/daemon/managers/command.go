@@ -36,6 +36,20 @@ func AskLeader(ctx context.Context, cfg config.Config, who unixhttp.Peer, do fun
 
 // Share tells the other managers what the daemon would: whether the halt file is there, and what commands have asked of Vault.
 func Share(ctx context.Context, cfg config.Config) error {
+	return withDatabase(ctx, cfg, func(ctx context.Context, db *postgres.Shared) error {
+		r, err := db.Roster(ctx)
+		if postgres.IsEmpty(err) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		return errors.Join(shareHaltFile(ctx, db, cfg, r), shareRequests(ctx, db, conn.NewRequestTail(cfg.Store.Dir)))
+	})
+}
+
+// withDatabase connects as this manager.
+func withDatabase(ctx context.Context, cfg config.Config, do func(context.Context, *postgres.Shared) error) error {
 	ctx, cancel := context.WithTimeout(ctx, syncTime)
 	defer cancel()
 	id, err := identify(cfg)
@@ -47,14 +61,18 @@ func Share(ctx context.Context, cfg config.Config) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	r, err := db.Roster(ctx)
-	if postgres.IsEmpty(err) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	return errors.Join(shareHaltFile(ctx, db, cfg, r), shareRequests(ctx, db, conn.NewRequestTail(cfg.Store.Dir)))
+	return do(ctx, db)
+}
+
+// ShareHalt makes this manager's halt file count on all, and fails unless the database has it.
+func ShareHalt(ctx context.Context, cfg config.Config) error {
+	return withDatabase(ctx, cfg, func(ctx context.Context, db *postgres.Shared) error {
+		why, _ := readHalt(cfg.Decide.HaltFile)
+		if err := db.Halt(ctx, postgres.Halt{Manager: db.ID, Why: why}); !postgres.IsEmpty(err) {
+			return err
+		}
+		return nil // no daemon has run yet
+	})
 }
 
 // Retire ends the fault about a manager that is gone for good.

@@ -1,7 +1,6 @@
 package managers
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -66,7 +65,7 @@ func (m *Member) card() card {
 	local := m.local.Load()
 	c := card{
 		V: cardVersion, Node: m.cluster.Node, Role: m.cluster.Role, Version: m.options.Version, Sums: m.settings.Load().sums, Armed: m.armed(),
-		Unable: m.unable(), Clock: time.Now(), Unread: local.unread,
+		Unable: m.unable(), Clock: time.Now(), Unread: local.unread, Takeover: m.readiness.Load(),
 	}
 	for _, f := range append(m.faults.Faults(), local.faults...) {
 		over := f.Code == catalog.StoreFailing && m.troubles.collect.Load() == nil // or no heartbeat would arrive
@@ -90,8 +89,8 @@ func (m *Member) reportOwn(_ context.Context, r *catalog.Report) {
 	if m.term.Load() != nil {
 		return
 	}
-	if err := cmp.Or(m.troubles.sync.Load(), m.troubles.collect.Load()); err != nil {
-		r.Add(catalog.StoreFailing, "", "manager %s cannot use the store: %s", m.name, *err)
+	if err := m.storeError(); err != nil {
+		r.Add(catalog.StoreFailing, "", "manager %s cannot use the store: %s", m.name, err)
 	} else if !m.roster.Load().Leads {
 		text := "none of the managers leads"
 		if why := m.unable(); why != "" {

@@ -29,6 +29,7 @@ import (
 	"custom-vault/internal/daemon/logs"
 	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/daemon/probe"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/daemon/sidecar"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/platform/exit"
@@ -81,12 +82,16 @@ type Member struct {
 	term       atomic.Pointer[Term]    // nil while it follows
 	failure    atomic.Pointer[failure] // to lead; nil: none
 	local      atomic.Pointer[localState]
+	readiness  atomic.Pointer[service.Takeover] // nil: not checked yet
+	database   atomic.Pointer[databaseState]
+	recheck    wait.Signal // the readiness is to be checked now
 	inspection probe.Inspection
 	troubles   troubles
 	synced     wait.Signal
 	reopen     wait.Signal // the collector is to read other files
 
-	syncing sync.Mutex // held while the halt files are compared with the database
+	proving sync.WaitGroup // runs proveReadiness
+	syncing sync.Mutex     // held while the halt files are compared with the database
 }
 
 // settings are a configuration that has passed its checks.
@@ -97,7 +102,7 @@ type settings struct {
 }
 
 func join(ctx context.Context, o Options) (_ *Member, err error) {
-	m := &Member{options: o, started: time.Now(), synced: wait.NewSignal(), reopen: wait.NewSignal()}
+	m := &Member{options: o, started: time.Now(), synced: wait.NewSignal(), reopen: wait.NewSignal(), recheck: wait.NewSignal()}
 	first, err := m.prepare()
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
@@ -123,6 +128,7 @@ func join(ctx context.Context, o Options) (_ *Member, err error) {
 	m.faults = health.NewMonitor(ctx, unkept{}, m.log)
 	m.collector = inbox.NewCollector(m.db, id, m.name, func(what any) { logs.Write(m.log, what) })
 	m.roster.Store(new(roster))
+	m.database.Store(new(databaseState))
 	m.local.Store(new(localState))
 	m.use(first)
 	return m, nil
@@ -163,6 +169,9 @@ func (m *Member) use(next *settings) {
 	m.auth.SetGrants(next.people)
 	m.closeLog = logs.Reopen(m.log, next.cfg, m.options.Stderr, m.closeLog)
 	m.watch(next.cfg)
+	if old != nil {
+		m.recheck.Give()
+	}
 	if old != nil && old.cfg.Wazuh.Home != next.cfg.Wazuh.Home {
 		m.reopen.Give()
 	}

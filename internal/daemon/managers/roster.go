@@ -32,6 +32,8 @@ type card struct {
 	Clock   time.Time         `json:"clock"`
 	Unread  int64             `json:"unread_bytes"`
 	Faults  []cardFault       `json:"faults,omitempty"`
+
+	Takeover *service.Takeover `json:"takeover,omitempty"` // of a follower
 }
 
 type cardFault struct {
@@ -43,8 +45,11 @@ type cardFault struct {
 func sumsOf(cfg config.Config, rules string) map[string]string {
 	cfg.Decide.HaltFile = ""
 	var tokens []string
-	for _, cluster := range cfg.Clusters {
+	cfg.Clusters = slices.Clone(cfg.Clusters)
+	for i := range cfg.Clusters {
+		cluster := &cfg.Clusters[i]
 		tokens = append(tokens, secretSum(cluster.TokenFile), secretSum(cluster.Responder))
+		cluster.CAFile, cluster.TokenFile, cluster.Responder = "", "", ""
 	}
 	return map[string]string{
 		"rules": rules, "clusters": sumOf(cfg.Clusters), "lookup": sumOf(cfg.Lookup), "declared": sumOf(cfg.Declared), "decide": sumOf(cfg.Decide),
@@ -123,9 +128,19 @@ func (r *roster) view(with string) (all []service.Manager) {
 		if c.V > 0 && ours.V > 0 && m.ID != with {
 			one.Differs = differences(ours, c, skew(m).Abs() > maxSkew)
 		}
+		if !one.Leads && !one.Silent {
+			one.Takeover = takeoverOf(c, r.differencesFromLeader(c))
+		}
 		all = append(all, one)
 	}
 	return all
+}
+
+func (r *roster) differencesFromLeader(c card) []string {
+	if leader := r.cards[r.Holder]; r.Leads && leader.V > 0 {
+		return differences(leader, c, false)
+	}
+	return nil
 }
 
 // differences compares sums only within a release: another one may write the same configuration differently.
@@ -146,6 +161,7 @@ func differences(ours, theirs card, clock bool) (names []string) {
 
 // report adds what is wrong with the managers other than one.
 func (r *roster) report(to *catalog.Report, self string) {
+	r.reportReadiness(to, self)
 	for _, m := range r.view(self) {
 		name := display.Word(m.Name, 100)
 		switch {

@@ -37,7 +37,9 @@ func Serve(ctx context.Context, reload <-chan os.Signal, o Options) error {
 	case <-tried:
 	case <-ctx.Done():
 	}
+	m.inspectDatabase(ctx)
 	m.keepUp(ctx)
+	workers.Go(func() { m.watchDatabase(working) })
 	workers.Go(func() { wait.Every(working, syncEvery, func(time.Time) { m.keepUp(working) }) })
 	workers.Go(func() { m.share(working) })
 	workers.Go(func() { m.lookAround(working) })
@@ -47,6 +49,7 @@ func Serve(ctx context.Context, reload <-chan os.Signal, o Options) error {
 	err = m.serve(ctx, reload)
 	stop()
 	workers.Wait()
+	m.proving.Wait()
 	return errors.Join(err, m.close())
 }
 
@@ -73,8 +76,14 @@ func (m *Member) serve(ctx context.Context, reload <-chan os.Signal) error {
 // follow passes commands on until this manager leads. The leader is nil when ctx has ended.
 func (m *Member) follow(ctx context.Context, reload <-chan os.Signal, notBefore time.Time) (Leader, *Term) {
 	var endpoints *listen.Set
+	whileFollowing, stopProving := context.WithCancel(ctx)
+	defer stopProving()
 	for ctx.Err() == nil {
-		if r := m.roster.Load(); time.Now().After(notBefore) && m.troubles.sync.Load() == nil && r.isFor(m.db.ID) && !m.yields(r) {
+		r := m.roster.Load()
+		if r.Leads && r.hasReadierThan(m.db.ID) {
+			notBefore = time.Now().Add(unreadyWaits)
+		}
+		if time.Now().After(notBefore) && m.troubles.sync.Load() == nil && r.isFor(m.db.ID) && !m.yields(r) {
 			t := newTerm(m, r)
 			leader, err := m.options.Lead(ctx, t)
 			if err == nil {
@@ -90,6 +99,7 @@ func (m *Member) follow(ctx context.Context, reload <-chan os.Signal, notBefore 
 		}
 		if endpoints == nil {
 			endpoints = m.listen(ctx)
+			m.proving.Go(func() { m.proveReadiness(whileFollowing) })
 		}
 		select {
 		case <-m.synced:
@@ -115,7 +125,8 @@ func (m *Member) listen(ctx context.Context) *listen.Set {
 	numbers.RegisterGauges(func(context.Context) metrics.Snapshot { return metrics.Snapshot{At: time.Now()} }, m.faults.Faults)
 	endpoints := listen.New(m.config(), listen.Handlers{
 		Control: m.relay().Handler(m.auth.Authenticate), Known: m.auth.Knows, Metrics: numbers.Handler(),
-		Alive: sidecar.Alive(func() []health.Worker { return nil }), Ready: sidecar.Ready(func() bool { return true }),
+		Alive: sidecar.Alive(func() []health.Worker { return nil }, m.Unavailable),
+		Ready: sidecar.Ready(func() bool { return m.Unavailable() == nil }),
 		OnError: func(endpoint string, err error) {
 			m.faults.Set(catalog.NotListening, endpoint, "the "+endpoint+" does not answer", err)
 		},
@@ -151,6 +162,7 @@ func (m *Member) reloaded(next *settings, refused error) {
 
 func (m *Member) lead(ctx context.Context, reload <-chan os.Signal, leader Leader, t *Term) error {
 	m.term.Store(t)
+	m.readiness.Store(nil)
 	defer m.term.Store(nil)
 	m.log.WithField("fence", t.store.Lease().Fence).Info("managers: this manager leads")
 	ended := make(chan error, 1)

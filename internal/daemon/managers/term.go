@@ -154,6 +154,7 @@ func (t *Term) current(ctx context.Context) *roster {
 // Report adds the faults of this manager's files, and of the other managers.
 func (t *Term) Report(r *catalog.Report) {
 	t.reportFiles(r)
+	t.reportDatabase(r)
 	t.roster.Load().report(r, t.db.ID)
 	if err := t.troubles.collect.Load(); err != nil && !r.Has(catalog.StoreFailing, "") {
 		r.Add(catalog.StoreFailing, "", "this manager's alerts cannot be handed over: %s", *err)

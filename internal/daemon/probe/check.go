@@ -89,7 +89,7 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 // Manager looks at the files and processes of the Wazuh manager, for the daemon. It finds nothing where there is no
 // ossec.conf: a daemon in a container of its own sees only the manager's logs and its queue.
 func Manager(ctx context.Context, cfg config.Config) []catalog.Finding {
-	i := &Installation{Config: cfg, daemon: thisProcess()}
+	i := &Installation{Config: cfg, daemon: thisProcess(), inDaemon: true}
 	if _, err := os.Stat(i.home("etc", "ossec.conf")); cfg.Wazuh.Sidecar || errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -20,8 +20,8 @@ import (
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/smallfile"
 	"custom-vault/internal/platform/strictyaml"
-	"custom-vault/internal/store"
 	"custom-vault/internal/store/engines"
+	"custom-vault/internal/store/postgres"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/wazuhapi"
@@ -177,12 +177,13 @@ func (i *Installation) store(ctx context.Context) ([]catalog.Finding, error) {
 
 // database looks whether the daemon could use the database at store.url.
 func (i *Installation) database(ctx context.Context) []catalog.Finding {
-	kept, err := engines.OpenReader(ctx, i.Config.Store)
-	switch {
-	case err == nil:
-		err = kept.Close()
-	case errors.Is(err, store.ErrNone): // the daemon makes it
-		err = nil
+	var r catalog.Report
+	db, err := postgres.Connect(i.Config.Store, "")
+	if err == nil {
+		defer func() { _ = db.Close() }() // it has only read
+		var encoding string
+		encoding, err = db.Inspect(ctx)
+		postgres.ReportEncoding(&r, encoding)
 	}
 	if err == nil && sqlite.Exists(i.Config.Store.Dir) {
 		err = engines.ErrNotMoved
@@ -190,7 +191,7 @@ func (i *Installation) database(ctx context.Context) []catalog.Finding {
 	if err != nil {
 		return fault(catalog.DatabaseUnusable, "", nil, "%s", strings.Join(strings.Fields(err.Error()), " "))
 	}
-	return nil
+	return r.Found
 }
 
 // storeAccess looks whether the daemon may write its folder, and its files in it.

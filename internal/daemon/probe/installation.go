@@ -29,6 +29,8 @@ import (
 
 // Installation is what is looked at.
 type Installation struct {
+	inDaemon bool // the daemon runs the probes, and may keep notes in its folder
+
 	ConfigPath string
 	Version    string          // of the program that runs now
 	Config     config.Config   // as far as it can be read

@@ -76,7 +76,12 @@ func noFault(err error) error {
 // changedSince is the newest file that concerns us and that has changed since a time, or empty. Rules of others do not
 // count: newer managers load them without a restart. Nor does a time in the future, which no restart would mend.
 func (i *Installation) changedSince(since time.Time) (newest string) {
-	for _, path := range append(i.installedFiles(), i.home("etc", "ossec.conf"), i.home("etc", "local_internal_options.conf")) {
+	loaded := i.rulesLoaded(since)
+	paths := slices.DeleteFunc(i.installedFiles(), func(path string) bool {
+		info, err := os.Stat(path)
+		return err != nil || !info.ModTime().After(loaded)
+	})
+	for _, path := range append(paths, i.home("etc", "ossec.conf"), i.home("etc", "local_internal_options.conf")) {
 		if info, err := os.Stat(path); err == nil && info.ModTime().After(since) && time.Since(info.ModTime()) >= 0 {
 			newest, since = path, info.ModTime()
 		}

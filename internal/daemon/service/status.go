@@ -63,6 +63,15 @@ type Manager struct {
 	Seen    time.Time `json:"seen"`
 	Unread  int64     `json:"unread_bytes"`      // of its alerts.json
 	Differs []string  `json:"differs,omitempty"` // from the leader: version, rules, sections of the configuration, secrets, clock
+
+	Takeover *Takeover `json:"takeover,omitempty"` // of a follower; nil: it has not checked yet
+}
+
+// Takeover is the result of a follower's last check that it could lead.
+type Takeover struct {
+	Ready     bool      `json:"ready"`
+	Checked   time.Time `json:"checked"`
+	Obstacles []string  `json:"obstacles,omitempty"`
 }
 
 // WazuhNodes lists the nodes of these managers; nil if one does not know its own, as a sidecar.

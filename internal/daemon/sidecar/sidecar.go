@@ -50,9 +50,17 @@ func closeToGroup(path string, entry fs.DirEntry, err error) error {
 }
 
 // Alive answers a liveness probe. Only a worker that hangs fails it, since a restart mends nothing else.
-func Alive(workers func() []health.Worker) http.Handler {
-	return probe(func() bool {
+// While storeError is not nil the probe passes, and its answer says so.
+func Alive(workers func() []health.Worker, storeError func() error) http.Handler {
+	alive := func() bool {
 		return !slices.ContainsFunc(workers(), func(w health.Worker) bool { return time.Since(w.Last) > w.Within })
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if storeError() != nil && alive() {
+			fmt.Fprintln(w, "degraded: the database is unavailable")
+			return
+		}
+		probe(alive).ServeHTTP(w, r)
 	})
 }
 

@@ -35,7 +35,8 @@ func TestTheStoresFolderIsMadeAndClosedToThePodsGroupAgain(t *testing.T) {
 func TestOnlyAWorkerThatHangsFailsTheLivenessProbe(t *testing.T) {
 	for idle, want := range map[time.Duration]int{0: http.StatusOK, 2 * time.Hour: http.StatusServiceUnavailable} {
 		answer := httptest.NewRecorder()
-		Alive(func() []health.Worker { return []health.Worker{{Last: time.Now().Add(-idle), Within: time.Hour}} }).ServeHTTP(answer, nil)
+		workers := func() []health.Worker { return []health.Worker{{Last: time.Now().Add(-idle), Within: time.Hour}} }
+		Alive(workers, func() error { return nil }).ServeHTTP(answer, nil)
 		if answer.Code != want {
 			t.Errorf("after %s: %d, want %d", idle, answer.Code, want)
 		}

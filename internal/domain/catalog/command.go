@@ -16,6 +16,9 @@ func (k Fault) Command(with With) string { return cmp.Or(with.fill(k.Run), with.
 
 // For adapts the remedy to a finding.
 func (k Fault) For(f Finding) Fault {
+	if f.With[onPostgres] != "" {
+		k = k.forPostgres()
+	}
 	if f.With[onOpenBao] != "" {
 		return k.forOpenBao(f.With)
 	}

@@ -15,8 +15,11 @@ const MaxFile = 64 << 10
 // mode 0400 or 0600, and belong to root or to the user that this process runs as: whoever else could have written or
 // read it makes it worthless. Empty lines around it are dropped; a newline inside, a control character or an empty file
 // is an error, because it would be a header injection or an oversight. Errors name the file and never its content.
-func ReadFile(path string) (Text, error) {
-	content, err := smallfile.Read(path, smallfile.Want{What: "secret file", Most: MaxFile, Guard: smallfile.Private})
+func ReadFile(path string) (Text, error) { return ReadFileOf(path, 0) }
+
+// ReadFileOf is ReadFile for a file that may also belong to the user with the id owner.
+func ReadFileOf(path string, owner int) (Text, error) {
+	content, err := smallfile.Read(path, smallfile.Want{What: "secret file", Most: MaxFile, Guard: smallfile.Private, Owner: owner})
 	if err != nil {
 		return Text{}, err
 	}

@@ -21,6 +21,8 @@ type Want struct {
 	Guard
 	// Verbatim: what stands in the file is not for people to edit, and is read as it is, a byte order mark included.
 	Verbatim bool
+	// Owner is a further user id to which a guarded file may belong.
+	Owner int
 
 	mounted bool // the file is Private and Mounted
 }
@@ -124,7 +126,7 @@ func check(path string, want Want, info fs.FileInfo, euid int) error {
 		return err
 	}
 	owner, err := ownerOf(path, want, info)
-	if err == nil && owner != 0 && owner != euid {
+	if err == nil && owner != 0 && owner != euid && owner != want.Owner {
 		err = fmt.Errorf("%s %s belongs to user id %d, who can change it: it must belong to root or to user id %d, which this runs as", want.What, path, owner, euid)
 	}
 	return err

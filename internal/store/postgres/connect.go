@@ -2,14 +2,15 @@ package postgres
 
 import (
 	"context"
-	"crypto/tls"
 	"crypto/x509"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -41,32 +42,36 @@ func connector(cfg config.Store) (driver.Connector, error) {
 	if err != nil {
 		return nil, fmt.Errorf("store.url: %w", err)
 	}
-	verified := func(host string) *tls.Config {
-		return &tls.Config{RootCAs: roots, ServerName: host, MinVersion: tls.VersionTLS12}
-	}
-	settings.TLSConfig, settings.ConnectTimeout, settings.DialFunc = verified(settings.Host), connectTime, dial
+	settings.TLSConfig, settings.ConnectTimeout, settings.DialFunc = verifiedTLS(roots, settings.Host, cfg.ServerName), connectTime, dial
 	for _, other := range settings.Fallbacks {
-		other.TLSConfig = verified(other.Host)
+		other.TLSConfig = verifiedTLS(roots, other.Host, cfg.ServerName)
 	}
-	settings.RuntimeParams = map[string]string{
-		"application_name": "custom-vault", "client_encoding": "UTF8", "default_transaction_isolation": "read committed",
-		// A prepared statement keeps the plan that it got while its table was empty. All are written for an index.
-		"enable_seqscan": "off", "jit": "off",
-		"statement_timeout":                   fmt.Sprint(statementTime.Milliseconds()),
-		"idle_in_transaction_session_timeout": fmt.Sprint(frozenTime.Milliseconds()),
-	}
+	settings.RuntimeParams = map[string]string{"application_name": "custom-vault", "client_encoding": "UTF8"}
 	login := func(_ context.Context, next *pgx.ConnConfig) error { // the password may have been changed
-		password, err := secret.ReadFile(cfg.PasswordFile)
+		password, err := secret.ReadFileOf(cfg.PasswordFile, daemonUser(cfg))
 		next.Password = string(password.Reveal())
 		return err
 	}
-	return textConnector{stdlib.GetConnector(*settings, stdlib.OptionBeforeConnect(login), stdlib.OptionAfterConnect(makeDurable))}, nil
+	prepare := func(ctx context.Context, conn *pgx.Conn) error {
+		err := prepareSession(ctx, conn.PgConn(), &conn.Config().Config)
+		if err != nil {
+			_ = conn.Close(ctx) // pgx leaves it open
+		}
+		return err
+	}
+	return textConnector{stdlib.GetConnector(*settings, stdlib.OptionBeforeConnect(login), stdlib.OptionAfterConnect(prepare))}, nil
 }
 
-// makeDurable overrules a server that would report a commit before it is on its disk. A stricter setting stays.
-func makeDurable(ctx context.Context, conn *pgx.Conn) error {
-	_, err := conn.Exec(ctx, `SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit')='off'`)
-	return err
+// daemonUser is the owner of store.dir if this process is root's, whose commands use the daemon's password; otherwise root.
+func daemonUser(cfg config.Store) int {
+	info, err := os.Stat(cfg.Dir)
+	if err != nil || os.Geteuid() != 0 {
+		return 0
+	}
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok {
+		return int(stat.Uid)
+	}
+	return 0
 }
 
 func pool(from driver.Connector, connections int) *sql.DB {
@@ -112,6 +117,9 @@ func (c textConnector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, err
 	}
 	if conn, ok := conn.(*stdlib.Conn); ok {
+		if encoding := conn.Conn().PgConn().ParameterStatus("server_encoding"); needsEscapes(encoding) {
+			return newEscapingConn(textConn{conn}, encoding), nil
+		}
 		return textConn{conn}, nil
 	}
 	return nil, errors.Join(fmt.Errorf("pgx has made a connection of type %T", conn), conn.Close())

@@ -23,8 +23,8 @@ const (
 	releaseTime = time.Second // people and systemd wait for the daemon to end
 )
 
-// timeline changes when a standby is promoted, which may lack the last commits.
-const timeline = `LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)`
+// timeline changes when a standby is promoted, which may lack the last commits. See noteTimeline.
+const timeline = `current_setting('custom_vault.timeline')`
 
 // The fencing number is at least the time in milliseconds, so that a restored database does not give one out twice.
 const takeFreeLease = `UPDATE lease SET holder=$1, until=clock_timestamp()+` + leaseLasts + `, timeline=` + timeline + `,

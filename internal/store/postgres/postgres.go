@@ -5,12 +5,14 @@ package postgres
 
 import (
 	"context"
+	"crypto/x509"
 	"database/sql"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"regexp"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -125,8 +127,21 @@ type unusable struct {
 func (u *unusable) Error() string { return u.url + ": " + u.err.Error() + u.advice }
 func (u *unusable) Unwrap() error { return u.err }
 
+// Is reports store.ErrUnstorable for data exceptions, violated constraints and exceeded limits.
+func (u *unusable) Is(target error) bool {
+	refused, ok := errors.AsType[*pgconn.PgError](u.err)
+	if !ok || target != store.ErrUnstorable { //nolint:errorlint // Is compares
+		return false
+	}
+	return strings.HasPrefix(refused.Code, "22") || refused.Code == "23514" || refused.Code == "54000"
+}
+
+const poolAdvice = ": a connection pool such as PgBouncer needs pool_mode = session"
+
 // advice is by SQLSTATE (PostgreSQL's manual, appendix A).
 var advice = map[string]string{
+	"26000": poolAdvice,
+	"42P05": poolAdvice,
 	"28000": ": allow this user and host in pg_hba.conf, with hostssl",
 	"28P01": ": compare store.password_file with the user's password",
 	"3D000": ": create the database, with this user as its owner",
@@ -142,6 +157,9 @@ func explain(url string, err error) error {
 	}
 	if refused, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return &unusable{url, advice[refused.Code], err}
+	}
+	if mismatch, ok := errors.AsType[x509.HostnameError](err); ok {
+		return &unusable{url, fmt.Sprintf(": if this is the right server, set store.server_name to %q", nameIn(mismatch.Certificate)), err}
 	}
 	_, unconnected := errors.AsType[*pgconn.ConnectError](err)
 	if _, cut := errors.AsType[*net.OpError](err); cut || unconnected || errors.Is(err, io.ErrUnexpectedEOF) {

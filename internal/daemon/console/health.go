@@ -1,0 +1,22 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+)
+
+const databaseDown = "the database is unavailable, so nothing is decided. enrich status, halt and seal still work on each manager"
+
+func (c *Console) isDatabaseDown(ctx context.Context) bool {
+	return c.Ping != nil && c.Ping(ctx) != nil
+}
+
+// serveHealth tells a load balancer whether this console can serve its pages.
+func (c *Console) serveHealth(w http.ResponseWriter, r *http.Request) {
+	if c.isDatabaseDown(r.Context()) {
+		http.Error(w, "the database is unavailable", http.StatusServiceUnavailable)
+		return
+	}
+	fmt.Fprintln(w, "ok")
+}
