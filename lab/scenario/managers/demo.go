@@ -21,12 +21,13 @@ func Demo(ctx context.Context, repository, dir string, out io.Writer) (err error
 	say := func(format string, args ...any) {
 		fmt.Fprintf(out, "%5.1f s  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
 	}
-	g, err := startGroup(ctx, setting{repository: repository, dir: dir, sealsPerDay: 1})
+	g, err := startGroup(ctx, setting{repository: repository, dir: dir, bySetup: true})
 	if err != nil {
 		return fmt.Errorf("set-up: %w", err)
 	}
 	defer func() { err = errors.Join(err, g.stop()) }()
 	say("a real Vault, a real PostgreSQL, and the lab's stand-ins for three Wazuh managers run")
+	say("enrich setup has installed the master and both workers; each Wazuh API has its own certificate")
 	if err := g.startDaemons(ctx); err != nil {
 		return err
 	}
@@ -35,6 +36,12 @@ func Demo(ctx context.Context, repository, dir string, out io.Writer) (err error
 		return errors.New("no manager leads")
 	}
 	say("each has its daemon, and %s leads", first.name)
+	for _, follower := range g.others(first) {
+		if !within(ctx, patience, func() bool { return g.takeover(ctx, first, follower).Get("ready").Bool() }) {
+			return fmt.Errorf("%s is not ready to take over: %s", follower.name, g.takeover(ctx, first, follower))
+		}
+	}
+	say("both followers have proved that they could take over")
 	if err := g.stealAcross(ctx, first, say); err != nil {
 		return err
 	}
@@ -83,7 +90,10 @@ func (g *group) proveOneResponse(ctx context.Context, asked *node, say func(stri
 	if !within(ctx, patience, func() bool { leader = g.leader(ctx, asked); return leader != nil }) {
 		return errors.New("vault is sealed, and no manager leads")
 	}
-	say("%s has taken over, and Vault says that it is sealed", leader.name)
+	if leader.orders.Load() == 0 {
+		return fmt.Errorf("vault is sealed, but not through the Wazuh API of %s", leader.name)
+	}
+	say("%s has taken over and sent the command through its own Wazuh API; Vault says that it is sealed", leader.name)
 	if !within(ctx, patience, func() bool { return len(g.record.plans()) > 0 && len(obeyed(g.reportsFile())) > 0 }) {
 		return errors.New("no event and no report tells how the response has ended")
 	}

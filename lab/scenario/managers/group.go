@@ -25,11 +25,12 @@ import (
 
 // node is a manager with its daemon.
 type node struct {
-	name   string
-	wazuh  *manager.Manager
-	daemon *service.Daemon
-	proxy  *proxy
-	config string
+	name    string
+	wazuh   *manager.Manager
+	daemon  *service.Daemon
+	proxy   *proxy
+	config  string
+	machine // of a group that enrich setup has installed
 }
 
 // setting is what a group is made with.
@@ -39,6 +40,9 @@ type setting struct {
 	skew            time.Duration // the workers' Wazuh is ahead and behind by so much, and the database ahead
 	program         string        // in place of enrich serve; empty: that
 	prepare         string        // SQL, before the first daemon
+	bySetup         bool          // enrich setup installs the managers
+	sqlite          bool          // with bySetup: they share no store
+	withoutSetup    string        // with bySetup: a worker that only gets the master's files
 	onOrder         func(message []byte) []byte
 }
 
@@ -65,7 +69,11 @@ func startGroup(ctx context.Context, set setting) (_ *group, err error) {
 		return nil, err
 	}
 	g.primary.Store(primary)
-	if err := g.start(ctx, set); err != nil {
+	start := g.start
+	if set.bySetup {
+		start = g.startBySetup
+	}
+	if err := start(ctx, set); err != nil {
 		return nil, errors.Join(err, g.stop())
 	}
 	return g, nil
@@ -215,10 +223,16 @@ func (g *group) stop() (err error) {
 			err = errors.Join(err, n.daemon.Close())
 		}
 	}
+	if g.Service != nil && g.Daemon != nil {
+		err = errors.Join(err, g.Daemon.Close())
+	}
 	if g.Service != nil {
-		err = errors.Join(err, g.Stop())
+		err = errors.Join(err, g.Site.Stop())
 	}
 	for _, n := range g.nodes {
+		if n.api != nil {
+			err = errors.Join(err, n.api.Close())
+		}
 		if n.proxy != nil {
 			err = errors.Join(err, n.proxy.close())
 		}

@@ -55,6 +55,7 @@ type Config struct {
 	OtherAgents []serverapi.Agent
 	Release     release.Release
 	HostName    string
+	NodeName    string // in a cluster, as the API shows it for each agent
 	Now         func() time.Time
 	// Users of the server API. Nil: an administrator wazuh, and vault-seal, which may command and see the configured
 	// agents and nothing else.

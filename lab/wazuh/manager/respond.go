@@ -1,6 +1,7 @@
 package manager
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -201,7 +202,8 @@ func (m *Manager) Agents() []serverapi.Agent {
 	}
 	for _, c := range m.fleet() {
 		a := c.agent
-		row := serverapi.Agent{ID: a.ID(), Name: a.Name(), IP: a.IP(), Groups: a.Groups(), Version: a.Version(), Status: "active", NodeName: "undefined"}
+		row := serverapi.Agent{ID: a.ID(), Name: a.Name(), IP: a.IP(), Groups: a.Groups(), Version: a.Version(), Status: "active"}
+		row.NodeName = cmp.Or(m.cfg.NodeName, "undefined")
 		connected, last := a.Connected()
 		if row.LastKeepAlive = last; !connected {
 			row.Status = "disconnected"
