@@ -270,7 +270,7 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/deadcode ## check style, mistakes and unus
 ##@ Longer checks
 
 .PHONY: torture
-torture: build lab-vault ## kill the daemon for 10 minutes, and check that no alert is lost or handled twice: [SEED=] [MINUTES=] [BREAK=dedupe|bookmark|torn]
+torture: build lab-vault ## kill the daemon for 10 minutes, and check that no alert is lost or handled twice: [SEED=] [MINUTES=] [BREAK=dedupe|bookmark|torn|stream]
 	@cd lab && go build -o ../$(BIN)/torture ./cmd/torture
 	@$(BIN)/torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
 
