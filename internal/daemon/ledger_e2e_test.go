@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
 
 	"github.com/tidwall/gjson"
@@ -53,6 +55,7 @@ func TestADayInTheLedger(t *testing.T) {
 		})
 	}
 	p.start()
+	p.until("with the modes in the ledger", func(service.Status) bool { return slices.Contains(p.kinds(), "armed") })
 	p.alerts(alertLine("1.1", 12))
 	head("proved")
 	p.rests()

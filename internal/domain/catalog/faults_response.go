@@ -108,13 +108,6 @@ var (
 		Do:   "correct the name in the file of rules, and reload the daemon",
 		Run:  "enrich config check",
 	})
-	ProviderUnusable = responses.fault(Fault{
-		Code: "oidc-provider-unusable", Severity: Warning,
-		What: "the identity provider's discovery document cannot be fetched, or names another issuer",
-		Why:  "no user can log in to the console with single sign-on, for example to approve a response",
-		Do:   "set console.oidc.issuer exactly as the document has it, with any slash at its end; check console.oidc.ca_file and proxy",
-		Run:  "enrich check",
-	})
 	NotArmedNode = responses.fault(Fault{
 		Code: "not-armed-node", Severity: Info,
 		What: "decide.armed_node names another manager than this one",

@@ -24,7 +24,8 @@ func TestSetupCreatesTheRespondersTokenAndUndoRevokesIt(t *testing.T) {
 	}
 	d.says(t, d.setup("--responder"), "Nothing has to be changed.")
 	d.says(t, d.setup("--undo"), "As before")
-	if _, err := d.vault.Root().Do(t.Context(), http.MethodPut, "auth/token/lookup", lookup); err == nil {
-		t.Error("the token is still valid")
+	answer, err = d.vault.Root().Do(t.Context(), http.MethodPut, "auth/token/lookup", lookup)
+	if err != nil || !strings.Contains(string(answer.Body), "bad token") {
+		t.Errorf("the token is still valid: %v", err)
 	}
 }

@@ -1,0 +1,56 @@
+package daemon_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/platform/exit"
+	"custom-vault/test/vaultfake"
+)
+
+func TestANewRuleOnlyPagesUntilItIsAccepted(t *testing.T) {
+	t.Parallel()
+	node, err := vaultfake.Start(vaultfake.Good, "t", "own")
+	must(t, err)
+	t.Cleanup(node.Close)
+	m := newMachine(t)
+	m.arm(newWazuhAPI(t, func(string) string { node.Seal(true); return orderSent }), "armed", node)
+	m.allow("halt")
+	m.start()
+	if _, said := m.statusSays(); !strings.Contains(said, "revoke observe, disable observe, seal armed") {
+		t.Errorf("status says:\n%s", said)
+	}
+	must(t, m.end())
+
+	const own = `rules:
+  - {name: article-exfiltration, off: true}
+  - {name: mine, action: seal, alone: true, when: 'rule.id == "100617"'}
+  - {name: typo, when: 'any(signals, .rule == "swep")'}
+`
+	must(t, os.WriteFile(m.path("own.yml"), []byte(own), 0o600))
+	m.edit("rules: article", fmt.Sprintf("rules: [article, %s]", m.path("own.yml")))
+	m.start()
+	m.hasFault(catalog.RulesNotAccepted)
+	m.hasFault(catalog.RuleReferenceDead)
+	m.alerts(alertLine("1.1", 12))
+	if decided := m.decided("1.1"); !strings.Contains(decided.Raw, "rule-not-accepted") {
+		t.Fatalf("decided: %s", decided.Raw)
+	}
+
+	code, said := m.tries("rules", "accept")
+	if os.Getuid() != 0 {
+		if code != exit.NotPermitted {
+			t.Errorf("without root: %d, %s", code, said)
+		}
+		return
+	}
+	if _, status := m.status(); !strings.Contains(said, "mine would have asked to seal for 1 of") || len(status.Unaccepted) != 1 {
+		t.Fatalf("unaccepted %q: %s", status.Unaccepted, said)
+	}
+	m.enrich(exit.Done, "rules", "accept", "--yes")
+	m.alerts(alertLine("1.2", 12))
+	m.responded("sealed")
+}
