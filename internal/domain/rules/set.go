@@ -56,7 +56,8 @@ func ReadFile(path string) ([]byte, error) {
 }
 
 // Load reads the sets and files that are named. A rule of a later one takes the place of one of the same name, or puts
-// it out. Retired rules that the files refer to are loaded as well. The error tells all mistakes. Callers may share the set, and must not change it.
+// it out. Retired rules that the files refer to are loaded as well. The error tells all mistakes. Callers may share the
+// set, and must not change it.
 func Load(read Reader, names ...string) (*Set, error) {
 	if slices.Equal(names, []string{Default}) {
 		return defaultSet()
