@@ -350,6 +350,7 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 	}
 	// The tests of Sealers, health.Watchdog and revoke.Desk show these, and the daemon sets the last three itself.
 	shown := []string{"sealer-token-expiring", "sealer-not-renewed", "worker-stuck", "entity-overdue", "store-failing", "configuration-refused", "not-listening"}
+	shown = append(shown, "rules-not-accepted", "rule-reference-dead") // by TestANewRuleOnlyPagesUntilItIsAccepted in package daemon
 	shown = slices.Concat(shown, ofCarriers, ofManagers)
 	for want, checks := range cases {
 		shown = append(shown, strings.Fields(want)...)
@@ -380,6 +381,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 		// from files
 		"halt-unknown", "halted", "rules-untried", "rule-ids-taken", "no-sources", "journal-foreign", "source-behind", "order-key-unusable", "orders-unsigned",
 		// from the start itself
+		"rules-not-accepted", "rule-reference-dead",
 		"store-failing", "worker-stuck", "configuration-refused", "not-listening",
 	}
 	started := all(
