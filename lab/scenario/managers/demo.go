@@ -90,7 +90,7 @@ func (g *group) proveOneResponse(ctx context.Context, asked *node, say func(stri
 	if !within(ctx, patience, func() bool { leader = g.leader(ctx, asked); return leader != nil }) {
 		return errors.New("vault is sealed, and no manager leads")
 	}
-	if leader.orders.Load() == 0 {
+	if leader.api != nil && leader.orders.Load() == 0 { // in other groups all managers use the master's
 		return fmt.Errorf("vault is sealed, but not through the Wazuh API of %s", leader.name)
 	}
 	say("%s has taken over and sent the command through its own Wazuh API; Vault says that it is sealed", leader.name)
