@@ -34,7 +34,7 @@ type OIDC struct {
 	SecretFile  string   `yaml:"client_secret_file" doc:"File with the client secret, mode 0400 or 0600. Empty for a public client."`
 	CAFile      string   `yaml:"ca_file" doc:"PEM file of the CA that the provider's certificate is checked against. Empty: those of the operating system."`
 	Scopes      []string `yaml:"scopes" doc:"Scopes to ask for besides openid, profile and email, such as groups."`
-	GroupsClaim string   `yaml:"groups_claim" doc:"The claim of the ID token or of UserInfo that lists a person's groups. A nested one: a.b or /a/b."`
+	GroupsClaim string   `yaml:"groups_claim" doc:"The claim of the ID token or UserInfo with a person's groups. A nested one: a.b or /a/b."`
 	Proxy       string   `yaml:"proxy" doc:"HTTP proxy for requests to the provider, such as http://proxy:3128. Empty: that of HTTPS_PROXY."`
 }
 

@@ -19,7 +19,8 @@ import (
 const learner = "billing"
 
 // routineRead is a record of learner. Its arguments are the number of the request, that of the secret, and the time.
-const routineRead = `{"auth":{"accessor":"AccessorOfBilling0000001","display_name":"approle","entity_id":"b1111111-0000-4000-8000-000000000000",` +
+const routineRead = `{"auth":{"accessor":"AccessorOfBilling0000001","display_name":"approle",` +
+	`"entity_id":"b1111111-0000-4000-8000-000000000000",` +
 	`"metadata":{"role_name":"billing"},"policies":["billing"],"token_type":"service"},"request":{"id":"%08d-0000-4000-8000-000000000000",` +
 	`"mount_point":"secret/","mount_type":"kv","operation":"read","path":"secret/data/billing/%d","remote_address":"10.20.0.7"},` +
 	`"time":%q,"type":"response"}` + "\n"
