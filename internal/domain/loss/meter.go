@@ -76,6 +76,7 @@ type tally struct {
 	Pending  []sample  `json:"pending,omitempty"`
 	Balances []balance `json:"balances,omitempty"`
 	Verified time.Time `json:"verified,omitzero"`
+	Doubted  bool      `json:"doubted,omitempty"` // the last sample had a shortfall that the next one has to confirm
 }
 
 // Meter measures one stream. Its JSON form is stored.
@@ -86,6 +87,8 @@ type Meter struct {
 	Used  time.Time `json:"used"`            // when a line or a reading last came
 	First time.Time `json:"first,omitzero"`  // when the first line arrived
 	Tally *tally    `json:"tally,omitempty"` // stored only by a daemon that stops: after a crash it would lack lines
+	// BusyUntil is until when a response stands for its request, too.
+	BusyUntil time.Time `json:"busy_until,omitzero"`
 }
 
 func (m *Meter) withoutTally() Meter {
@@ -168,7 +171,8 @@ func (m *Meter) await(r Reading, s sample) {
 }
 
 // verify compares the samples whose lines have had time to arrive. All alerts until readUntil have been counted.
-func (t *tally) verify(readUntil, now time.Time, grace time.Duration) (found []Loss) {
+// Where only responses make alerts, requests that Vault is still working on look lost, so a shortfall has to show in two samples.
+func (t *tally) verify(readUntil, now time.Time, grace time.Duration, onlyResponses bool) (found []Loss) {
 	for len(t.Pending) > 0 {
 		s := t.Pending[0]
 		if s.At.Before(t.Received.Since.Add(grace)) || now.Sub(s.At) > horizon {
@@ -185,20 +189,24 @@ func (t *tally) verify(readUntil, now time.Time, grace time.Duration) (found []L
 		if missing > 0 && !overtaken && quiet < patienceInGraces*grace {
 			break
 		}
+		if t.mayHaveOverflowed(s) {
+			found = append(found, Loss{From: s.From, Until: s.At.Add(time.Second), Uncounted: true})
+		}
+		t.Pending = t.Pending[1:]
+		t.Doubted = missing > 0 && onlyResponses && !t.Doubted
+		if t.Doubted {
+			continue
+		}
 		if missing > 0 {
 			found = append(found, Loss{From: from, Until: s.At.Add(time.Second), Missing: missing})
 			for i := range t.Balances {
 				t.Balances[i].Most = max(t.Balances[i].Most, least)
 			}
 		}
-		if t.mayHaveOverflowed(s) {
-			found = append(found, Loss{From: s.From, Until: s.At.Add(time.Second), Uncounted: true})
-		}
 		t.Balances = appendBounded(t.Balances, balance{At: s.At, Most: s.Sent - t.Received.leastReadBy(s.At)})
 		if !s.Restarted { // what was written before a start is read after it
 			t.Verified = s.At
 		}
-		t.Pending = t.Pending[1:]
 	}
 	return found
 }

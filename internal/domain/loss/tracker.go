@@ -19,6 +19,8 @@ const (
 	pause = 2 * time.Minute
 	// fullFor is how long after "buffer is full" the agent's "buffer is normal" still ends that loss.
 	fullFor = time.Hour
+	// busyFor is how long after an alert of the profile for busy sites a stream counts as having that profile.
+	busyFor = time.Hour
 
 	maxLosses  = 256
 	maxStreams = 256
@@ -83,14 +85,17 @@ func (t *Tracker) Count(cluster string, a *alert.Alert, now time.Time) {
 		}
 	}
 	if m := t.meterOf(Stream{cluster, a.Agent.ID, a.Location}, now); m != nil {
-		m.count(linesOf(a), written, a.Timestamp, now)
+		m.count(m.linesOf(a), written, a.Timestamp, now)
 	}
 }
 
 // linesOf is the number of lines that an alert accounts for. With the profile for busy sites most requests make no alert, so a
-// response stands for its request, too.
-func linesOf(a *alert.Alert) int64 {
-	if !a.InGroup(alert.GroupBusy) {
+// response stands for its request, too. The alerts of a site's own rules do not name the profile, so it is remembered.
+func (m *Meter) linesOf(a *alert.Alert) int64 {
+	if a.InGroup(alert.GroupBusy) {
+		m.BusyUntil = later(m.BusyUntil, a.Timestamp.Add(busyFor))
+	}
+	if !a.Timestamp.Before(m.BusyUntil) {
 		return 1
 	}
 	if a.Record != nil && a.Record.Type == "request" {
@@ -122,7 +127,7 @@ func (t *Tracker) Verify(s Stream, readUntil, now time.Time, grace time.Duration
 	if m == nil {
 		return
 	}
-	t.add(s, m.Tally.verify(readUntil, now, grace)...)
+	t.add(s, m.Tally.verify(readUntil, now, grace, now.Before(m.BusyUntil))...)
 	if overdue := t.probes.takeOverdue(s, m.Tally.Verified); len(overdue) > 0 {
 		t.add(s, Loss{From: overdue[0].from, Until: m.Tally.Verified, Probes: len(overdue)})
 	}
