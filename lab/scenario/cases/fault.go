@@ -119,6 +119,8 @@ func (n *network) do(ctx context.Context, p *stage) error {
 		agent.SuspendAgentd()
 	case "gone":
 		agent.StopAgentd()
+	case "restarted":
+		return agent.Restart(func() {})
 	case "back":
 		agent.ContinueAgentd()
 		return p.Judged(ctx)

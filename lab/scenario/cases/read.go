@@ -29,6 +29,8 @@ type Case struct {
 	About string `yaml:"about"`
 	// OnlyOnVault are the versions on which the case can happen, where it needs a fault of Vault. Empty: all.
 	OnlyOnVault []string `yaml:"only_on_vault"`
+	// Logcollector are options of the node's agent, such as queue_size. With any, the agent has queues that drop lines.
+	Logcollector map[string]int `yaml:"logcollector"`
 
 	Config  map[string]any    `yaml:"config"`
 	People  map[string]Person `yaml:"people"`

@@ -104,10 +104,11 @@ func (p *stage) set(ctx context.Context, repository string) (err error) {
 		Settings: site.Settings{Rules: "article", Seal: "armed", SealsPerDay: 1, Publish: "all", SeenWithin: time.Minute},
 		Site: site.Config{
 			TrustForwardedFrom: []string{"127.0.0.1/32"},
-			Before:             p.furnish, Installed: func(s *site.Site) error { return p.introduce(ctx, s) },
+			Before:             p.furnish, Installed: func(s *site.Site) error { return errors.Join(p.tuneAgent(s), p.introduce(ctx, s)) },
 		},
 	}
 	cfg.Site.Manager.Now = p.clock.now
+	cfg.Site.Queues = len(p.c.Logcollector) > 0
 	p.placeFiles(&cfg.Site)
 	if p.Service, err = service.Start(ctx, cfg); err != nil {
 		return err
@@ -125,6 +126,18 @@ func (p *stage) set(ctx context.Context, repository string) (err error) {
 		}
 	}
 	return nil
+}
+
+// tuneAgent writes the case's options for logcollector.
+func (p *stage) tuneAgent(s *site.Site) error {
+	var text []byte
+	for name, value := range p.c.Logcollector {
+		text = fmt.Appendf(text, "logcollector.%s=%d\n", name, value)
+	}
+	if text == nil {
+		return nil
+	}
+	return os.WriteFile(filepath.Join(s.AgentHome(), "etc", "local_internal_options.conf"), text, 0o640)
 }
 
 // armRevocation arms the two responses that site.Settings leaves alone.

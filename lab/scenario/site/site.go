@@ -57,6 +57,8 @@ type Config struct {
 	AgentPoll time.Duration
 	// Disorder, when not 0, seeds the reordering of the first agent's lines.
 	Disorder uint64
+	// Queues gives the first agent the queues of a real one, which drop lines.
+	Queues bool
 	// Files are further ones that the node's agent collects; Agents are further agents, on machines of no cluster.
 	Files  []agent.File
 	Agents []agent.Config
@@ -236,6 +238,7 @@ func (s *Site) startManager(ctx context.Context) error {
 		}})
 	}
 	agents[0].Disorder = s.cfg.Disorder
+	agents[0].Queues = s.cfg.Queues
 	agents[0].Files = append(agents[0].Files, s.cfg.Files...)
 	cfg.Agents = append(agents, s.cfg.Agents...)
 	s.Manager, err = manager.Start(ctx, cfg)
