@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -115,5 +116,42 @@ func TestCountsSayThatTheyAreIncompleteAfterALoss(t *testing.T) {
 	}
 	if seen := readsUncounted(t, w, 1, 20*time.Minute).Seen; seen.AtLeast || !seen.Last1h.AtLeast {
 		t.Errorf("twenty minutes later: %+v", seen)
+	}
+}
+
+func TestTheDaemonsOwnCountSurvivesAFlood(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		first, last   string // the operations of bob's first nine requests, and of his tenth
+		flood         detection
+		tokensInFlood int
+	}{
+		"deletions among reads of many tokens": {"delete", "delete", detection{"100611", "x", 3, "read", "secret/data/y"}, 270},
+		"deletions among responses":            {"delete", "delete", detection{"100612", "x", 3, "read", "secret/data/y"}, 1},
+		"lists and a read among encryptions":   {"list", "read", detection{"100611", "x", 3, "update", "transit/encrypt/y"}, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.deps.Resolver = new(staff)
+			request := func(operation string) string {
+				return doing{after: 4 * time.Second, who: "bob", what: detection{"100611", "x", 3, operation, "secret/data/x"}}.line(w)
+			}
+			for i := range 9 {
+				lines := []string{request(c.first)}
+				for j := range 30 {
+					other := doing{who: fmt.Sprint("service", (30*i+j)%c.tokensInFlood, "-"), what: c.flood}
+					other.what.row = fmt.Sprint("x", j, "-")
+					lines = append(lines, other.line(w))
+				}
+				w.handle(t, lines...)
+			}
+			if got := len(w.intents(t)); got != 0 {
+				t.Fatalf("%d seals after nine requests", got)
+			}
+			if last := w.handle(t, request(c.last)).Decided[0]; len(w.intents(t)) != 1 {
+				t.Errorf("no seal after ten requests: %+v", last.Decision)
+			}
+		})
 	}
 }
