@@ -325,7 +325,7 @@ func writeForms(t *testing.T, text []byte) {
 	}
 }
 
-// The pattern by which a record is known stands there twice: for lines with a program's name, and for those without.
+// Each pattern by which a record is known stands there twice: for lines with a program's name, and for those without.
 func TestARecordIsKnownByOnePattern(t *testing.T) {
 	t.Parallel()
 	var patterns []string
@@ -336,7 +336,7 @@ func TestARecordIsKnownByOnePattern(t *testing.T) {
 			}
 		}
 	}
-	if len(patterns) != 2 || patterns[0] != patterns[1] {
+	if len(patterns) != 4 || patterns[0] != patterns[1] || patterns[2] != patterns[3] {
 		t.Errorf("change both:\n%s", strings.Join(patterns, "\n"))
 	}
 }

@@ -27,10 +27,9 @@
 <!-- 1.2 Records with anything before them: nothing, the prefix option of the device, a byte order mark, the header of a relay or of a container's log. The
      decoder looks at the beginning of the record: time, type, error and forwarded in any order, then auth with a key of Vault's, or request or response with
      something that only Vault has. So it also recognises a record whose end is missing. If the journal or a container cuts a record, its further parts do not
-     match, because in them a key stands before the first object. The last alternative is Docker's json-file, in which the record is a text inside another
-     record. -->
+     match, because in them a key stands before the first object. -->
 <decoder name="vault-audit">
-  <prematch type="pcre2">^(?![^{]*":\{")[^{]*+(?:\{(?!\s*")[^{]*+){0,9}+\{\s*(?:(?:"(?:auth|error|forwarded(?:_from)?|response|time|type)"\s*:\s*(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)\s*,\s*)*+"(?:auth"\s*:\s*\{\s*"?(?:(?:accessor|client_token|display_name|entity_\w+|external_namespace_policies|identity_policies|metadata|no_default_policy|num_uses|policies|policy_results|remaining_uses|token_\w+)"|\w*$)|re(?:quest|sponse)"\s*:\s*\{(?=.*?(?:"(?:mount_\w+|client_token\w*)"\s*:|hmac-sha256:|"user-agent"\s*:\s*\[|"operation"\s*:\s*"\w)))|"(?=[^"]*+(?:"(?!request"\s*:\s*\{)[^"]*+)*+")(?=[^"]*+(?:"(?!(?:policy_results|client_token_accessor|mount_(?:class|point|type))"\s*:|namespace":\{"id":"root")[^"]*+)*+")|(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{\\"(?:auth|error|forwarded|request|response|time|type)\\":(?=[^"]*+(?:"(?!(?:accessor|policies|token_type|mount_\w+|client_\w+|operation|namespace|user-agent)\\":)[^"]*+)*+"))</prematch>
+  <prematch type="pcre2">^(?![^{]*":\{")[^{]*+(?:\{(?!\s*")[^{]*+){0,9}+\{\s*(?:(?:"(?:auth|error|forwarded(?:_from)?|response|time|type)"\s*:\s*(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)\s*,\s*)*+"(?:auth"\s*:\s*\{\s*"?(?:(?:accessor|client_token|display_name|entity_\w+|external_namespace_policies|identity_policies|metadata|no_default_policy|num_uses|policies|policy_results|remaining_uses|token_\w+)"|\w*$)|re(?:quest|sponse)"\s*:\s*\{(?=.*?(?:"(?:mount_\w+|client_token\w*)"\s*:|hmac-sha256:|"user-agent"\s*:\s*\[|"operation"\s*:\s*"\w)))|"(?=[^"]*+(?:"(?!request"\s*:\s*\{)[^"]*+)*+")(?=[^"]*+(?:"(?!(?:policy_results|client_token_accessor|mount_(?:class|point|type))"\s*:|namespace":\{"id":"root")[^"]*+)*+"))</prematch>
 </decoder>
 
 <!-- 1.3 The same two formats with a syslog header. People choose the tag of an audit device or of a container, so every program name matches. -->
@@ -41,98 +40,109 @@
 
 <decoder name="vault-audit">
   <program_name type="pcre2">^(?!vault-seal$)</program_name>
-  <prematch type="pcre2">^(?![^{]*":\{")[^{]*+(?:\{(?!\s*")[^{]*+){0,9}+\{\s*(?:(?:"(?:auth|error|forwarded(?:_from)?|response|time|type)"\s*:\s*(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)\s*,\s*)*+"(?:auth"\s*:\s*\{\s*"?(?:(?:accessor|client_token|display_name|entity_\w+|external_namespace_policies|identity_policies|metadata|no_default_policy|num_uses|policies|policy_results|remaining_uses|token_\w+)"|\w*$)|re(?:quest|sponse)"\s*:\s*\{(?=.*?(?:"(?:mount_\w+|client_token\w*)"\s*:|hmac-sha256:|"user-agent"\s*:\s*\[|"operation"\s*:\s*"\w)))|"(?=[^"]*+(?:"(?!request"\s*:\s*\{)[^"]*+)*+")(?=[^"]*+(?:"(?!(?:policy_results|client_token_accessor|mount_(?:class|point|type))"\s*:|namespace":\{"id":"root")[^"]*+)*+")|(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{\\"(?:auth|error|forwarded|request|response|time|type)\\":(?=[^"]*+(?:"(?!(?:accessor|policies|token_type|mount_\w+|client_\w+|operation|namespace|user-agent)\\":)[^"]*+)*+"))</prematch>
+  <prematch type="pcre2">^(?![^{]*":\{")[^{]*+(?:\{(?!\s*")[^{]*+){0,9}+\{\s*(?:(?:"(?:auth|error|forwarded(?:_from)?|response|time|type)"\s*:\s*(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|\w++)\s*,\s*)*+"(?:auth"\s*:\s*\{\s*"?(?:(?:accessor|client_token|display_name|entity_\w+|external_namespace_policies|identity_policies|metadata|no_default_policy|num_uses|policies|policy_results|remaining_uses|token_\w+)"|\w*$)|re(?:quest|sponse)"\s*:\s*\{(?=.*?(?:"(?:mount_\w+|client_token\w*)"\s*:|hmac-sha256:|"user-agent"\s*:\s*\[|"operation"\s*:\s*"\w)))|"(?=[^"]*+(?:"(?!request"\s*:\s*\{)[^"]*+)*+")(?=[^"]*+(?:"(?!(?:policy_results|client_token_accessor|mount_(?:class|point|type))"\s*:|namespace":\{"id":"root")[^"]*+)*+"))</prematch>
+</decoder>
+
+<!-- Docker's json-file and log shippers, in whose objects the record is a text. Without and with a syslog header. A pattern may have 1,023 bytes, so this
+     one cannot be a part of those above. -->
+<decoder name="vault-audit">
+  <prematch type="pcre2">^(?![^{]*":\{")[^{]*+(?:\{(?!\s*")[^{]*+){0,9}+\{\s*(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{\\"(?:auth|error|forwarded|request|response|time|type)\\":(?=[^"]*+(?:"(?!(?:accessor|policies|token_type|mount_\w+|client_\w+|operation|namespace|user-agent)\\":)[^"]*+)*+")</prematch>
+</decoder>
+
+<decoder name="vault-audit">
+  <program_name type="pcre2">^(?!vault-seal$)</program_name>
+  <prematch type="pcre2">^(?![^{]*":\{")[^{]*+(?:\{(?!\s*")[^{]*+){0,9}+\{\s*(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{\\"(?:auth|error|forwarded|request|response|time|type)\\":(?=[^"]*+(?:"(?!(?:accessor|policies|token_type|mount_\w+|client_\w+|operation|namespace|user-agent)\\":)[^"]*+)*+")</prematch>
 </decoder>
 
 <!-- 1.4 Fields. A decoder with children does not decode by itself. Wazuh uses the first child whose prematch matches. Several children with one name are one
      decoder with several patterns. The groups after (DEFINE) describe a JSON value and a member of an object. So a pattern finds a key only in its right place,
      and never in data or metadata that somebody has chosen. LIMIT_DEPTH stops the search in deeply nested objects. -->
 
-<!-- 1.4.1 Docker's json-file, and log shippers that put the record into the text of their member log or message.
+<!-- 1.4.1 Docker's json-file, and log shippers that put the record into the text of their member log, message, msg or MESSAGE.
      Each quotation mark of the record has a backslash. The decoder reads the type only if the record is complete. A record whose end
      is missing ends in rule 100711, as below. -->
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <prematch type="pcre2">^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{</prematch>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+(?=(?2))\{(?:(?!\\"type\\")(?3))*+\\"type\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <prematch type="pcre2">^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{</prematch>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+(?=(?2))\{(?:(?!\\"type\\")(?3))*+\\"type\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>type</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"error\\")(?3))*+\\"error\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"error\\")(?3))*+\\"error\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>error</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"display_name\\")(?3))*+\\"display_name\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"display_name\\")(?3))*+\\"display_name\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>auth.display_name</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"accessor\\")(?3))*+\\"accessor\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"accessor\\")(?3))*+\\"accessor\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>auth.accessor</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"policies\\")(?3))*+\\"policies\\":(\[[^]]*+])(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"policies\\")(?3))*+\\"policies\\":(\[[^]]*+])(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>auth.policies</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"policy_results\\")(?3))*+\\"policy_results\\":\{(?:(?!\\"allowed\\")(?3))*+\\"allowed\\":(\w+)(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"auth\\")(?3))*+\\"auth\\":\{(?:(?!\\"policy_results\\")(?3))*+\\"policy_results\\":\{(?:(?!\\"allowed\\")(?3))*+\\"allowed\\":(\w+)(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>auth.policy_results.allowed</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"id\\")(?3))*+\\"id\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"id\\")(?3))*+\\"id\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.id</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"operation\\")(?3))*+\\"operation\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"operation\\")(?3))*+\\"operation\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.operation</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"path\\")(?3))*+\\"path\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"path\\")(?3))*+\\"path\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.path</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"mount_type\\")(?3))*+\\"mount_type\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"mount_type\\")(?3))*+\\"mount_type\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.mount_type</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"mount_class\\")(?3))*+\\"mount_class\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"mount_class\\")(?3))*+\\"mount_class\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.mount_class</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"mount_running_version\\")(?3))*+\\"mount_running_version\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"mount_running_version\\")(?3))*+\\"mount_running_version\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.mount_running_version</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"remote_address\\")(?3))*+\\"remote_address\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"request\\")(?3))*+\\"request\\":\{(?:(?!\\"remote_address\\")(?3))*+\\"remote_address\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>request.remote_address</order>
 </decoder>
 
 <decoder name="vault-audit-docker">
   <parent>vault-audit</parent>
-  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request|log|message)")[^"]*+":(?:"[^"\\]*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),)*+"(?:log|message)":"[^{"]*+\{(?:(?!\\"response\\")(?3))*+\\"response\\":\{(?:(?!\\"data\\")(?3))*+\\"data\\":\{(?:(?!\\"error\\")(?3))*+\\"error\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
+  <regex type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{(?:"(?!(?:auth|request)"|(?:log|message|msg|MESSAGE)":\s*")[^"]*+":\s*+(?:"[^"\\]*+(?:\\.[^"\\]*+)*+"|[\w.+-]++|\[[^][]*+]|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}),\s*+)*+"(?:log|message|msg|MESSAGE)":\s*+"[^{"]*+\{(?:(?!\\"response\\")(?3))*+\\"response\\":\{(?:(?!\\"data\\")(?3))*+\\"data\\":\{(?:(?!\\"error\\")(?3))*+\\"error\\":\\"((?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+)\\"(?=[,}])(?(DEFINE)(\\"(?:[^\\"]++|\\u|\\\\(?:\\["\\]|[^\\"]))*+\\"|[\[{](?:[^][{}\\"]++|(?2))*+[]}]|[^][{},\\"\s]++)((?2):(?2),))</regex>
   <order>response.data.error</order>
 </decoder>
 
@@ -186,6 +196,13 @@
 <decoder name="vault-audit-wrapped">
   <parent>vault-audit</parent>
   <prematch type="pcre2">(*LIMIT_DEPTH=250)^[^{]*+\{\s*(?!(?:(?!"(?:auth|request)")(?3))*+"(?:auth|request)")(?:(?!(?1)\s*:\s*\{\s*(?:(?!"request")(?3))*+"request"\s*:\s*\{)(?3))*+(?1)\s*:\s*(?=\{\s*(?:(?!"request")(?3))*+"request"\s*:\s*\{)(?(DEFINE)("[^"\\]*+(?:\\.[^"\\]*+)*+")([\[{][^][{}"]*+(?:(?:(?1)|(?2))[^][{}"]*+)*+[]}])((?1)\s*:\s*(?:(?1)|(?2)|[^][{},"\s]++)\s*,\s*))</prematch>
+  <plugin_decoder offset="after_prematch">JSON_Decoder</plugin_decoder>
+</decoder>
+
+<!-- An object of labels, a blank, and the record. Vault writes no blank between values, so this is never a further part of a record. -->
+<decoder name="vault-audit-labelled">
+  <parent>vault-audit</parent>
+  <prematch type="pcre2">^[^{]*+(?!\{"(?:auth|error|forwarded|request|time|type)")\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\}\]?,?\s++(?=\{"(?:auth|error|forwarded|request|time|type)":)</prematch>
   <plugin_decoder offset="after_prematch">JSON_Decoder</plugin_decoder>
 </decoder>
 

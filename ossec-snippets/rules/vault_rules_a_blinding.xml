@@ -171,7 +171,7 @@
     <if_sid>100711</if_sid>
     <field name="request.operation" type="pcre2">^(?:read|list|scan|recover|help)$</field>
     <field name="request.path" type="pcre2">\S</field>
-    <regex type="pcre2">"type":"response"(?:,\s*"[^"]*+":\s*(?:"(?:[^"\\]|\\.)*+"|[\w.+-]++|\{(?:[^{}]++|\{[^{}]*+\})*+\}|\[[^][]*+]))*+\}[^{]*$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*$</regex>
+    <regex type="pcre2">"type":"response"(?:,\s*"[^"]*+":\s*(?:"(?:[^"\\]|\\.)*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\})*+\}|\[[^][]*+]))*+\}[^{]*(?:\s\{[^{}]*+\}\s*)?$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*$</regex>
     <description>[Vault A8] Answer with more fields than Wazuh reads: $(request.operation) $(request.path), to $(auth.display_name).</description>
     <group>vault_a8,</group>
   </rule>

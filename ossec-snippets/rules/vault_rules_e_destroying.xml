@@ -79,7 +79,7 @@
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/config$</field>
-    <field name="request.data.delete_version_after" type="pcre2">^(?!(?:[+-]?[0.]++(?:[num]?s|[mhd])?)+$)\S</field>
+    <field name="request.data.delete_version_after" type="pcre2">^(?!null$|(?:[+-]?[0.]++(?:[num]?s|[mhd])?)+$)\S</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/config"|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1config"</regex>
     <description>[Vault E3] Secrets of a whole mount will delete themselves after a time: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
@@ -104,7 +104,7 @@
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/config$</field>
-    <field name="request.data.max_versions" type="pcre2">\S</field>
+    <field name="request.data.max_versions" type="pcre2">^(?!null$|[+-]?[0.]++$)\S</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/config"|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1config"</regex>
     <description>[Vault E3] Number of versions kept changed for a whole mount: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
@@ -120,9 +120,9 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/metadata/.</field>
-    <field name="request.data.delete_version_after" type="pcre2">^(?!(?:[+-]?[0.]++(?:[num]?s|[mhd])?)+$)\S</field>
-    <regex type="pcre2">^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")</regex>
-    <description>[Vault E3] Secret will delete itself after a time: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <field name="request.data.delete_version_after" type="pcre2">^(?!null$|(?:[+-]?[0.]++(?:[num]?s|[mhd])?)+$)\S</field>
+    <regex type="pcre2">^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!(?>.*?"data":\{)(?=(?:"[^"\\]*+":(?:"[^"\\]*+"|\w++|\{(?:"[^"\\]*+"|[^{}"])*+\}),)*?"delete_version_after":"(hmac-sha256:\w{64})")(?:"[^"\\]*+":(?:"[^"\\]*+"|\w++|\{(?:"[^"\\]*+"|[^{}"])*+\}),)*?"max_versions":"\2")</regex>
+    <description>[Vault E3] Time set after which the versions of a secret are deleted. If Vault hashed it, it is not known, and may be 0 for never: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
     <mitre>
       <id>T1490</id>
@@ -134,8 +134,8 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/metadata/.</field>
-    <field name="request.data.max_versions" type="pcre2">^(?![+-]?[0.]++$)\S</field>
-    <regex type="pcre2">^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")</regex>
+    <field name="request.data.max_versions" type="pcre2">^(?!null$|[+-]?[0.]++$)\S</field>
+    <regex type="pcre2">^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!(?>.*?"data":\{)(?=(?:"[^"\\]*+":(?:"[^"\\]*+"|\w++|\{(?:"[^"\\]*+"|[^{}"])*+\}),)*?"delete_version_after":"(hmac-sha256:\w{64})")(?:"[^"\\]*+":(?:"[^"\\]*+"|\w++|\{(?:"[^"\\]*+"|[^{}"])*+\}),)*?"max_versions":"\2")</regex>
     <description>[Vault E3] Number of versions kept changed for a secret: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e3,</group>
     <mitre>

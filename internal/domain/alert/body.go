@@ -2,6 +2,7 @@ package alert
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -24,11 +25,11 @@ func bodyOf(line []byte) (body []byte, inner bool) {
 	return unwrapped(body)
 }
 
-// listed takes a record out of a list that begins in the line's header and ends with the line, as in tag: [time, {record}]. Other
-// elements may stand before and behind it. The header of a further part of a cut record has the name of a member.
+// listed takes a record out of a list that begins in the line's header, as in tag: [time, {record}]. Only a label may follow the list.
+// Other elements may stand before and behind it. The header of a further part of a cut record has the name of a member.
 func listed(header, body []byte) (record []byte) {
 	opens := bytes.Count(header, []byte("[")) > bytes.Count(header, []byte("]"))
-	if !opens || bytes.Contains(header, []byte(`":`)) || !bytes.HasSuffix(bytes.TrimSpace(body), []byte("]")) {
+	if !opens || bytes.Contains(header, []byte(`":`)) || !closesList(body) {
 		return nil
 	}
 	for len(body) > 0 {
@@ -36,10 +37,10 @@ func listed(header, body []byte) (record []byte) {
 		if !whole {
 			return nil
 		}
-		if element.get("request").isObject() {
-			return element
+		record, inner := unwrapped(element)
+		if !inner && value(record).get("request").isObject() {
+			return record
 		}
-		var inner bool
 		if body, inner = fromObject(body[len(element):]); inner {
 			return nil
 		}
@@ -47,11 +48,20 @@ func listed(header, body []byte) (record []byte) {
 	return nil
 }
 
+// closesList reports whether a text ends with a closing bracket, or with a label behind one.
+func closesList(text []byte) bool {
+	end := bytes.LastIndexByte(text, ']')
+	return end >= 0 && !isInner(text[end+1:]) && !bytes.Contains(text[end+1:], []byte(`":`))
+}
+
+// textMembers are the members in whose text log shippers put a record.
+var textMembers = []string{"log", "message", "msg", "MESSAGE"}
+
 // dockerLog is how a line of Docker's json-file begins.
 const dockerLog = `{"log":`
 
-// unwrapped takes a record out of a whole object that is none itself. The record is one of its members, or the text of
-// its member log or message. Nothing is sought inside a record, where clients choose keys and values.
+// unwrapped takes a record out of a whole object that is none itself. The record is one of its members, the text of one of
+// the textMembers, or the next object behind a blank. Nothing is sought inside a record, where clients choose keys and values.
 func unwrapped(body []byte) (record []byte, inner bool) {
 	wrapper, whole := mended(body)
 	if !whole || isInner(body[len(wrapper):]) || wrapper.get("request").exists() || wrapper.get("auth").exists() {
@@ -61,9 +71,13 @@ func unwrapped(body []byte) (record []byte, inner bool) {
 		switch name := string(key); {
 		case member.isObject() && member.get("request").isObject():
 			return member, false
-		case (name == "log" || name == "message") && bytes.HasPrefix(member, []byte(`"`)):
+		case slices.Contains(textMembers, name) && bytes.HasPrefix(member, []byte(`"`)):
 			return fromObject(unquoted(member))
 		}
+	}
+	behind := body[len(wrapper):]
+	if next := bytes.TrimLeft(behind, " \t"); len(next) < len(behind) && bytes.HasPrefix(next, []byte(`{"`)) {
+		return next, false
 	}
 	return body, false
 }
@@ -86,8 +100,11 @@ func fromObject(line []byte) (object []byte, inner bool) {
 // isInner reports whether an object stands inside of another one, by what stands behind it.
 func isInner(behind []byte) bool {
 	behind = bytes.TrimLeft(behind, " \t")
-	return len(behind) > 0 && bytes.ContainsAny(behind[:1], ",}]")
+	return len(behind) > 0 && bytes.ContainsAny(behind[:1], ",}]") && !labelBehindComma.Match(behind)
 }
+
+// labelBehindComma cannot continue a JSON value.
+var labelBehindComma = regexp.MustCompile(`^,\s*[\w.@-]+=`)
 
 // unquoted is the text of a JSON string, which may have lost its end.
 func unquoted(quoted []byte) []byte {

@@ -227,7 +227,7 @@ var table = []row{
 		when: []condition{
 			{"request.operation", `^(?:read|list|scan|recover|help)\n?$`},
 			{"request.path", `\S`},
-			{"", `"type":"response"(?>(?:,\s*"(?>[^"]*)":\s*(?:"(?>(?:[^"\\]|\\.)*)"|(?>[\w.+-]+)|\{(?>(?:(?>[^{}]+)|\{(?>[^{}]*)\})*)\}|\[(?>[^][]*)]))*)\}[^{]*\n?$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*\n?$`},
+			{"", `"type":"response"(?>(?:,\s*"(?>[^"]*)":\s*(?:"(?>(?:[^"\\]|\\.)*)"|(?>[\w.+-]+)|\{(?>(?:(?>[^{}]+)|\{(?>(?:(?>[^{}]+)|\{(?>(?:(?>[^{}]+)|\{(?>[^{}]*)\})*)\})*)\})*)\}|\[(?>[^][]*)]))*)\}[^{]*(?:\s\{(?>[^{}]*)\}\s*)?\n?$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*\n?$`},
 		},
 	},
 	{
@@ -901,7 +901,7 @@ var table = []row{
 			{"request.operation", `^update\n?$`},
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/config\n?$`},
-			{"request.data.delete_version_after", `^(?!(?:[+-]?(?>[0.]+)(?:[num]?s|[mhd])?)+\n?$)\S`},
+			{"request.data.delete_version_after", `^(?!null\n?$|(?:[+-]?(?>[0.]+)(?:[num]?s|[mhd])?)+\n?$)\S`},
 			{"", `"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/config"|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1config"`},
 		},
 	},
@@ -921,20 +921,20 @@ var table = []row{
 			{"request.operation", `^update\n?$`},
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/config\n?$`},
-			{"request.data.max_versions", `\S`},
+			{"request.data.max_versions", `^(?!null\n?$|[+-]?(?>[0.]+)\n?$)\S`},
 			{"", `"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/config"|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1config"`},
 		},
 	},
 	{
 		id: 100837, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e3"}, techniques: []string{"T1490"},
-		description: "[Vault E3] Secret will delete itself after a time: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E3] Time set after which the versions of a secret are deleted. If Vault hashed it, it is not known, and may be 0 for never: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/metadata/.`},
-			{"request.data.delete_version_after", `^(?!(?:[+-]?(?>[0.]+)(?:[num]?s|[mhd])?)+\n?$)\S`},
-			{"", `^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")`},
+			{"request.data.delete_version_after", `^(?!null\n?$|(?:[+-]?(?>[0.]+)(?:[num]?s|[mhd])?)+\n?$)\S`},
+			{"", `^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!(?>.*?"data":\{)(?=(?:"(?>[^"\\]*)":(?:"(?>[^"\\]*)"|(?>\w+)|\{(?>(?:"(?>[^"\\]*)"|[^{}"])*)\}),)*?"delete_version_after":"(hmac-sha256:\w{64})")(?:"(?>[^"\\]*)":(?:"(?>[^"\\]*)"|(?>\w+)|\{(?>(?:"(?>[^"\\]*)"|[^{}"])*)\}),)*?"max_versions":"\2")`},
 		},
 	},
 	{
@@ -945,8 +945,8 @@ var table = []row{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^kv\n?$`},
 			{"request.path", `/metadata/.`},
-			{"request.data.max_versions", `^(?![+-]?(?>[0.]+)\n?$)\S`},
-			{"", `^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!.*"delete_version_after":"(hmac-sha256:\w{64})","max_versions":"\2"\},"(?:headers|id|mount_\w+|path)")`},
+			{"request.data.max_versions", `^(?!null\n?$|[+-]?(?>[0.]+)\n?$)\S`},
+			{"", `^(?=.*(?:"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.))(?!(?>.*?"data":\{)(?=(?:"(?>[^"\\]*)":(?:"(?>[^"\\]*)"|(?>\w+)|\{(?>(?:"(?>[^"\\]*)"|[^{}"])*)\}),)*?"delete_version_after":"(hmac-sha256:\w{64})")(?:"(?>[^"\\]*)":(?:"(?>[^"\\]*)"|(?>\w+)|\{(?>(?:"(?>[^"\\]*)"|[^{}"])*)\}),)*?"max_versions":"\2")`},
 		},
 	},
 	{

@@ -75,7 +75,8 @@ var activityKinds = []activityKind{
 		fits: byRule("100841"), stays: takenBack("Switch off the deletion of all secrets"),
 	},
 	{
-		did: "set", do: "set", thing: "secret", tail: " to be deleted after a time", fits: byRule("100837"),
+		did: "changed the settings of", do: "change the settings of", thing: "secret",
+		tail: ", perhaps to delete its versions after a time", fits: byRule("100837"),
 		stays: takenBack("Switch off the deletion of these secrets"),
 	},
 	{
