@@ -66,8 +66,8 @@ func armedIn(entry ledger.Entry) (armed []escalation.Action) {
 
 // earlierRules finds the rules with a hash. A daemon stores them only when it decides about an alert.
 func earlierRules(ctx context.Context, kept *store.Reader, hash string, today *rules.Set) ([]escalation.Rule, error) {
-	if hash == today.Hash() {
-		return today.RuleSet.Rules(), nil
+	if earlier, found := today.WithHash(hash); found {
+		return earlier, nil
 	}
 	text, found, err := kept.RuleSet(ctx, hash)
 	if err == nil && !found {

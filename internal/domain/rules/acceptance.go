@@ -88,6 +88,33 @@ func (s *Set) OfFirstRelease() []escalation.Rule {
 	return all
 }
 
+// secondDefaultHash is that of the default rules of 0.2.0, and secondResponses are those of them that respond.
+const secondDefaultHash = "6c0f4b930127a2fcee9278633b5c68f7681ad0f410716f846dd0fa8789a9580c"
+
+var secondResponses = []string{
+	"honey-secret", "stolen-credential", "returns-after-revocation", "second-holder", "successor-revoked", "theft", "theft-goes-on",
+	"blinded-and-in-power", "new-root-outside", "root-cannot-be-stopped", "audit-to-code",
+}
+
+// WithHash returns the responding rules of an earlier daemon by their hash, if they can be told without the store: they
+// are the default rules of 0.2.0, or this set as a release loaded it that had no retired rules.
+func (s *Set) WithHash(hash string) (earlier []escalation.Rule, found bool) {
+	if hash == secondDefaultHash {
+		for _, rule := range slices.Concat(shipped(Default), retiredRules()) {
+			if slices.Contains(secondResponses, rule.Name) {
+				earlier = append(earlier, rule.compiled())
+			}
+		}
+		return earlier, true
+	}
+	named := *s
+	named.Restored = nil
+	if err := named.compile(); err != nil || named.Hash() != hash {
+		return nil, false
+	}
+	return named.RuleSet.Rules(), true
+}
+
 // storedAcceptance is the stored form, version 1.
 type storedAcceptance struct {
 	V     int        `json:"v"`

@@ -18,8 +18,7 @@ import (
 	"custom-vault/lab/postgres"
 )
 
-// usePostgres starts a database, and has the installation keep its store there.
-func (s *installation) usePostgres(t *testing.T) (*postgres.Installation, *postgres.Server) {
+func startPostgres(t *testing.T) (*postgres.Installation, *postgres.Server) {
 	t.Helper()
 	if os.Getenv("POSTGRES_BIN") == "" {
 		t.Skip("make test-postgres runs this test")
@@ -27,6 +26,13 @@ func (s *installation) usePostgres(t *testing.T) (*postgres.Installation, *postg
 	database, server, err := postgres.Start(t.Context())
 	must(t, err)
 	t.Cleanup(func() { must(t, database.Close()) })
+	return database, server
+}
+
+// usePostgres starts a database, and has the installation keep its store there.
+func (s *installation) usePostgres(t *testing.T) (*postgres.Installation, *postgres.Server) {
+	t.Helper()
+	database, server := startPostgres(t)
 	password := s.Path("secrets", "postgres")
 	must(t, os.WriteFile(password, []byte(database.Password), 0o400))
 	s.configure(t, map[string]any{"store": map[string]any{
