@@ -108,7 +108,7 @@ func (cfg *Config) Permissions() (access.Table, []Problem) {
 			found = append(found, Problem{Path: fmt.Sprintf("$.access.people[%d].%s", i, key), Text: err.Error()})
 			continue
 		}
-		grant.ID = id
+		grant.ID, grant.Name = id, name
 		table = append(table, grant)
 	}
 	return table, found

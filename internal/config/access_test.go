@@ -25,9 +25,9 @@ access:
 	}
 	table, wrong := cfg.Permissions()
 	want := access.Table{
-		{ID: 0, May: []access.Right{access.Halt, access.Resume}},
-		{ID: 1234, Approve: escalation.Seal},
-		{ID: 0, Group: true, May: []access.Right{access.Close}, Approve: escalation.Revoke},
+		{ID: 0, Name: "root", May: []access.Right{access.Halt, access.Resume}},
+		{ID: 1234, Name: "1234", Approve: escalation.Seal},
+		{ID: 0, Name: "root", Group: true, May: []access.Right{access.Close}, Approve: escalation.Revoke},
 	}
 	if d := cmp.Diff(want, table); d != "" || wrong != nil {
 		t.Errorf("%v; -want +got:\n%s", wrong, d)

@@ -28,6 +28,9 @@ type Memory struct {
 	limits limiter
 }
 
+// LoggedIn returns the account of each session.
+func (m *Memory) LoggedIn() []access.Account { return m.logins.LoggedIn() }
+
 // Deps are what a console works with.
 type Deps struct {
 	Config  config.Config

@@ -116,6 +116,7 @@ func (noVault) Drilled(context.Context, string) (time.Time, error) { return time
 
 func (w *world) reload(memory *Memory) {
 	var err error
+	w.deps.LoggedIn = memory.LoggedIn
 	w.Console, err = New(Deps{
 		Config: w.deps.Config, Service: service.New(w.deps), Store: w.store, Memory: memory, Report: report.Nobody,
 		Failing: func() error { return w.failing },

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -149,7 +150,7 @@ func (s *Service) RemoveCredentials(ctx context.Context, who access.Principal, w
 		return Said{}, err
 	}
 	var ids, named []string
-	accounts := s.accountsCalled(which)
+	accounts := slices.Concat(s.accountsCalled(which), s.sessionsCalled(which))
 	for _, c := range all {
 		if which != c.Short() && which != c.ID && !isCalled(c.Account, which) {
 			continue
@@ -160,6 +161,7 @@ func (s *Service) RemoveCredentials(ctx context.Context, who access.Principal, w
 			accounts = append(accounts, c.Account.Key())
 		}
 	}
+	accounts = slices.Compact(slices.Sorted(slices.Values(accounts)))
 	if len(ids)+len(accounts) == 0 {
 		return Said{}, store.ErrNoCredential
 	}
@@ -175,7 +177,45 @@ func (s *Service) RemoveCredentials(ctx context.Context, who access.Principal, w
 	if slices.ContainsFunc(accounts, func(key string) bool { return strings.HasPrefix(key, providerPrefix) }) {
 		said += "\nto prevent a new login, also remove the user at the provider or from console.people"
 	}
+	for _, c := range s.issuedBy(accounts, all) {
+		if !slices.Contains(ids, c.ID) {
+			said += fmt.Sprintf("\n%s issued the %s of %s, which stays valid; to remove it: enrich console remove %s",
+				display.Visible(c.By), c.Kind, display.Visible(c.Account.Key()), c.Short())
+		}
+	}
 	return Said{said}, s.changeCredentials(ctx, who, ids, nil, "has removed "+list)
+}
+
+// issuedBy returns the credentials that the Unix users behind some accounts have issued to others. Programs and
+// colleagues depend on those, so they are named and not removed.
+func (s *Service) issuedBy(accounts []string, all []access.Credential) []access.Credential {
+	var users []string
+	for _, p := range s.deps.Config.Console.People {
+		key := providerPrefix + p.Subject
+		if p.Name != "" {
+			key = access.CanonicalKey(access.Account{Method: access.ByPasskey, ID: p.Name}.Key())
+		}
+		if slices.ContainsFunc(accounts, func(account string) bool { return access.CanonicalKey(account) == key }) {
+			users = append(users, cmp.Or(p.User, p.Name))
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(c access.Credential) bool {
+		isIssuer := func(user string) bool { return strings.EqualFold(user, c.By) }
+		return slices.Contains(accounts, c.Account.Key()) || !slices.ContainsFunc(users, isIssuer)
+	})
+}
+
+// sessionsCalled finds the accounts that are logged in. A member of a provider's group is known by nothing else.
+func (s *Service) sessionsCalled(which string) (keys []string) {
+	if s.deps.LoggedIn == nil {
+		return nil
+	}
+	for _, account := range s.deps.LoggedIn() {
+		if isCalled(account, which) {
+			keys = append(keys, account.Key())
+		}
+	}
+	return keys
 }
 
 const providerPrefix = string(access.ByOIDC) + ":"

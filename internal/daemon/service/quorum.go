@@ -58,11 +58,17 @@ func (s *Service) awaitQuorum(ctx context.Context, who access.Principal, c respo
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.votes = slices.DeleteFunc(q.votes, func(v vote) bool {
-		if v.order == order && (!v.who.Person.Differs(who.Person) || s.removedSince(ctx, v.who.Person, v.at)) {
+		if v.order == order && (v.who.Person.Is(who.Person) || s.removedSince(ctx, v.who.Person, v.at)) {
 			return true
 		}
 		return now.Sub(v.at) > terms.ApproveWithin
 	})
+	for _, v := range q.votes {
+		if v.order == order && !v.who.Person.Differs(who.Person) {
+			return "", held(fmt.Errorf("%s has given this order, and yours does not count: the daemon cannot tell that you are "+
+				"another person. Give it the same way as they did, or set each account's user in console.people", v.who.Name))
+		}
+	}
 	q.votes = append(q.votes[max(0, len(q.votes)-maxVotes):], vote{order: order, who: who, at: now})
 	var names []string
 	for _, v := range q.votes {

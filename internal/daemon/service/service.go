@@ -99,6 +99,7 @@ type Deps struct {
 	Index       casefile.Index
 	InForce     InForceStore
 	Credentials CredentialStore
+	LoggedIn    func() []access.Account // the account of each session at the console; nil: there is no console
 	Approvals   Approvals
 	Responder   Responder
 	Readiness   Readiness

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -22,6 +23,7 @@ const Nobody = 65534
 // Grant is what one Unix user, or everybody in one group, may do.
 type Grant struct {
 	ID      uint32 // of the user or the group
+	Name    string // as the configuration has it; the same on every manager, which ID need not be
 	Group   bool
 	May     []Right
 	Approve escalation.Action // the highest act that they may approve; anything below Revoke: none
@@ -46,9 +48,7 @@ func (t Table) Principal(user UnixUser, nameOf func(uid uint32) string) Principa
 		if !grant.isFor(user) {
 			continue
 		}
-		if grant.Group {
-			p.Basis.GIDs = append(p.Basis.GIDs, grant.ID)
-		}
+		p.Basis.Grants = append(p.Basis.Grants, grant.key())
 		p.Rights = append(p.Rights, granted(grant.May, grant.Approve)...)
 	}
 	return p
@@ -61,6 +61,15 @@ func granted(may []Right, approve escalation.Action) []Right {
 		rights = append(rights, Approving(act))
 	}
 	return rights
+}
+
+// key names the grant in a vote.
+func (g Grant) key() string {
+	name := cmp.Or(g.Name, fmt.Sprint(g.ID))
+	if g.Group {
+		return "group:" + name
+	}
+	return "user:" + name
 }
 
 func (g Grant) isFor(user UnixUser) bool {

@@ -189,7 +189,7 @@ func (a Approval) withoutLapsedVotes(roster *access.Roster) Approval {
 	}
 	a.Answers = slices.DeleteFunc(slices.Clone(a.Answers), func(vote Answer) bool {
 		if vote.Basis == nil {
-			return roster.Removals.Since(vote.By.Account, vote.At)
+			vote.Basis = new(roster.WidestBasis(vote.By.Person))
 		}
 		return !roster.StillMay(access.Approving(a.Proposal.Action), vote.By.Person, *vote.Basis, vote.At)
 	})

@@ -64,6 +64,14 @@ type Memory struct {
 	proofs    table[ceremony]
 }
 
+// LoggedIn returns the account of each session.
+func (m *Memory) LoggedIn() (accounts []access.Account) {
+	for _, s := range m.sessions.values() {
+		accounts = append(accounts, s.Account)
+	}
+	return accounts
+}
+
 // Config is what a Gate works with.
 type Config struct {
 	Origin  string // https://host

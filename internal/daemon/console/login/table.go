@@ -63,6 +63,18 @@ func (t *table[T]) get(key string) (T, bool) {
 	return t.live(key)
 }
 
+// values returns all that have not expired.
+func (t *table[T]) values() (all []T) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for key := range t.rows {
+		if value, ok := t.live(key); ok {
+			all = append(all, value)
+		}
+	}
+	return all
+}
+
 // take is get for the one and only time.
 func (t *table[T]) take(key string) (T, bool) {
 	t.mu.Lock()
