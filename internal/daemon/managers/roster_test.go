@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/store/postgres"
@@ -42,6 +43,7 @@ func TestTheLeaderNamesWhatIsWrongWithAnotherManager(t *testing.T) {
 		},
 		"[manager-silent] []":       func(m *postgres.Manager, c *card) { m.Seen, c.Clock = time.Hour, c.Clock.Add(-time.Hour) },
 		"[manager-faulty] []":       func(_ *postgres.Manager, c *card) { c.Unable = "a newer release has written the store" },
+		"[manager-unready] []":      func(_ *postgres.Manager, c *card) { c.Takeover = &service.Takeover{Obstacles: []string{"no API"}} },
 		"[manager-differs] [rules]": func(_ *postgres.Manager, c *card) { c.Sums["rules"] = "s" },
 		"[manager-differs] [clock]": func(_ *postgres.Manager, c *card) { c.Clock = c.Clock.Add(time.Hour) },
 		"[manager-differs] [decide declared]": func(_ *postgres.Manager, c *card) {
@@ -95,6 +97,28 @@ func TestWhoTriesForTheLease(t *testing.T) {
 		r := rosterOf(c.b)
 		if r.Holder, r.Leads = c.holder, c.leads; (r.isFor("a") && !r.hasArmed(15*time.Minute)) != c.want {
 			t.Errorf("%s: want %t", name, c.want)
+		}
+	}
+}
+
+func TestAnUnreadyFollowerLeavesTheLeaseToAReadyOne(t *testing.T) {
+	t.Parallel()
+	ready, unready := &service.Takeover{Ready: true}, &service.Takeover{}
+	for name, c := range map[string]struct {
+		own, other *service.Takeover
+		otherSeen  time.Duration
+		waits      bool
+	}{
+		"the other is ready":        {unready, ready, 0, true},
+		"both are ready":            {ready, ready, 0, false},
+		"neither is ready":          {unready, unready, 0, false},
+		"the other has not checked": {unready, nil, 0, false},
+		"the other is silent":       {unready, ready, time.Hour, false},
+	} {
+		r := &roster{cards: map[string]card{"own": {Takeover: c.own}, "other": {Takeover: c.other}}}
+		r.Managers = []postgres.Manager{{ID: "own"}, {ID: "other", Seen: c.otherSeen}}
+		if waits := r.hasReadierThan("own"); waits != c.waits {
+			t.Errorf("%s: waits is %t", name, waits)
 		}
 	}
 }

@@ -51,8 +51,10 @@ type check func(t *testing.T, r *catalog.Report)
 
 const prod = "prod"
 
-// ofManagers are the faults that the tests of package managers show. They are known at once, from the database.
-var ofManagers = []string{"no-leader", "manager-silent", "manager-differs", "manager-faulty"}
+// ofManagers are the faults that the tests of packages managers and postgres show. They are known at once, from the database.
+var ofManagers = []string{
+	"no-leader", "manager-silent", "manager-differs", "manager-faulty", "manager-unready", "database-encoding", "alert-quarantined",
+}
 
 // ofCarriers are the faults that the tests of package carriers show, and find kept after a restart.
 var ofCarriers = []string{"direct-away", "direct-refuses", "scale-impossible", "liveness-unseals", "scale-undone", "scale-without-volumes"}
