@@ -16,10 +16,14 @@ import (
 )
 
 const (
-	askTime    = 3 * time.Second  // alerts wait for the first answer about an agent
-	maxAge     = time.Minute      // of an answer, before it is asked for again
-	backoff    = 30 * time.Second // after a failure
+	askTime    = 3 * time.Second // alerts wait for the first answer about an agent
+	maxAge     = time.Minute     // of an answer, before it is asked for again
 	maxEntries = 10_000
+
+	// The pause after a failure doubles between these two. It starts short, because the lines of an unknown agent do not count
+	// meanwhile, and the API rejects a good login in the second in which its security settings change.
+	firstBackoff = time.Second
+	maxBackoff   = 30 * time.Second
 )
 
 // Resolving returns the configuration with a resolver of groups, if one of its sources needs it.
@@ -38,6 +42,7 @@ type cache struct {
 	mu      sync.Mutex
 	entries map[wazuh.AgentID]entry
 	failed  time.Time
+	backoff time.Duration // 0 after a success
 }
 
 type entry struct {
@@ -53,7 +58,7 @@ func newCache(ask func(context.Context, wazuh.AgentID) ([]string, error)) *cache
 func (c *cache) InGroup(agent wazuh.AgentID, group string) bool {
 	c.mu.Lock()
 	e, known := c.entries[agent]
-	due := time.Since(e.asked) >= maxAge && time.Since(c.failed) >= backoff && (known || len(c.entries) < maxEntries)
+	due := time.Since(e.asked) >= maxAge && time.Since(c.failed) >= c.backoff && (known || len(c.entries) < maxEntries)
 	if due && known {
 		c.entries[agent] = entry{e.groups, time.Now()}
 	}
@@ -75,8 +80,10 @@ func (c *cache) fetch(agent wazuh.AgentID) []string {
 	defer c.mu.Unlock()
 	if err != nil { // the watch of the API reports it
 		c.failed = time.Now()
+		c.backoff = min(max(2*c.backoff, firstBackoff), maxBackoff)
 		return nil
 	}
+	c.backoff = 0
 	c.entries[agent] = entry{groups, time.Now()}
 	return groups
 }

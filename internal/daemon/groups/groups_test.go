@@ -40,3 +40,30 @@ func TestMembershipFollowsTheAPIAndOutlastsItsFailure(t *testing.T) {
 		expect("an agent that has left the group", "007", false, 5)
 	})
 }
+
+func TestAnUnknownAgentIsAskedAboutSoonAfterAFailureAndRarelyDuringAnOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		calls, failures := 0, 1
+		c := newCache(func(context.Context, wazuh.AgentID) ([]string, error) {
+			calls++
+			if calls <= failures {
+				return nil, errors.New("invalid token")
+			}
+			return []string{"vault"}, nil
+		})
+		c.InGroup("001", "vault")
+		time.Sleep(time.Second)
+		if !c.InGroup("001", "vault") {
+			t.Error("a second after one failure, the agent's lines still do not count")
+		}
+
+		calls, failures = 0, 1000
+		for range 300 {
+			c.InGroup("002", "vault")
+			time.Sleep(time.Second)
+		}
+		if calls > 15 { // the API blocks an address after 50 failed logins in five minutes
+			t.Errorf("%d calls in five minutes", calls)
+		}
+	})
+}
