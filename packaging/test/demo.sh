@@ -9,7 +9,7 @@ typed() {
   cat "$work/out"
   commands=$((commands + 1))
 }
-files() { (cd "$manager" && find etc/custom-vault var/ossec/etc -type f -exec stat -c '%n %a %u %g %y' {} + | sort && cat run/systemctl.log); }
+files() { (cd "$manager" && find etc/custom-vault var/ossec/etc -type f -exec stat -c '%n %a %u %g %y' {} + | sort && grep -v '^is-' run/systemctl.log); }
 
 printf '\nanswers.yml:\n'
 sed -n '/^```yaml/,/^```$/{/^```/!p}' docs/quickstart.md | tee "$manager/root/answers.yml"

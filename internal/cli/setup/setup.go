@@ -117,7 +117,7 @@ func (s *Setup) startUnchanged(ctx context.Context, clusters []config.Cluster) e
 		return nil
 	}
 	s.say("--restart: Wazuh needs no restart.")
-	if !s.canStart(clusters) || s.starts() == nil {
+	if !s.canStart(clusters) || s.starts() == nil || isEnabledAndActive(ctx) {
 		return nil
 	}
 	if err := run(ctx, restartTime, "systemctl", "enable", "--now", "custom-vault"); err != nil {
@@ -125,6 +125,16 @@ func (s *Setup) startUnchanged(ctx context.Context, clusters []config.Cluster) e
 	}
 	s.say("done: systemctl enable --now custom-vault")
 	return nil
+}
+
+// isEnabledAndActive asks systemd about the daemon.
+func isEnabledAndActive(ctx context.Context) bool {
+	for _, question := range []string{"is-enabled", "is-active"} {
+		if run(ctx, restartTime, "systemctl", question, "custom-vault") != nil {
+			return false
+		}
+	}
+	return true
 }
 
 func (s *Setup) configDir() string { return filepath.Dir(s.Config) }
