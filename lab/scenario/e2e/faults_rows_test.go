@@ -207,7 +207,7 @@ func vaultHangs(t *testing.T) {
 }
 
 func stoppedByAgent(t *testing.T) {
-	s := started(t, site.Config{Restarts: true, AutoUnseal: true}, auditBlocked)
+	s := started(t, site.Config{Restarts: true, StopKills: true, AutoUnseal: true}, auditBlocked)
 	wantText(t, s.certificate(t, s.seal(t, 0).Get("plan").String()), `"stopped"`)
 	if s.Vault.Running() {
 		t.Error("Vault runs")

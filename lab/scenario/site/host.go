@@ -72,7 +72,7 @@ func (s *Site) configureSeal(h *host) error {
 	control, peers := "", ""
 	if s.cfg.Restarts {
 		var err error
-		if h.service, err = serve(h); err != nil {
+		if h.service, err = serve(h, s.cfg.StopKills); err != nil {
 			return err
 		}
 		control = ", service: " + h.service.configuration()

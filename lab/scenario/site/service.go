@@ -19,10 +19,12 @@ type service struct {
 	vault                    *vault.Server
 	orders, answers, running string
 	ended                    chan error
+	kills                    bool // see Config.StopKills
 }
 
-func serve(h *host) (*service, error) {
+func serve(h *host, kills bool) (*service, error) {
 	s := &service{vault: h.vault, orders: h.etc("orders"), answers: h.etc("answers"), running: h.etc("running"), ended: make(chan error, 1)}
+	s.kills = kills
 	if err := errors.Join(syscall.Mkfifo(s.orders, 0o600), syscall.Mkfifo(s.answers, 0o600), os.WriteFile(s.running, nil, 0o600)); err != nil {
 		return nil, fmt.Errorf("make the service of %s: %w", filepath.Base(h.root), err)
 	}
@@ -50,7 +52,7 @@ func (s *service) obey() error {
 		case "restart":
 			err = s.vault.Restart(ctx)
 		case "stop":
-			err = errors.Join(s.vault.Stop(ctx), os.Remove(s.running))
+			err = errors.Join(s.stop(ctx), os.Remove(s.running))
 		default:
 			return nil
 		}
@@ -61,6 +63,14 @@ func (s *service) obey() error {
 			return err
 		}
 	}
+}
+
+func (s *service) stop(ctx context.Context) error {
+	if s.kills {
+		s.vault.Kill()
+		return nil
+	}
+	return s.vault.Stop(ctx)
 }
 
 // end ends it, once it has done what it was told.

@@ -49,6 +49,8 @@ type Config struct {
 	AutoUnseal bool
 	// Restarts lets the agents restart and stop their Vault.
 	Restarts bool
+	// StopKills makes that stop a SIGKILL. On SIGTERM Vault seals itself, and may say so before its port closes.
+	StopKills bool
 	// Direct gives each node a vault-seal service beside its agent. Configure starts them.
 	Direct bool
 	// Manager is changed by the site where the site knows better: home, rules, agents, ossec.conf.
@@ -370,6 +372,8 @@ func (s *Site) Stop() error {
 	}
 	if s.Cluster != nil {
 		s.Cluster.Kill() // its nodes may be sealed, stopped or frozen
+	} else if s.Vault != nil && s.cfg.StopKills {
+		s.Vault.Kill() // Stop would report the kill as a bad end
 	} else if s.Vault != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), stopTime)
 		defer cancel()
