@@ -58,7 +58,10 @@ func newCache(ask func(context.Context, wazuh.AgentID) ([]string, error)) *cache
 func (c *cache) InGroup(agent wazuh.AgentID, group string) bool {
 	c.mu.Lock()
 	e, known := c.entries[agent]
-	due := time.Since(e.asked) >= maxAge && time.Since(c.failed) >= c.backoff && (known || len(c.entries) < maxEntries)
+	stale := time.Since(e.asked) >= maxAge
+	mayAsk := time.Since(c.failed) >= c.backoff
+	hasRoom := known || len(c.entries) < maxEntries
+	due := stale && mayAsk && hasRoom
 	if due && known {
 		c.entries[agent] = entry{e.groups, time.Now()}
 	}
