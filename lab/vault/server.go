@@ -20,6 +20,7 @@ import (
 	"syscall"
 
 	"custom-vault/lab/testbed/pki"
+	"custom-vault/lab/testbed/ports"
 )
 
 // Storage is where a server keeps its data.
@@ -165,6 +166,9 @@ func prepare(c Config) (*Server, error) {
 func (s *Server) launchOnFreePort(ctx context.Context) error {
 	for range portAttempts {
 		port := firstPort + 2*rand.IntN(portPairs)
+		if ports.Claim(port) != nil { // another Vault may be down for a restart
+			continue
+		}
 		err := s.launch(ctx, net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 		if !errors.Is(err, errAddressInUse) {
 			return err

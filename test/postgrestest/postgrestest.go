@@ -81,9 +81,16 @@ func (s *Server) Standby() *Server {
 }
 
 // freePort is below the ephemeral ones, so that no other test's listener or connection takes it while the server is down.
+// The UDP port of the same number reserves it against other callers, and against the lab's package ports.
 func (s *Server) freePort() int {
 	for {
 		port := 10000 + rand.IntN(10000)
+		claim, err := new(net.ListenConfig).ListenPacket(s.t.Context(), "udp", fmt.Sprint("127.0.0.1:", port))
+		if errors.Is(err, syscall.EADDRINUSE) {
+			continue
+		}
+		s.must(err)
+		s.t.Cleanup(func() { _ = claim.Close() })
 		free, err := new(net.ListenConfig).Listen(s.t.Context(), "tcp", fmt.Sprint("127.0.0.1:", port))
 		if !errors.Is(err, syscall.EADDRINUSE) {
 			s.must(err)

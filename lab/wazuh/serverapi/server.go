@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"custom-vault/lab/testbed/ports"
 	"custom-vault/lab/wazuh/release"
 )
 
@@ -118,6 +119,13 @@ type Server struct {
 // Start serves.
 func Start(cfg Config) (*Server, error) {
 	setDefaults(&cfg)
+	if cfg.Address == "" {
+		port, err := ports.Free() // Up must find it free again after Down
+		if err != nil {
+			return nil, fmt.Errorf("find a port for the server API: %w", err)
+		}
+		cfg.Address = fmt.Sprint("127.0.0.1:", port)
+	}
 	t, err := newTokens()
 	if err != nil {
 		return nil, err
@@ -155,9 +163,6 @@ func setDefaults(cfg *Config) {
 	limit(&cfg.LoginAttempts, defaultLoginAttempts)
 	if cfg.Now == nil {
 		cfg.Now = time.Now
-	}
-	if cfg.Address == "" {
-		cfg.Address = "127.0.0.1:0"
 	}
 	if cfg.HostName == "" {
 		cfg.HostName = "wazuh-manager"
