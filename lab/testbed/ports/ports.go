@@ -2,10 +2,13 @@
 package ports
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"sync"
+	"syscall"
+	"time"
 )
 
 // The range lies below that of the lab's Vaults and the kernel's ephemeral ports, so that neither a listener on port 0 nor an
@@ -15,6 +18,8 @@ const (
 	count    = 10000
 	attempts = 100
 )
+
+const listenPatience = 5 * time.Second
 
 // claims keeps the sockets of Claim from the garbage collector, which would close them.
 var claims struct {
@@ -42,17 +47,35 @@ func Free() (port int, err error) {
 		if err = Claim(port); err != nil {
 			continue
 		}
-		if err = probe(port); err == nil {
+		if err = Probe(port); err == nil {
 			return port, nil
 		}
 	}
 	return 0, err
 }
 
-func probe(port int) error {
-	listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+// Probe returns an error if a server listens on the port. It binds and does not listen: a child process that is being
+// started keeps a copy of each socket for a moment, and the copy of a listener would keep the server out.
+func Probe(port int) error {
+	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return err
 	}
-	return listener.Close()
+	defer func() { _ = syscall.Close(socket) }()
+	if err := syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err != nil {
+		return err
+	}
+	return syscall.Bind(socket, &syscall.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}})
+}
+
+// Listen listens on a claimed port. It waits for a child process that still has a copy of the previous listener.
+func Listen(address string) (net.Listener, error) {
+	deadline := time.Now().Add(listenPatience)
+	for {
+		listener, err := net.Listen("tcp", address)
+		if !errors.Is(err, syscall.EADDRINUSE) || time.Now().After(deadline) {
+			return listener, err
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
 }

@@ -179,7 +179,7 @@ func (s *Server) Up() error {
 	if s.listener != nil {
 		return nil
 	}
-	l, err := net.Listen("tcp", s.address)
+	l, err := ports.Listen(s.address)
 	if err != nil {
 		return fmt.Errorf("listen for the server API: %w", err)
 	}
