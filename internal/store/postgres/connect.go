@@ -127,6 +127,13 @@ func (c textConnector) Connect(ctx context.Context) (driver.Conn, error) {
 
 type textConn struct{ *stdlib.Conn }
 
+// Close never fails. pgx frees the socket in any case, and reports only that the server did not get the goodbye. No data depends
+// on that, so a database that is down must not fail a shutdown, or a command that has done its work.
+func (c textConn) Close() error {
+	_ = c.Conn.Close()
+	return nil
+}
+
 // CheckNamedValue makes no string longer: a key in an index has at most 2,704 bytes.
 func (textConn) CheckNamedValue(arg *driver.NamedValue) (err error) {
 	arg.Value, err = driver.DefaultParameterConverter.ConvertValue(arg.Value)
