@@ -21,14 +21,14 @@ func (v *Vault) Seal(c Caller) Answer {
 	case v.Nodes[c.Node] == NodeUnsealed && c.Node != v.Leader:
 		return Standby
 	}
-	answer := v.Read(c)
-	if answer == OK {
+	return v.serve(c, OpUpdate, sealPath, func(*Exchange) Answer {
 		v.set(c.Node, NodeSealed)
-	}
-	return answer
+		return OK
+	})
 }
 
-// Unseal is what key holders do, with unseal keys or, under auto-unseal, with recovery keys. No quota applies to it.
+// Unseal is what key holders do, with unseal keys or, under auto-unseal, with recovery keys. No quota applies to it,
+// and the audit log does not show it.
 func (v *Vault) Unseal(node int) Answer {
 	if v.Nodes[node] == NodeStopped {
 		return Down

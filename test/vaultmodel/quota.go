@@ -20,11 +20,14 @@ type window struct {
 // SetQuota allows each address rate requests in each interval, on every path but sys/unseal and the status of a node.
 // A rate of 0 deletes the quota.
 func (v *Vault) SetQuota(c Caller, rate int, interval time.Duration) Answer {
-	answer := v.Read(c)
-	if answer == OK {
-		v.quota = quota{rate: rate, interval: interval}
+	operation := OpUpdate
+	if rate == 0 {
+		operation = OpDelete
 	}
-	return answer
+	return v.serve(c, operation, "sys/quotas/rate-limit/all", func(*Exchange) Answer {
+		v.quota = quota{rate: rate, interval: interval}
+		return OK
+	})
 }
 
 // RetryAfter is how long an address that was answered Limited has to wait.

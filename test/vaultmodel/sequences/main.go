@@ -55,15 +55,24 @@ func main() {
 	nodes := flag.Int("nodes", 1, "how many nodes")
 	restarts := flag.Bool("restarts", false, "play mostly seals, unseals, stops and restarts")
 	auto := flag.Bool("auto-unseal", false, "a key service unseals a node that starts")
+	story := flag.Bool("story", false, "print the audit log of a fixed story instead")
 	flag.Parse()
+	if *story {
+		exitOn(printStory(os.Stdout))
+		return
+	}
 	out := json.NewEncoder(os.Stdout)
 	for i := range *count {
 		p := player{random: rand.New(rand.NewPCG(*seed, uint64(i)))}
 		p.vault.Reset(*nodes, entities, *auto)
-		if err := out.Encode(p.play(*restarts)); err != nil {
-			fmt.Fprintln(os.Stderr, "sequences:", err)
-			os.Exit(1)
-		}
+		exitOn(out.Encode(p.play(*restarts)))
+	}
+}
+
+func exitOn(err error) {
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "sequences:", err)
+		os.Exit(1)
 	}
 }
 
