@@ -42,6 +42,10 @@ type Record struct {
 	Detaches            bool     `json:",omitempty"` // the request for a token says no_parent, or chooses the token's entity
 	Serial              string   `json:",omitempty"` // of a certificate that is issued or revoked; hashed by default
 
+	// For the credential graph, which keeps what it needs of them.
+	SecretID     string `json:"-"` // hash of the one that a login presents
+	SetsPassword bool   `json:"-"`
+
 	LogRaw     string `json:",omitempty"` // of an audit device that is added: whether it writes secrets in clear. It may be hashed; see Hides
 	Policy     string `json:",omitempty"` // text of a policy that is written: hashed, else its TextSum
 	Unreviewed bool   `json:",omitempty"` // somebody has compared it, and it is not the text that was reviewed
@@ -85,6 +89,13 @@ type Response struct {
 	WrapCreationPath string   `json:",omitempty"`
 	LeaseID          string   `json:",omitempty"` // of credentials that Vault has made
 	Keys             int      `json:",omitempty"` // names that a list has shown, whether they are written down or only their number
+
+	// For the credential graph, which keeps what it needs of them.
+	AuthToken        string    `json:"-"` // hash of a batch token
+	SecretID         string    `json:"-"` // hash
+	SecretIDAccessor string    `json:"-"`
+	TTL              int64     `json:"-"` // of a secret id or an identity token, in seconds
+	Expires          time.Time `json:"-"` // of a certificate
 }
 
 // HashPrefix is how an audit device marks a hashed value.
@@ -152,18 +163,46 @@ func (r *Record) readResponse(response object) {
 		LeaseID:          text(response.get("secret").get("lease_id"), maxPath),
 	}
 	if r.Response.WrapAccessor != "" {
-		r.Response.WrapToken = hashOf(text(wrap.get("token"), maxName))
+		r.Response.WrapToken = HashOf(text(wrap.get("token"), maxName))
 	}
 	if r.Operation == "list" || r.Operation == "scan" {
 		r.Response.Keys = lengthOf(data.get("keys"))
 	}
+	if r.Response.AuthAccessor == "" {
+		r.Response.AuthToken = HashOf(text(auth.get("client_token"), maxName))
+	}
+	r.readIssued(data)
 }
+
+// readIssued reads the credentials in an answer that are no tokens.
+func (r *Record) readIssued(data object) {
+	switch {
+	case r.MountType == "approle", r.Unwraps != "":
+		r.Response.SecretID = HashOf(text(data.get("secret_id"), maxName))
+		r.Response.SecretIDAccessor = text(data.get("secret_id_accessor"), maxName)
+		r.Response.TTL = bounded(data.get("secret_id_ttl").integer(), maxSeconds)
+	case r.MountType == "identity":
+		r.Response.TTL = bounded(data.get("ttl").integer(), maxSeconds)
+	case r.MountType == "pki":
+		if expires := bounded(data.get("expiration").integer(), maxUnixSeconds); expires > 0 {
+			r.Response.Expires = time.Unix(expires, 0).UTC()
+		}
+	}
+}
+
+// maxUnixSeconds lies in the year 8307.
+const maxUnixSeconds = 200_000_000_000
 
 // readWritten reads what is written, where that matters.
 func (r *Record) readWritten(data value) {
 	switch {
 	case r.Path == "sys/wrapping/unwrap", r.Path == "sys/wrapping/rewrap", r.Path == "sys/wrapping/lookup":
-		r.Unwraps = hashOf(cmp.Or(text(data.get("token"), maxName), r.Auth.ClientToken))
+		r.Unwraps = HashOf(cmp.Or(text(data.get("token"), maxName), r.Auth.ClientToken))
+	case r.MountType == "approle":
+		r.SecretID = HashOf(text(data.get("secret_id"), maxName))
+	case r.MountType == "userpass":
+		given := data.get("password").exists() || data.get("password_hash").exists()
+		r.SetsPassword = given && strings.Contains(r.Path, "/users/")
 	case strings.HasPrefix(r.Path, "identity/entity"):
 		r.Disables = data.get("disabled").boolean()
 	case r.CreatesToken():
@@ -184,8 +223,8 @@ func (r *Record) readWritten(data value) {
 	}
 }
 
-// hashOf hashes a token unless the audit device has: one with log_raw writes it in clear.
-func hashOf(token string) string {
+// HashOf hashes a token unless the audit device has: one with log_raw writes it in clear.
+func HashOf(token string) string {
 	if token == "" || Hashed(token) {
 		return token
 	}

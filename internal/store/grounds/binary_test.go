@@ -26,6 +26,8 @@ import (
 var notFilled = []string{
 	".Alert.Key", ".Identity", ".Past", ".Asking", ".Approved",
 	".Again.Cooling", ".Again.Besides", ".Again.Found.Age", ".Again.Found.Same",
+	".Alert.Record.SecretID", ".Alert.Record.SetsPassword", ".Alert.Record.Response.AuthToken", ".Alert.Record.Response.SecretID",
+	".Alert.Record.Response.SecretIDAccessor", ".Alert.Record.Response.TTL", ".Alert.Record.Response.Expires",
 }
 
 // later are fields that came after testdata/form-2 was written. Name each new field here.
