@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -98,9 +99,14 @@ func (inst *instance) assemble() (err error) {
 		set = inst.arming.Set
 	}
 	inst.ruleHash, inst.ruleList = set.Hash(), set.RuleSet.Rules()
+	book, err := inst.loadPins(context.Background())
+	if err != nil {
+		return err
+	}
 	if inst.vaults, err = vaults.New(inst.cfg, inst.cas.Vaults, inst.own, inst.log); err != nil {
 		return &ConfigError{err}
 	}
+	inst.vaults.UsePins(book)
 	inst.currentVaults.CompareAndSwap(nil, inst.vaults)
 	inst.closers = append(inst.closers, func() error { inst.vaults.Close(); return nil })
 	inst.rules.Refresh(inst.cfg, time.Now())

@@ -94,7 +94,7 @@ func looking(m *machine) [][]string {
 		{"replay", file}, {"replay", "--json", "--rules", "default", "--rules", "article", file},
 		{"explain", file}, {"explain", "--json", file}, {"explain", "--why-not", "seal", file}, {"explain", "1.5"}, {"explain", "--why-not", "revoke", "1.5"},
 		{"incident", "list", "--least", "record"}, {"incident", "show", "inc-1"}, {"incident", "show", "--raw", "last"}, {"incident", "search", "prod"}, {"show", "--json", "inc-1"},
-		{"scan", file}, {"baseline", "show", "bob"}, {"report"}, {"report", "--json", "--month", "2026-01"},
+		{"protected", "list"}, {"scan", file}, {"baseline", "show", "bob"}, {"report"}, {"report", "--json", "--month", "2026-01"},
 		{"rules", "show"}, {"rules", "lint", "default"}, {"rules", "test", "--run", "notable"}, {"rules", "reference"},
 		{"ruleset", "list"}, {"ruleset", "write", "--home", m.path("ossec"), m.path("ruleset")}, {"texts"}, {"manual"},
 		{"ledger", "show"}, {"ledger", "show", "--json"}, {"ledger", "verify"}, {"ledger", "head"},
@@ -105,7 +105,7 @@ func looking(m *machine) [][]string {
 
 // acting are the commands that may change what the daemon does.
 var acting = []string{
-	"enrich console invite", "enrich console token", "enrich console remove", "enrich rules accept",
+	"enrich console invite", "enrich console token", "enrich console remove", "enrich rules accept", "enrich protected pin",
 	"enrich setup", "enrich baseline reset", "enrich store restore", "enrich store move", "enrich store retire",
 	"enrich serve", "enrich halt", "enrich resume", "enrich approve", "enrich deny", "enrich keys init", "enrich keys rotate", "enrich incident close", "enrich incident test", "enrich silence add", "enrich silence remove", "enrich ruleset install", "enrich seal", "enrich drill", "enrich revoke", "enrich undo", "enrich release", "enrich incident rotate", "enrich notify test",
 }
@@ -153,7 +153,7 @@ func TestACommandThatLooksNeverActs(t *testing.T) {
 			name = args[1]
 		}
 		// Nobody knows how the seal ended, only a daemon makes the ledger's key, and nobody has made one for orders.
-		if want := map[string]int{"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable, "console": exit.Unreachable, "baseline": exit.Unreachable, "notify": exit.Unreachable, "verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed}[name]; code != want {
+		if want := map[string]int{"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable, "console": exit.Unreachable, "baseline": exit.Unreachable, "protected": exit.Unreachable, "notify": exit.Unreachable, "verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed}[name]; code != want {
 			t.Errorf("enrich %q ends with %d: %s", args, code, said)
 		}
 		if d := cmp.Diff(before, filesOf(t, m.path("state"))); d != "" {

@@ -27,8 +27,9 @@ type Finder struct {
 // Found is the result of Find.
 type Found struct {
 	Directory identity.Directory
-	Aliases   int                 // how many Vault has listed: the cost of asking again
-	Failure   vaultclient.Failure // why references are missing in Directory
+	Partial   map[identity.Ref]bool // references that may fit more than Directory says: a request failed that can succeed later
+	Aliases   int                   // how many Vault has listed: the cost of asking again
+	Failure   vaultclient.Failure   // why references are missing in Directory
 }
 
 // accountPaths says below which path of its mount an auth method keeps what can be named before its first login.
@@ -52,7 +53,7 @@ type listing struct {
 // Find resolves references. A reference counts as fitting nobody only if Vault has answered every question about it.
 func (f Finder) Find(ctx context.Context, refs ...identity.Ref) Found {
 	s := search{Finder: f, listed: make(map[string]listing)}
-	found := Found{Directory: make(identity.Directory)}
+	found := Found{Directory: make(identity.Directory), Partial: make(map[identity.Ref]bool)}
 	for _, ref := range refs {
 		if _, done := found.Directory[ref]; done || alert.Hashed(string(ref)) {
 			continue
@@ -60,6 +61,7 @@ func (f Finder) Find(ctx context.Context, refs ...identity.Ref) Found {
 		s.failure = vaultclient.None
 		if matches := s.matches(ctx, ref); len(matches) > 0 || s.failure == vaultclient.None {
 			found.Directory[ref] = matches
+			found.Partial[ref] = s.failure != vaultclient.None && s.failure != vaultclient.NotPermitted
 		} else {
 			found.Failure = firstOf(found.Failure, s.failure)
 		}
@@ -85,7 +87,7 @@ func (s *search) matches(ctx context.Context, ref identity.Ref) (matches []ident
 		}
 	}
 	if ref == identity.Root {
-		matches = append(matches, identity.Match{Form: "the root tokens"})
+		matches = append(matches, identity.Match{Form: identity.RootTokens})
 	}
 	namespaces := append([]string{""}, s.Namespaces...)
 	for _, namespace := range namespaces {
@@ -165,6 +167,7 @@ func aliasMatches(aliases vaultcluster.Fields, namespace string, ref identity.Re
 		handles := alias.Handles(namespace)
 		if slices.ContainsFunc(handles, func(h identity.Handle) bool { return h.Is(ref) }) {
 			match := entityMatch(handles[0].String(), data.Text("canonical_id"))
+			match.Logins = []string{match.Form}
 			match.Role = alias.MountType == "approle" // each role has an alias of its own
 			matches = append(matches, match)
 		}
@@ -206,9 +209,13 @@ func byEntity(all []identity.Match) (merged []identity.Match) {
 		at := slices.IndexFunc(merged, func(m identity.Match) bool { return m.Entity != "" && m.Entity == match.Entity })
 		if at < 0 {
 			merged = append(merged, match)
-		} else if match.Role {
+			continue
+		}
+		logins := slices.Concat(merged[at].Logins, match.Logins)
+		if match.Role {
 			merged[at] = match
 		}
+		merged[at].Logins = logins
 	}
 	return merged
 }

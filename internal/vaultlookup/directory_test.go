@@ -30,8 +30,11 @@ func TestNamesAreFoundAmongAliasesAndRoles(t *testing.T) {
 	finder := Finder{Vault: clusterOf(t, 0, fake)}
 	want := identity.Directory{
 		"aws/billing": {{Form: "aws/billing", Role: true, Keys: []identity.Ref{"aws/29d6c5cd"}}},
-		"pay":         {{Form: "approle/pay", Entity: "e-1", Role: true, Keys: []identity.Ref{"e-1"}}},
-		"bob":         {entityMatch("github/Bob", "e-3"), entityMatch("ldap/bob", "e-2")},
+		"pay":         {{Form: "approle/pay", Entity: "e-1", Role: true, Keys: []identity.Ref{"e-1"}, Logins: []string{"approle/pay"}}},
+		"bob": {
+			{Form: "github/Bob", Entity: "e-3", Keys: []identity.Ref{"e-3"}, Logins: []string{"github/Bob"}},
+			{Form: "ldap/bob", Entity: "e-2", Keys: []identity.Ref{"e-2"}, Logins: []string{"ldap/bob", "userpass/bob"}},
+		},
 		"the-role-id": nil,
 	}
 	found := finder.Find(t.Context(), "aws/billing", "pay", "bob", "the-role-id")

@@ -29,7 +29,11 @@ func ReportNames(r *catalog.Report, names []declared.Name, clusters map[string]R
 	for _, name := range names {
 		typed, empty := display.Word(string(name.Who), maxShownName), 0
 		for _, cluster := range sorted {
+			pinned, others := clusters[cluster].Directory.Split(name.Who)
 			switch matches, answered := name.Matches(clusters[cluster].Directory); {
+			case name.Protected && len(pinned) > 0 && len(others) > 0:
+				r.Add(catalog.ProtectedNameReused, cluster+" "+name.Key, "%s: %s is pinned to %s. Cluster %s now also has %s, which is not protected",
+					name.Key, typed, Forms(pinned), cluster, Forms(others))
 			case len(matches) > 1:
 				r.Add(catalog.DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s fits %d identities of cluster %s: %s", name.Key, typed,
 					len(matches), cluster, Forms(matches))

@@ -35,6 +35,7 @@ func NewRoot(version string) *cobra.Command {
 	cli.Section(root, "Find out what happened", newScan(opts), newIncident(opts), newShow(opts), sharing(opts, newLookup(opts)), newBaseline(opts),
 		sharing(opts, newExplain(opts)), newTail(opts), newTexts())
 	cli.Section(root, "Respond", sharing(opts, newSeal(opts)), sharing(opts, newRevoke(opts)), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
+		newProtected(opts),
 		newAnswer(opts, "approve", "Approve a response that waits for people", true),
 		newAnswer(opts, "deny", "Refuse a response that waits for people", false),
 		sharing(opts, newHalting(opts, "halt", "Stop all responses until enrich resume", haltAll(opts))),

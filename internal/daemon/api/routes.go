@@ -77,6 +77,9 @@ var (
 	NewRules    = route("GET", "/v1/rules/unaccepted", access.Accept, noRequest((*service.Service).NewRules), socketOnly)
 	AcceptRules = route("POST", "/v1/rules/accept", access.Accept, (*service.Service).AcceptRules, socketOnly)
 
+	ProtectedNames = route("GET", "/v1/protected", access.Look, noRequest((*service.Service).ProtectedNames), socketOnly)
+	Pin            = route("POST", "/v1/protected/pin", access.Pin, (*service.Service).Pin, socketOnly)
+
 	Invite            = route("POST", "/v1/invitations", access.Invite, (*service.Service).Invite, socketOnly)
 	IssueToken        = route("POST", "/v1/tokens", access.Invite, (*service.Service).IssueToken, socketOnly)
 	Credentials       = route("GET", "/v1/credentials", access.Invite, noRequest((*service.Service).Credentials), socketOnly)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"custom-vault/internal/daemon/pins"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/vault/vaultclient"
@@ -13,7 +14,8 @@ import (
 // resolveNames asks the cluster whom the declared names fit.
 func (v *vault) resolveNames(ctx context.Context, s *session) {
 	found := vaultlookup.Finder{Vault: s.nodes, Namespaces: v.cluster.NamespacePaths()}.Find(ctx, declared.Refs(v.Config.Declared.Names(time.Now()))...)
-	v.names.Store(&vaultlookup.Resolution{Directory: found.Directory, NotPermitted: found.Failure == vaultclient.NotPermitted})
+	directory := pins.Read(ctx, v.Config).Apply(v.cluster.Name, v.Config.Declared.Protected, found.Directory)
+	v.names.Store(&vaultlookup.Resolution{Directory: directory, NotPermitted: found.Failure == vaultclient.NotPermitted})
 }
 
 // judgeNames finds declarations that fit nobody, or several identities. complete says that each cluster was asked.

@@ -107,6 +107,7 @@ type Deps struct {
 	Vault       Vault
 	Learner     Learner
 	Arming      Arming
+	Pins        Pins
 	Receivers   []*notify.Destination
 
 	Status     func(context.Context) Status

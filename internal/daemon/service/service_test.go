@@ -70,12 +70,12 @@ func TestEveryMethodChecksItsRightFirst(t *testing.T) {
 	t.Parallel()
 	needs := map[string]access.Right{}
 	for right, methods := range map[access.Right]string{
-		access.Look: "Status Approvals Answer Silences Ordered Destinations Baseline", access.Halt: "Halt", access.Resume: "Resume",
+		access.Look: "Status Approvals Answer Silences Ordered Destinations Baseline ProtectedNames", access.Halt: "Halt", access.Resume: "Resume",
 		access.Silence: "Silence EndSilence ResetBaseline Learn", access.Close: "CloseIncident Rotate", access.Seal: "Release Preview Conditions Order",
 		access.Revoke: "Revoke Revocable Undo", access.Drill: "SendSample",
 		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest " +
 			"Browse Case Checklist Profile Trust Overview InviteSelf RecordSignature",
-		access.Invite: "Invite IssueToken Credentials RemoveCredentials", access.Accept: "NewRules AcceptRules",
+		access.Invite: "Invite IssueToken Credentials RemoveCredentials", access.Accept: "NewRules AcceptRules", access.Pin: "Pin",
 	} {
 		for method := range strings.FieldsSeq(methods) {
 			needs[method] = right

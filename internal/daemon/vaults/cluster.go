@@ -38,7 +38,8 @@ type Cluster struct {
 func open(cfg config.Config, cluster config.Cluster, ca []byte, own conn.Own, log logrus.FieldLogger) (_ *Cluster, err error) {
 	log = log.WithField("cluster", cluster.Name)
 	to := cluster.Conn(vaultclient.Config{CAPEM: ca, Timeout: cfg.Lookup.Timeout, MaxAnswer: vaultlookup.MaxAnswer})
-	v := &Cluster{cfg: cluster, hashed: len(to.HashedDevices) > 0, names: nameCache{changed: wait.NewSignal()}}
+	v := &Cluster{cfg: cluster, hashed: len(to.HashedDevices) > 0}
+	v.names = nameCache{cluster: cluster.Name, changed: wait.NewSignal(), log: log}
 	if v.Conn, err = conn.Open(to, own, conn.Options{Report: logAs("lookup", log), OnRecovery: v.recovered}); err != nil {
 		return nil, err
 	}

@@ -34,7 +34,7 @@ func (s *Set) Report(r *catalog.Report, seals *sealwatch.Watch) {
 		resolved[cluster.Name] = vaultlookup.Resolution{NoToken: true}
 		if v, ok := s.Clusters[cluster.Name]; ok {
 			if v.names.last.Load() == nil && len(names) > 0 {
-				r.Checking(catalog.Any, catalog.DeclaredUnknown, catalog.DeclaredAmbiguous, catalog.DeclaredUnchecked)
+				r.Checking(catalog.Any, catalog.DeclaredUnknown, catalog.DeclaredAmbiguous, catalog.DeclaredUnchecked, catalog.ProtectedNameReused)
 			}
 			resolved[cluster.Name] = v.names.resolution()
 		}

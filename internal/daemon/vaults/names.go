@@ -10,10 +10,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/sirupsen/logrus"
+
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/pins"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/identity"
@@ -38,16 +42,54 @@ const (
 
 // nameCache holds what one cluster last answered about the declared names. It is safe for concurrent use.
 type nameCache struct {
-	finder  vaultlookup.Finder
-	changed wait.Signal
-	last    atomic.Pointer[vaultlookup.Resolution]
+	cluster   string
+	finder    vaultlookup.Finder
+	changed   wait.Signal
+	log       logrus.FieldLogger
+	book      *pins.Book // nil: no name is pinned
+	protected []identity.Ref
+
+	updating sync.Mutex
+	last     atomic.Pointer[vaultlookup.Resolution] // nil: Vault was not asked yet
+	pinned   atomic.Pointer[vaultlookup.Resolution] // last, with the pins
 }
 
 func (c *nameCache) resolution() vaultlookup.Resolution {
-	if last := c.last.Load(); last != nil {
-		return *last
+	if pinned := c.pinned.Load(); pinned != nil {
+		return *pinned
 	}
 	return vaultlookup.Resolution{}
+}
+
+// update adds Vault's answers to the earlier ones.
+func (c *nameCache) update(found identity.Directory, notPermitted bool) {
+	c.updating.Lock()
+	defer c.updating.Unlock()
+	next := vaultlookup.Resolution{Directory: make(identity.Directory), NotPermitted: notPermitted}
+	if last := c.last.Load(); last != nil {
+		maps.Copy(next.Directory, last.Directory)
+	}
+	maps.Copy(next.Directory, found)
+	c.applyPins(next)
+	c.last.Store(&next)
+}
+
+func (c *nameCache) applyPins(answers vaultlookup.Resolution) {
+	answers.Directory = c.book.Apply(c.cluster, c.protected, answers.Directory)
+	c.pinned.Store(&answers)
+}
+
+// learnPins reports whether Vault has answered in full about each protected name that fits an identity.
+func (c *nameCache) learnPins(found vaultlookup.Found) (complete bool) {
+	complete = true
+	for _, name := range c.protected {
+		if found.Partial[name] { // a pin would leave out what Vault has not said
+			complete = false
+			continue
+		}
+		c.book.Learn(c.cluster, name, found.Directory[name], time.Now())
+	}
+	return complete
 }
 
 // run keeps the cache fresh until ctx ends. While Vault does not answer, the last answers stay, and it backs off.
@@ -57,15 +99,18 @@ func (c *nameCache) run(ctx context.Context, d declared.Declared) {
 		asking, cancel := context.WithTimeout(ctx, resolveDeadline)
 		found := c.finder.Find(asking, refs...)
 		cancel()
-		next := vaultlookup.Resolution{Directory: make(identity.Directory), NotPermitted: found.Failure == vaultclient.NotPermitted}
-		maps.Copy(next.Directory, c.resolution().Directory)
-		maps.Copy(next.Directory, found.Directory)
-		c.last.Store(&next)
+		notPermitted := found.Failure == vaultclient.NotPermitted
+		complete := c.learnPins(found)
+		c.update(found.Directory, notPermitted)
+		unstored := c.book.Flush(ctx)
+		if unstored != nil && ctx.Err() == nil {
+			c.log.WithError(unstored).Warn("keep: a pin holds, but is not stored yet; the daemon tries again")
+		}
 		pause, again := resolvePause+time.Duration(found.Aliases)*pauseForAlias, resolveEvery
 		switch {
-		case next.NotPermitted: // each try is a refusal in the audit log
+		case notPermitted && unstored == nil: // each try is a refusal in the audit log
 			pause = max(pause, pauseIfRefused)
-		case found.Failure != vaultclient.None:
+		case found.Failure != vaultclient.None, !complete, unstored != nil:
 			again, backoff = backoff, min(2*backoff, resolveEvery)
 		default:
 			backoff = resolvePause
@@ -75,7 +120,7 @@ func (c *nameCache) run(ctx context.Context, d declared.Declared) {
 	}
 }
 
-// Directory is what a cluster has answered about the declared names; nil where it is not asked.
+// Directory is what a cluster has answered about the declared names, with the pins; nil where it is not asked.
 func (s *Set) Directory(cluster string) identity.Directory {
 	if v, ok := s.Clusters[cluster]; ok {
 		return v.names.resolution().Directory

@@ -12,6 +12,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/daemon/pins"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/pipeline/screen"
@@ -28,6 +29,7 @@ type Set struct {
 
 	cfg    config.Config
 	own    conn.Own
+	pins   *pins.Book
 	record *vaultlookup.Resolver // knows no Vault: identities come from the record
 	peers  map[string][]string   // by cluster: accessors and entities of other managers' tokens
 

@@ -344,6 +344,9 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 		"declared-unchecked":  {names(vaultlookup.Resolution{NotPermitted: true})},
 		"declared-ambiguous":  {names(vaultlookup.Resolution{Directory: identity.Directory{"bob": {{Form: "ldap/bob"}, {Form: "userpass/bob"}}}})},
 		"declared-unknown":    {names(vaultlookup.Resolution{Directory: identity.Directory{"bob": nil}}), names(vaultlookup.Resolution{NoToken: true})},
+		"protected-name-reused": {
+			names(vaultlookup.Resolution{Directory: identity.Directory{"bob": {{Form: "ldap/bob", Pinned: true}, {Form: "userpass/bob"}}}}),
+		},
 		"vault-token-expiring": {
 			token(conn.State{Valid: true, Renewable: true, Period: 24 * hour, Expires: ago(-11 * hour)}), token(conn.State{Valid: true, Expires: ago(-71 * hour)}),
 		},

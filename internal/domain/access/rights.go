@@ -32,6 +32,9 @@ const Read Right = "read"
 // Accept is the right to arm new responding rules. Only root has it, as only root can change the configuration.
 const Accept Right = "accept rules"
 
+// Pin is the right to change which identities a protected name stands for. Only root has it, for the same reason.
+const Pin Right = "pin protected names"
+
 // Rights are those that are granted by name.
 func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill, Invite} }
 

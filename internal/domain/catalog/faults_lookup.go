@@ -90,10 +90,18 @@ var (
 		Do:   "write one of the forms that the message lists",
 		Run:  editConfig,
 	})
+	ProtectedNameReused = lookups.fault(Fault{
+		Code: "protected-name-reused", Severity: Warning,
+		What: "a name in declared.protected fits an identity that it is not pinned to",
+		Why:  "an attacker may be imitating a protected account. If you created the account again yourself, it is not protected now",
+		Do: "find out who created the new role, user or entity. If it is legitimate, run enrich protected pin NAME; " +
+			"otherwise revoke and delete it",
+		Run: "enrich protected list",
+	})
 	DeclaredUnchecked = lookups.fault(Fault{
 		Code: "declared-unchecked", Severity: Info,
 		What: "the daemon's token may not ask Vault whom the declared names fit",
-		Why:  "a mistyped name goes unnoticed, and the role of an AWS IAM login fits nobody",
+		Why:  "a mistyped name goes unnoticed, protected names are not pinned, and the role of an AWS IAM login fits nobody",
 		Do:   "write the present policy wazuh-lookup into Vault",
 		Run:  writePolicy,
 	})

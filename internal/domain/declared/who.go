@@ -31,13 +31,13 @@ func (d *Declared) Protects(who identity.Identity) bool {
 		maker := *who.Login
 		maker.Inherited, who.Login = false, &maker
 	}
-	return d.among(d.Protected, who)
+	return slices.ContainsFunc(d.Protected, func(w Who) bool { return d.Directory.FitsPinned(w, who) })
 }
 
 // protectsMaker takes the subject that has created a token, such as entity:ID.
 func (d *Declared) protectsMaker(maker string) bool {
 	_, id, _ := strings.Cut(maker, ":")
-	return id != "" && slices.ContainsFunc(d.Protected, func(w Who) bool { return d.Directory.Names(w, id) })
+	return id != "" && slices.ContainsFunc(d.Protected, func(w Who) bool { return d.Directory.NamesPinned(w, id) })
 }
 
 // unnamed reports whether an entity may have a protected name that Vault has not told. Where Vault will not tell later
@@ -113,7 +113,7 @@ type Name struct {
 // Matches are those identities of a directory that the declaration is about. answered is false if Vault has not said.
 func (n Name) Matches(directory identity.Directory) (matches []identity.Match, answered bool) {
 	matches, answered = directory[n.Who]
-	return slices.DeleteFunc(slices.Clone(matches), func(m identity.Match) bool { return n.Role && !m.Role }), answered
+	return slices.DeleteFunc(slices.Clone(matches), func(m identity.Match) bool { return m.Stale || (n.Role && !m.Role) }), answered
 }
 
 // Names lists the names in the declarations, without those of ceremonies that have ended by now.

@@ -154,14 +154,19 @@ func (r Ref) FitsRole(id Identity) bool {
 	return false
 }
 
-// Match is one identity that Vault has for a reference.
+// Match is one identity that Vault has for a reference. Pins store its JSON form.
 type Match struct {
-	Form   string // the name with its mount, else as it was given
-	Entity string // id; empty for a role that many share, a token without an entity, a user who has never logged in
-	Role   bool
+	Form   string `json:"form"`             // the name with its mount, else as it was given
+	Entity string `json:"entity,omitempty"` // id; empty for a shared role, a token without an entity, a user who has never logged in
+	Role   bool   `json:"role,omitempty"`
 	// Keys are other references to the same identity, which audit records show: the entity's id, the hashes of an
 	// accessor, the id of an AWS role.
-	Keys []Ref
+	Keys   []Ref    `json:"keys,omitempty"`
+	Logins []string `json:"logins,omitempty"` // the entity's aliases that the reference fits, with their mounts
+
+	// Directory.WithPins sets these.
+	Pinned bool `json:"-"`
+	Stale  bool `json:"stale,omitempty"` // it is pinned, and the reference no longer fits it
 }
 
 // String gives the forms that tell it from other matches.
