@@ -13,7 +13,7 @@ func TestWhatRulesHaveFoundOutlivesARestart(t *testing.T) {
 	rules, err := escalation.Compile("test", []escalation.Rule{
 		{Name: "first", When: `operation == "read"`, Family: "D", Severity: 9, Action: escalation.Watch},
 		{Name: "second", When: `operation == "delete"`, Family: "E", Severity: 9, Action: escalation.Watch},
-		{Name: "both", When: `len(families) == 2`, Action: escalation.Notify},
+		{Name: "both", When: `len(families) == 2 and len(session.signals) >= 2`, Action: escalation.Notify},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -23,7 +23,7 @@ func TestWhatRulesHaveFoundOutlivesARestart(t *testing.T) {
 		t.Fatalf("%+v", d.Decision)
 	}
 	memories, err := w.store.Memories(t.Context(), MemoryOfFindings, recordedAt.AddDate(0, 0, -1))
-	if err != nil || len(memories) != 1 {
+	if err != nil || len(memories) != 2 { // of the subject, and of its session
 		t.Fatalf("%d memories, %v", len(memories), err)
 	}
 	w.restart(t)

@@ -46,6 +46,10 @@ func (p *Pipeline) markIncomplete(seen *observe.Observations, cluster string, at
 		mark(&seen.Last5m, 5*time.Minute)
 		mark(&seen.Last10m, 10*time.Minute)
 		mark(&seen.Last1h, time.Hour)
+		mark(&seen.Session.Last1m, time.Minute)
+		mark(&seen.Session.Last5m, 5*time.Minute)
+		mark(&seen.Session.Last10m, 10*time.Minute)
+		mark(&seen.Session.Last1h, time.Hour)
 		seen.AtLeast = seen.Last1m.AtLeast
 	}
 }

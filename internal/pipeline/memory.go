@@ -28,6 +28,7 @@ type Memory struct {
 	recent   map[string]recentCount // by what records have in common
 	fired    map[string]time.Time   // by what records have in common: when a frequency rule last fired for them
 	findings *observe.Findings
+	ends     sessionEnds
 	pending  *pending.Queue[*Decided]
 	evicted  evictions // of alerts that waited for a better identity
 

@@ -20,6 +20,7 @@ func (p *Pipeline) observe(in Identified) Observed {
 		record = nil
 	}
 	p.checkClock(in)
+	p.applySessionEnds()
 	p.windows.NoteLogin(in.Cluster, record, in.Identity)
 	in.Identity.Login = p.windows.LoginOf(in.Cluster, in.Alert.Record, in.Identity)
 	in.Identity.Owner = p.windows.OwnerOf(in.Cluster, record, in.Identity)
@@ -33,8 +34,8 @@ func (p *Pipeline) observe(in Identified) Observed {
 		})
 		if record != nil && accepted.Hold(record.Time) {
 			p.learning.Lock()
-			out.Seen.Baseline = p.baselines.Observe(baseline.Sighting{
-				Cluster: in.Cluster, Subject: subject, Record: record, Network: network, Outside: place.Outside,
+			out.Seen.Baseline, out.Seen.Session.Baseline = p.baselines.Observe(baseline.Sighting{
+				Cluster: in.Cluster, Subject: subject, Session: out.Seen.Session.ID, Record: record, Network: network, Outside: place.Outside,
 			})
 			p.learning.Unlock()
 		}
@@ -43,6 +44,9 @@ func (p *Pipeline) observe(in Identified) Observed {
 		}
 		if cut {
 			p.windows.AddCut(in.Cluster, subject, in.Arrived)
+		}
+		if cut || (record != nil && !accepted.Hold(record.Time)) {
+			out.Seen.Session = p.windows.SessionOf(in.Cluster, subject, in.Alert.Record)
 		}
 		p.markIncomplete(&out.Seen, in.Cluster, in.Alert.Timestamp)
 		p.recount(&out)

@@ -20,6 +20,8 @@ type Learner interface {
 	ChangeBaselines(now time.Time, change func(*baseline.Baselines) []baseline.Row) []store.Memory
 	// Renew has the alerts of an incident told again that so far were repeats.
 	Renew(incident string)
+	// EndSessions ends the sessions of a subject, and returns the row to store.
+	EndSessions(cluster, subject string, now time.Time) store.Memory
 }
 
 // Resetting is whose baseline is to be forgotten.

@@ -31,7 +31,7 @@ type Ticks struct {
 	Why   string   `json:"why,omitempty"`
 }
 
-// CloseIncident records a verdict. A later one corrects it.
+// CloseIncident records a verdict, and ends the sessions of the incident's subject. A later verdict corrects it.
 func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Closing) (Said, error) {
 	if err := who.Check(access.Close); err != nil {
 		return Said{}, err
@@ -59,17 +59,18 @@ func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Clo
 	if c.Verdict == incident.Attack { // people think that it is over
 		s.deps.Learner.Renew(n.ID)
 	}
+	closed := store.Commit{At: entry.At, Memories: []store.Memory{s.deps.Learner.EndSessions(n.Cluster, n.Subject, entry.At)}}
 	if c.Verdict != incident.Benign || c.Once || n.Alerts == 0 {
-		return said, nil
+		return said, s.commit(ctx, closed)
 	}
 	rows := s.deps.Learner.ChangeBaselines(entry.At, func(b *baseline.Baselines) []baseline.Row {
 		return b.Accept(n.Cluster, n.Subject, n.Opened, n.Last)
 	})
-	if len(rows) == 0 {
-		return said, nil
+	if len(rows) > 0 {
+		said.Text += ", and what the actor did then is usual from now on"
 	}
-	said.Text += ", and what the actor did then is usual from now on"
-	return said, s.commit(ctx, store.Commit{At: entry.At, Memories: rows})
+	closed.Memories = append(closed.Memories, rows...)
+	return said, s.commit(ctx, closed)
 }
 
 // Release ends the watch over the seal of an incident or a plan, and returns the incident's checklist.

@@ -146,13 +146,13 @@ func (s *Service) Undo(ctx context.Context, who access.Principal, u Undoing) (Sa
 	if err := who.Check(access.Revoke); err != nil {
 		return Said{}, err
 	}
-	done, err := s.deps.Responder.Undo(ctx, u.Of, who.Name)
+	done, err := s.undo(ctx, u.Of, who.Name)
 	for _, cluster := range s.deps.Config.Clusters {
 		if err != nil || len(done) > 0 {
 			break
 		}
 		if entity, unknown := s.deps.Vault.Resolve(ctx, cluster.Name, u.Of); unknown == nil { // it may be a name
-			done, err = s.deps.Responder.Undo(ctx, entity, who.Name)
+			done, err = s.undo(ctx, entity, who.Name)
 		}
 	}
 	switch {

@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/endpoint"
+	"custom-vault/internal/domain/session"
 )
 
 // Facts is how a request compares with what was learned.
@@ -61,6 +62,7 @@ func New() *Baselines {
 type Sighting struct {
 	Cluster string
 	Subject string // entity:ID, else the token
+	Session session.ID
 	Record  *alert.Record
 	Network string // name of the declared network that it came from
 	Outside bool   // networks are declared, and it came from none of them
@@ -84,39 +86,52 @@ type sighting struct {
 	away                    bool // the token is not at home
 	visit                   *visit
 	activity                key
+	outOfScope              *[]stray // of the identity, or of its session
 }
 
-// Observe compares a request with the baselines, and then learns from it. Only the record of the answer counts.
-func (b *Baselines) Observe(in Sighting) Facts {
+// Observe compares a request with the baselines, and then learns from it. Only the record of the answer counts. It
+// returns the facts of the request's visit, and those of its session alone.
+func (b *Baselines) Observe(in Sighting) (facts, ofSession Facts) {
 	record, actor := in.Record, in.Record.Actor()
 	known := actor.Acting == alert.ActingToken || actor.Acting == alert.ActingLoggedIn || actor.Acting == alert.ActingJWT
 	if !known || record.Cut {
-		return Facts{}
+		return Facts{}, Facts{}
 	}
 	if record.Outcome() == alert.Asked || record.Type != "response" {
 		site, who := b.entries[entryKey{in.Cluster, theSite}], b.entries[entryKey{in.Cluster, in.Subject}]
-		return Facts{Covers: (site != nil && site.established() || who != nil && who.routine) && !in.apart()}
+		facts.Covers = (site != nil && site.established() || who != nil && who.routine) && !in.apart()
+		return facts, facts
 	}
 	s := sighting{Record: record, Request: endpoint.Of(record), origin: originOf(record, in.Network), today: dayOf(record.Time)}
 	s.denied, s.outside, s.activity = record.Outcome() == alert.Denied, in.Outside, activityOf(s.Verb, s.Kind)
 	b.identify(&s, in, actor)
-	if id := sumOf(record.RequestID); id != s.who.lastRequest || record.RequestID == "" { // else a second audit device repeats it
+	tokenBefore := *s.token
+	id := sumOf(record.RequestID)
+	repeated := id == s.who.lastRequest && record.RequestID != "" // by a second audit device
+	if !repeated {
 		s.who.lastRequest = id
 		s.count()
 	}
 	hands := s.hands(b.riskOf(in.Cluster, &s))
 	deed := s.deed(hands.points)
-	facts := Facts{Hands: hands.points, Deed: deed.points, Machine: s.machine, NewPlace: hands.newPlace}
+	facts = Facts{Hands: hands.points, Deed: deed.points, Machine: s.machine, NewPlace: hands.newPlace, Why: explain(hands, deed)}
 	facts.Routine = facts.Hands < strong && facts.Deed < strong && s.routine()
 	facts.Covers, s.who.routine = (facts.Routine || s.judged()) && !in.apart(), facts.Routine
-	if facts.Hands+facts.Deed > 0 {
-		facts.Why = Sentence(strings.Join(append(deed.reasons, hands.reasons...), ". "))
-	}
+	ofSession = s.judgeSession(in.Session, tokenBefore, repeated, facts)
 	s.learn(facts)
 	facts.Repeats = s.sound(facts)
+	ofSession.Repeats = facts.Repeats
 	b.passOn(&s, in.Cluster, facts)
 	b.account(s.site, s.method, s.role, s.who)
-	return facts
+	return facts, ofSession
+}
+
+// explain joins the reasons of both answers.
+func explain(hands, deed answer) Sentence {
+	if hands.points+deed.points == 0 {
+		return ""
+	}
+	return Sentence(strings.Join(append(deed.reasons, hands.reasons...), ". "))
 }
 
 // identify finds the profiles, the token and the visit of a request.
@@ -147,6 +162,7 @@ func (b *Baselines) identify(s *sighting, in Sighting, actor alert.Actor) {
 		s.token.atHome = s.Time
 	}
 	s.visit = s.who.visitOf(s)
+	s.outOfScope = &s.who.Strays
 }
 
 func (b *Baselines) touch(cluster, subject string) *entry {
@@ -165,6 +181,9 @@ func (b *Baselines) account(changed ...*entry) {
 		weight := len(e.Marks) + len(e.Peaks) + len(e.Strays)
 		for _, v := range e.visits {
 			weight += len(v.met)
+		}
+		for _, v := range e.sessions {
+			weight += len(v.met) + len(v.outOfScope)
 		}
 		b.weight, e.weight = b.weight+weight-e.weight, weight
 		b.changed[e] = struct{}{}

@@ -116,7 +116,7 @@ func (s *sighting) weighTaken(a *answer, foreign bool, hands int) {
 		if points = grade(kept, max(personTakes, 3*most)); v.listed >= machineFolders {
 			points = max(points, min(strong, grade(min(kept, v.quick), max(scriptTakes, most*3/2))))
 		}
-		if strays := len(s.who.Strays); v.strays > 0 && s.site.pastFirstWeek(s.today) && s.role.established() {
+		if strays := len(*s.outOfScope); v.strays > 0 && s.site.pastFirstWeek(s.today) && s.role.established() {
 			if week := min(strong, grade(strays, s.site.strayThreshold())); week > points {
 				a.raise(week, "Within a week it read %d secrets outside its usual folders", strays)
 				return

@@ -29,6 +29,7 @@ type entry struct {
 
 	cluster, subject string
 	visits           []*visit
+	sessions         []*sessionVisit
 	routine          bool   // its last request was
 	lastRequest      uint64 // the sum of its id
 	idle             *list.Element

@@ -101,6 +101,7 @@ func (b *Baselines) Accept(cluster, subject string, from, until time.Time) []Row
 	e.probations(dayOf(from), dayOf(until), func(since *probation) { since.Accepted = since.Accepted || !e.settled(*since, e.Last) })
 	e.Strays = slices.DeleteFunc(e.Strays, func(s stray) bool { return s.Day <= dayOf(until) })
 	e.visits, e.Alarm = nil, alarm{}
+	e.sessions = nil
 	b.account(e)
 	return []Row{e.row()}
 }

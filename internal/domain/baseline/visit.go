@@ -105,9 +105,7 @@ func (e *entry) visitOf(s *sighting) *visit {
 	if s.machine && !s.away { // the runners of a CI have one visit
 		place = s.network.key
 	}
-	e.visits = slices.DeleteFunc(e.visits, func(v *visit) bool {
-		return s.Time.Sub(v.began).Abs() > visitLasts || s.Time.Sub(v.last) > visitIdle && e.usual(v.place, s.today) && e.usual(v.client, s.today)
-	})
+	e.visits = slices.DeleteFunc(e.visits, func(v *visit) bool { return e.isOver(v, s) })
 	i := slices.IndexFunc(e.visits, func(v *visit) bool { return v.place == place && v.client == s.client.key })
 	if i < 0 {
 		if len(e.visits) == maxVisits { // the smallest goes, so that nobody has his own forgotten
@@ -116,10 +114,24 @@ func (e *entry) visitOf(s *sighting) *visit {
 		}
 		i, e.visits = len(e.visits), append(e.visits, &visit{place: place, client: s.client.key, began: s.Time})
 	}
-	if e.visits[i].last = s.Time; s.Time.Sub(e.visits[i].novelAt) > visitIdle {
-		e.visits[i].novel = nil
-	}
+	e.visits[i].advance(s.Time)
 	return e.visits[i]
+}
+
+// isOver reports whether a visit has ended before a request.
+func (e *entry) isOver(v *visit, s *sighting) bool {
+	if s.Time.Sub(v.began).Abs() > visitLasts {
+		return true
+	}
+	return s.Time.Sub(v.last) > visitIdle && e.usual(v.place, s.today) && e.usual(v.client, s.today)
+}
+
+// advance notes the time of the visit's latest request.
+func (v *visit) advance(now time.Time) {
+	v.last = now
+	if now.Sub(v.novelAt) > visitIdle {
+		v.novel = nil
+	}
 }
 
 // first notes what is done to an asset or a folder, and reports whether the visit has not done that before.
@@ -173,8 +185,9 @@ func (s *sighting) count() {
 	case s.Verb != endpoint.Survey:
 		s.tally()
 	}
-	if n := len(s.who.Strays); s.activity == writing && v.strays > 0 && n > 0 { // a rotation or a migration writes what it reads
-		s.who.Strays, v.strays = s.who.Strays[:n-1], v.strays-1
+	if n := len(*s.outOfScope); s.activity == writing && v.strays > 0 && n > 0 { // a rotation or a migration writes what it reads
+		*s.outOfScope = (*s.outOfScope)[:n-1]
+		v.strays--
 	}
 	if s.activity == granting {
 		name := strings.TrimRight(s.Path, "/")
@@ -225,10 +238,11 @@ func (s *sighting) countTaken(asset key) {
 
 // countStray counts a secret outside a person's own folders. The role covers only a newcomer: administrators together read everything.
 func (s *sighting) countStray(asset, folder key) {
-	strays := s.who.Strays
+	strays := *s.outOfScope
 	covered := s.who.usual(folder, s.today) || !s.who.pastFirstWeek(s.today) && s.role.usual(folder, s.today) && s.role.often(folder)
 	if !covered && len(strays) < maxStrays && !slices.ContainsFunc(strays, func(o stray) bool { return o.Asset == asset }) {
-		s.who.Strays, s.visit.strays = append(strays, stray{asset, s.today}), s.visit.strays+1
+		*s.outOfScope = append(strays, stray{asset, s.today})
+		s.visit.strays++
 	}
 }
 

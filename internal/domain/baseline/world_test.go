@@ -58,7 +58,8 @@ func (in session) do(operation, mountType, mount, path string, denied bool) base
 	if path != "login" {
 		record.ClientToken, record.ClientTokenAccessor = "hash-"+in.token, in.token
 	}
-	return in.site.Observe(baseline.Sighting{Cluster: "prod", Subject: "entity:" + in.who, Record: record, Outside: in.outside})
+	facts, _ := in.site.Observe(baseline.Sighting{Cluster: "prod", Subject: "entity:" + in.who, Record: record, Outside: in.outside})
+	return facts
 }
 
 // read takes so many secrets in each of some folders, and returns the facts of the last request.

@@ -18,6 +18,8 @@ import (
 // Past tells what rules have found and asked for before. It is asked only where a rule finds something.
 type Past interface {
 	Of(cluster, subject string, at time.Time) observe.Past
+	// InSession returns the signals that a session has caused by itself.
+	InSession(cluster string, s observe.Session, at time.Time) []observe.Signal
 	// Acts counts what was done to subjects of the cluster within a time before a moment.
 	Acts(cluster, act string, at time.Time, within time.Duration) int
 }
@@ -65,6 +67,7 @@ type review struct {
 	*evaluator
 	matched  []asking
 	found    []observe.Signal // what the alert shows by itself
+	own      []observe.Signal // those of them that its session has caused by itself
 	around   []observe.Signal // and everybody's before it, where something was found
 	past     observe.Past
 	problems []string
@@ -87,15 +90,17 @@ func (s *RuleSet) review(in Input) *review {
 		l.markMisled(in.Evidence.Claim)
 	}
 	l.found = signalsOf(in, l.matched)
+	l.own = l.sessionSignals(&in)
 	rest := func(a asking) bool { return a.Cooldown > 0 || a.Action > Notify }
 	if in.Past != nil && (len(l.found) > 0 || slices.ContainsFunc(l.matched, rest)) {
 		l.past = in.Past.Of(in.State.Cluster, in.Seen.Subject, EvidenceTime(in.Alert))
 	}
 	if len(l.found) > 0 {
-		l.around = merge(l.found, l.past.Around)
+		l.around = merge(l.found, l.past.Around, l.found[0].Excused)
 		if facts.Around = l.around; in.Alert.Record != nil { // a line of the server's log is nobody's
-			facts.Signals = merge(l.found, l.past.Signals)
+			facts.Signals = merge(l.found, l.past.Signals, l.found[0].Excused)
 		}
+		facts.Session.Signals = merge(l.own, earlierInSession(&in), l.found[0].Excused)
 		facts.sum()
 		for _, rule := range candidates {
 			if rule.later {
@@ -184,10 +189,10 @@ func (l *review) cools(a asking, in Input, after func(observe.Asked) bool) bool 
 
 // merge puts what was found now before what was found earlier by the same rules. What fails now does not hide what was
 // done earlier. Excused work shows only beside more of it, where a guard holds back every act.
-func merge(now, earlier []observe.Signal) []observe.Signal {
+func merge(now, earlier []observe.Signal, excused bool) []observe.Signal {
 	merged := append(make([]observe.Signal, 0, len(now)+len(earlier)), now...)
 	for _, old := range earlier {
-		if old.Excused && !now[0].Excused {
+		if old.Excused && !excused {
 			continue
 		}
 		if !slices.ContainsFunc(now, func(s observe.Signal) bool {

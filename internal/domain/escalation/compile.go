@@ -65,7 +65,7 @@ func Compile(name string, rules []Rule) (*RuleSet, error) {
 				note("when", each)
 			}
 		} else {
-			next.later = names(rule.When, "signals", "around", "weight", "families", "signs")
+			next.later = names(rule.When, "signals", "around", "weight", "families", "signs") || readsSessionSignals(rule.When)
 			next.coarse = coarseOf(rule.When)
 			if rule.Action > Notify {
 				next.may, err = mayOf(rule.When)

@@ -11,7 +11,7 @@ import (
 func Decide(rules *RuleSet, in Input) Decision {
 	l := rules.review(in)
 	defer evaluators.Put(l.evaluator)
-	d := Decision{Rule: "none", Severity: in.Alert.Rule.Level, Found: l.found, Problems: l.problems}
+	d := Decision{Rule: "none", Severity: in.Alert.Rule.Level, Found: l.found, InSession: l.own, Problems: l.problems}
 	for _, m := range l.matched {
 		d.Matched = append(d.Matched, m.Name)
 		if m.Implies != "" && !slices.Contains(d.Implies, m.Implies) {

@@ -33,6 +33,8 @@ type Decision struct {
 
 	Silence *Silence `json:"silence,omitempty"` // it makes the event quiet; nil: none does
 
+	InSession []observe.Signal `json:"-"` // the part of Found that the alert's session has caused by itself
+
 	Implies []Implication `json:"implies,omitempty"` // of every rule that matched
 
 	References []string `json:"references,omitempty"` // of the rules that asked: ATT&CK techniques and addresses

@@ -35,8 +35,10 @@ func Remember(findings *observe.Findings, in Input, d Decision, goals map[Action
 	}
 	if len(d.Found) > 0 && !timely(in) {
 		d.Found = nil
+		d.InSession = nil
 	}
 	findings.Keep(in.State.Cluster, in.Seen.Subject, at, d.Found, asked)
+	findings.KeepInSession(in.State.Cluster, in.Seen.Session.ID, at, d.InSession)
 }
 
 // announced is the grave work of a declared job or ceremony. It is kept as excused, so that the line of the server's

@@ -1,6 +1,10 @@
 package observe
 
-import "time"
+import (
+	"time"
+
+	"custom-vault/internal/domain/session"
+)
 
 // lengths are those of the spans that are told, the shortest first.
 var lengths = [...]time.Duration{time.Minute, 5 * time.Minute, 10 * time.Minute, longest}
@@ -46,9 +50,9 @@ func (w *Windows) first(marks []met, number uint16, in set) bool {
 	return true
 }
 
-// count counts the acts within spans that end at a time. It goes back from there: what is met first is in the shortest
-// span that it is in, and in all longer ones.
-func (w *Windows) count(s *subject, end int64) [len(lengths)]Span {
+// count counts the acts of a session, or of wholeSubject, within spans that end at a time. It goes back from there: what is met
+// first is in the shortest span that it is in, and in all longer ones.
+func (w *Windows) count(s *subject, end int64, of session.ID) [len(lengths)]Span {
 	var spans [len(lengths)]Span
 	w.round++
 	which := 0
@@ -59,7 +63,9 @@ func (w *Windows) count(s *subject, end int64) [len(lengths)]Span {
 		if which == len(lengths) {
 			break
 		}
-		w.countAct(&spans[which], s, &s.Acts[i])
+		if s.isIn(&s.Acts[i], of) {
+			w.countAct(&spans[which], s, &s.Acts[i])
+		}
 	}
 	for i := range spans {
 		if i > 0 {

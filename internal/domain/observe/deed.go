@@ -10,6 +10,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/endpoint"
+	"custom-vault/internal/domain/session"
 )
 
 // act is one request. What it was about and where it came from stand in tables of its subject. Texts are kept as sums:
@@ -38,6 +39,7 @@ type place struct {
 
 // origin is where a request came from.
 type origin struct {
+	Session  session.ID
 	Token    uint32
 	Address  uint32
 	Network  uint32
@@ -214,7 +216,7 @@ func originOf(d Doing) origin {
 	}
 	client, _, _ := strings.Cut(record.UserAgent, " ")
 	client, _, _ = strings.Cut(client, "/")
-	o := origin{Address: addressOf(record), Client: shortSum(client), Declared: d.Network != ""}
+	o := origin{Session: d.session.ID, Address: addressOf(record), Client: shortSum(client), Declared: d.Network != ""}
 	if token != "" {
 		o.Token = shortSum(token)
 	}

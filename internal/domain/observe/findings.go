@@ -146,7 +146,7 @@ func shown(found []finding, subject string, at time.Time, most int) []Signal {
 // something. What no subject stands behind, such as a line of the server's log, is known to the cluster only.
 func (f *Findings) Keep(cluster, subject string, at time.Time, signals []Signal, asked []Asked) {
 	for _, signal := range signals {
-		if signal.Severity >= grave {
+		if signal.Severity >= grave && !isSession(subject) {
 			f.keepAround(cluster, finding{signal, subject, at})
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"custom-vault/internal/domain/session"
 )
 
 // saved says how much follows.
@@ -18,6 +20,7 @@ type saved struct {
 	Forgotten [2]int64
 	// Requests and Foreign are the two rings, the oldest first. 0.1.0 has neither.
 	Requests, Foreign []savedRequest
+	Sessions          session.Tracker // 0.2.0 has none
 }
 
 type savedRequest struct {
@@ -100,7 +103,7 @@ func (c *Copying) Next() (Part, error) {
 		w := c.windows
 		return Part{first: true, shared: c.shared, head: saved{
 			Subjects: len(c.left), Lost: [2]int64{w.known.lost, w.nobody.lost}, Forgotten: [2]int64{w.known.forgotten, w.nobody.forgotten},
-			Requests: w.requests.saved(), Foreign: w.foreign.saved(),
+			Requests: w.requests.saved(), Foreign: w.foreign.saved(), Sessions: w.sessions.Clone(),
 		}}, nil
 	}
 	if len(c.left) == 0 {
@@ -156,6 +159,7 @@ func Load(from io.Reader, whole bool, now time.Time) (*Windows, error) {
 	}
 	w.requests.load(head.Requests)
 	w.foreign.load(head.Foreign)
+	w.sessions = head.Sessions
 	for i := range head.Subjects {
 		var next savedSubject
 		if err := decoder.Decode(&next); err != nil {

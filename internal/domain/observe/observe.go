@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/endpoint"
+	"custom-vault/internal/domain/session"
 )
 
 // Bounds on memory. What is forgotten first is the subject that was idle longest, and of a subject what it did over and
@@ -43,6 +44,7 @@ type Observations struct {
 	Baseline baseline.Facts `json:"-"` // filled by the pipeline
 	Maker    string         `json:"-"` // the subject that made the token, if it was another one
 	Lately   Lately         `json:"-"` // for people; asked for only where somebody reads it
+	Session  Session        `json:"-"`
 }
 
 // Doing is an audit record, with what is known of it besides.
@@ -55,7 +57,8 @@ type Doing struct {
 	Declared bool          // it fits a declared job
 	Accepted Times
 
-	route endpoint.Route // of Record; Add finds it
+	route   endpoint.Route  // of Record; Add finds it
+	session session.Session // likewise
 }
 
 // Windows holds what all subjects did. It is not safe for concurrent use: the pipeline is its one owner.
@@ -74,6 +77,7 @@ type Windows struct {
 	origins []met
 
 	revocations []Revocation
+	sessions    session.Tracker
 }
 
 // pool is subjects that share a bound.
@@ -125,6 +129,7 @@ func (w *Windows) Add(d Doing) Observations {
 	}
 	s.prune(d.Accepted.From.Add(-longest).UnixMicro())
 	d.route = endpoint.RouteOf(d.Record)
+	d.session = w.sessions.Observe(d.Cluster, d.Subject, d.Record, w.revocations)
 	next := deedOf(d)
 	w.shared.keepPath(next, d.Record)
 	a := next.act
@@ -133,7 +138,7 @@ func (w *Windows) Add(d Doing) Observations {
 	} else {
 		a = w.note(s, next, today)
 	}
-	spans := w.count(s, d.Record.Time.UnixMicro())
+	spans := w.count(s, d.Record.Time.UnixMicro(), wholeSubject)
 	seen := Observations{
 		Subject: d.Subject, FirstToday: first, Last1m: spans[0], Last5m: spans[1], Last10m: spans[2], Last1h: spans[3],
 		Requests: spans[0].Requests, Reads: spans[0].Reads, Deletes: spans[0].Deletes, Denied: spans[0].Denied, Paths: spans[0].Paths, AtLeast: spans[0].AtLeast,
@@ -142,6 +147,9 @@ func (w *Windows) Add(d Doing) Observations {
 	s.raisePeak(today, seen)
 	if !d.Record.Forwarded {
 		seen.Pattern = w.pattern(s, d, a, seen)
+	}
+	seen.Session = w.observeSession(s, d, a, &seen)
+	if !d.Record.Forwarded {
 		w.shared.note(d, a)
 	}
 	return seen

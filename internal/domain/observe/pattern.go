@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/session"
 )
 
 // Bounds of the patterns.
@@ -32,18 +33,17 @@ func (w *Windows) pattern(s *subject, d Doing, a act, seen Observations) Pattern
 	revoked, reminted, survived := w.taken(d)
 	found := Pattern{
 		Revoked: revoked, Reminted: reminted, Survived: survived,
-		TwoNetworks: s.byTurns(a),
-		ListThenRead: a.Kind == reading && seen.Last1h.Lists >= walkLists && seen.Last1h.ReadPaths >= walkReads &&
-			(w.walked(s, a, 15*time.Minute, walkReads) || w.walked(s, a, time.Hour, slowWalkReads)),
-		Guessed:     loggedIn && w.guessed(d, a),
-		SelfGranted: a.Novel.is(ofPath) && a.Outcome != denied && w.shared.selfGranted(d, a),
-		TakenOver:   loggedIn && w.shared.takenOver(d, a),
-		Woke:        a.Novel.is(ofToken) && w.shared.woke(d),
-		OtherCase:   w.shared.otherCase(d, a),
+		TwoNetworks:  s.byTurns(a),
+		ListThenRead: w.listedThenRead(s, a, seen.Last1h, wholeSubject),
+		Guessed:      loggedIn && w.guessed(d, a),
+		SelfGranted:  a.Novel.is(ofPath) && a.Outcome != denied && w.shared.selfGranted(d, a, author.isSubjectOrNeighbour),
+		TakenOver:    loggedIn && w.shared.takenOver(d, a),
+		Woke:         a.Novel.is(ofToken) && w.shared.woke(d),
+		OtherCase:    w.shared.otherCase(d, a),
 	}
 	w.shared.followWrap(d, s.Origins[a.Origin], &found)
 	w.shared.followJWT(d, a, s.Origins[a.Origin], &found)
-	w.shared.countSeries(d, a, &found)
+	w.shared.countSeries(d, a, d.Subject, &found)
 	return found
 }
 
@@ -88,10 +88,18 @@ func (s *state) usedElsewhere(here origin) bool {
 	return false
 }
 
+// listedThenRead is Pattern.ListThenRead for the acts of a session, or of wholeSubject. lastHour counts the same acts.
+func (w *Windows) listedThenRead(s *subject, last act, lastHour Span, of session.ID) bool {
+	if last.Kind != reading || lastHour.Lists < walkLists || lastHour.ReadPaths < walkReads {
+		return false
+	}
+	return w.walked(s, last, of, 15*time.Minute, walkReads) || w.walked(s, last, of, time.Hour, slowWalkReads)
+}
+
 // walked reports whether a subject has gone through the folders of the act's mount by lists within a time, and has read
 // so many secrets, and most of what the lists have shown. Their names are hashed, so a folder among them is known only
 // if it was listed, too.
-func (w *Windows) walked(s *subject, last act, within time.Duration, least int) bool {
+func (w *Windows) walked(s *subject, last act, of session.ID, within time.Duration, least int) bool {
 	mount := s.Places[last.Place].Mount
 	shown, above := make(map[uint32]int), make(map[uint32]uint32)
 	var reads []act
@@ -99,7 +107,7 @@ func (w *Windows) walked(s *subject, last act, within time.Duration, least int) 
 		a := s.Acts[i]
 		p := s.Places[a.Place]
 		switch {
-		case p.Mount != mount || a.Outcome == denied:
+		case p.Mount != mount || a.Outcome == denied || !s.isIn(&a, of):
 		case a.Kind == listing:
 			shown[p.Folder] = max(shown[p.Folder], unpacked(a.Keys))
 			above[p.Folder] = p.What
@@ -135,25 +143,25 @@ func (w *Windows) guessed(d Doing, a act) bool {
 		return false
 	}
 	all, here := w.shared.failed(loginKey(d, name), addressOf(d.Record), a.At, guessWithin)
-	switch moved := a.Novel.is(ofNetwork) && a.Novel&newSubject == 0; {
-	case here >= guesses && a.Novel.is(ofAddress), all >= guesses && moved:
+	switch {
+	case here >= guesses && a.Novel.is(ofAddress), all >= guesses && movedToNewNetwork(a):
 		return true
 	case here == 0 && !a.Novel.is(ofAddress), !d.Outside: // a spray tries each name once, so the right one never fails
 		return false
 	}
 	there := w.subjects[[2]string{d.Cluster, Nobody(d.Record)}]
-	return there != nil && w.count(there, a.At)[len(lengths)-1].Names >= sprayedNames
+	return there != nil && w.count(there, a.At, wholeSubject)[len(lengths)-1].Names >= sprayedNames
 }
 
-// selfGranted reports whether a policy allowed the request that the subject itself had written just before, or somebody
-// at the same address.
-func (s *shared) selfGranted(d Doing, a act) bool {
+// selfGranted reports whether a policy allowed the request that was written just before. isActor decides whose
+// policies count.
+func (s *shared) selfGranted(d Doing, a act, isActor func(author, Doing) bool) bool {
 	if len(s.Policies.Kept) == 0 {
 		return false
 	}
 	for _, policy := range d.Record.Auth.GrantingPolicies {
 		by, written := s.Policies.Kept[sumOf(d.Cluster, d.Record.Namespace, policy)]
-		if written && by.recently(a, policyWithin) && (by.Subject == sumOf(d.Subject) || by.isAt(d.Record)) {
+		if written && by.recently(a, policyWithin) && isActor(by, d) {
 			return true
 		}
 	}
@@ -167,7 +175,14 @@ func (s *shared) takenOver(d Doing, a act) bool {
 	if !set || !by.recently(a, accountWithin) || by.Subject == sumOf(d.Subject) {
 		return false
 	}
-	return by.isAt(d.Record) || a.Novel.is(ofNetwork) && a.Novel&newSubject == 0
+	return by.isAt(d.Record) || movedToNewNetwork(a)
+}
+
+// movedToNewNetwork reports whether a known subject acts from a network that is new to it.
+func movedToNewNetwork(a act) bool { return a.Novel.is(ofNetwork) && a.Novel&newSubject == 0 }
+
+func (by author) isSubjectOrNeighbour(d Doing) bool {
+	return by.Subject == sumOf(d.Subject) || by.isAt(d.Record)
 }
 
 func (by author) isAt(record *alert.Record) bool {
@@ -188,8 +203,14 @@ func (s *shared) woke(d Doing) bool {
 
 // denial is a path as it was written when Vault denied it.
 type denial struct {
-	Path uint64
-	At   int64
+	Path    uint64
+	At      int64
+	Session session.ID
+}
+
+func denialKey(d Doing) uint64 {
+	path, _ := d.Record.UsedPath()
+	return sumOf(d.Cluster, d.Subject, d.Record.Namespace, strings.ToLower(path))
 }
 
 // otherCase remembers denied paths, and reports whether Vault allows one of them with other capitals. Whoever corrects
@@ -200,9 +221,9 @@ func (s *shared) otherCase(d Doing, a act) bool {
 	}
 	path, _ := d.Record.UsedPath()
 	lower := strings.ToLower(path)
-	key := sumOf(d.Cluster, d.Subject, d.Record.Namespace, lower)
+	key := denialKey(d)
 	if a.Outcome == denied {
-		s.Denials.put(key, denial{sumOf(path), a.At})
+		s.Denials.put(key, denial{sumOf(path), a.At, d.session.ID})
 		return false
 	}
 	before, known := s.Denials.Kept[key]

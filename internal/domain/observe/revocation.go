@@ -5,21 +5,13 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/session"
 )
 
-// Revocation is that custom-vault has taken somebody's token, or has tried to.
-type Revocation struct {
-	Cluster   string
-	Subject   string   // whose it was
-	Accessors []string // of the token, and of those that were made with it; raw, or as the audit log has them
-	From      string   // address that it was used from; empty: it is not known
-	At        time.Time
-	Failed    bool // Vault may take the token still
-}
+// Revocation says that custom-vault has revoked a token, or has tried to.
+type Revocation = session.Revocation
 
 const (
-	// remintedWithin is how soon after a revocation somebody who gets a new token was not stopped by it.
-	remintedWithin = 10 * time.Minute
 	// RevocationFor is how long a revocation is remembered.
 	RevocationFor = 24 * time.Hour
 	// maxRevocations bounds how many are.
@@ -60,20 +52,16 @@ func (w *Windows) taken(d Doing) (revoked, reminted, survived bool) {
 		case is:
 			survived = survived || r.Failed
 		case actor.Acting == alert.ActingToken || actor.Acting == alert.ActingLoggedIn:
-			reminted = reminted || r.before(d, actor)
+			reminted = reminted || seemsToSucceed(r, d, actor)
 		}
 	}
 	return revoked, reminted, survived
 }
 
-// before says whether the actor of a record got its token within a short time after the revocation.
-func (r Revocation) before(d Doing, actor alert.Actor) bool {
-	issued := d.Record.Auth.IssueTime.Add(time.Second) // it has whole seconds
-	if actor.Acting == alert.ActingLoggedIn {
-		issued = d.Record.Time
-	}
-	same := r.Subject == d.Subject || actor.EntityID == "" && r.From != "" && r.From == d.Record.From()
-	return same && !r.Failed && issued.After(r.At) && issued.Sub(r.At) <= remintedWithin
+// seemsToSucceed reports whether a token was issued soon after a revocation, to the same subject or at the same address.
+func seemsToSucceed(r Revocation, d Doing, actor alert.Actor) bool {
+	sameAddress := actor.EntityID == "" && r.From != "" && r.From == d.Record.From()
+	return (r.Subject == d.Subject || sameAddress) && r.ShortlyPrecedes(session.IssueTime(d.Record))
 }
 
 // keepCarrier remembers which token a client has sent: once that is revoked, the audit log has its hash and no

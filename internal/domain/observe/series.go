@@ -40,13 +40,14 @@ func surveys(route endpoint.Route, operation string) bool {
 		route.Name == endpoint.AuditDevice && operation == "read"
 }
 
-// countSeries counts requests of which one is ordinary, and several within minutes are not.
-func (s *shared) countSeries(d Doing, a act, found *Pattern) {
+// countSeries counts requests of which one is ordinary, and several within minutes are not. whose names the subject or the
+// session.
+func (s *shared) countSeries(d Doing, a act, whose string, found *Pattern) {
 	if a.Outcome >= failed || isNobody(d.Subject) {
 		return
 	}
 	route := d.route
-	count := func(kind string, thing uint64) int { return s.extend(sumOf(d.Cluster, d.Subject, kind), thing, a.At) }
+	count := func(kind string, thing uint64) int { return s.extend(sumOf(d.Cluster, whose, kind), thing, a.At) }
 	switch {
 	case surveys(route, d.Record.Operation):
 		found.Surveys = count("survey", sumOf(route.Prefix))

@@ -6,6 +6,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/endpoint"
+	"custom-vault/internal/domain/session"
 )
 
 // shared is what several subjects have to do with. Keys are sums that begin with the cluster.
@@ -40,6 +41,7 @@ type author struct {
 	At      int64
 	Subject uint64
 	Address uint32
+	Session session.ID
 }
 
 // mostShared bounds each of the shelves.
@@ -104,7 +106,7 @@ func (s *shared) note(d Doing, a act) {
 	if record.Outcome() != alert.Done || a.Kind != writing {
 		return
 	}
-	by := author{At: a.At, Subject: sumOf(d.Subject), Address: addressOf(record)}
+	by := author{At: a.At, Subject: sumOf(d.Subject), Address: addressOf(record), Session: d.session.ID}
 	if route.Name == endpoint.Policy && !d.Declared {
 		s.Policies.put(sumOf(d.Cluster, record.Namespace, route.Rest), by)
 	}

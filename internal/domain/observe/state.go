@@ -117,7 +117,8 @@ func (s *state) originNumber(o origin) uint16 {
 		if known.Token == o.Token {
 			o.TokenNumber = known.TokenNumber
 		}
-		if known.Address == o.Address && known.Token == o.Token && known.Network == o.Network && known.Client == o.Client {
+		samePlace := known.Address == o.Address && known.Network == o.Network && known.Client == o.Client
+		if samePlace && known.Token == o.Token && known.Session == o.Session {
 			return uint16(i)
 		}
 	}

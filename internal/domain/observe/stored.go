@@ -23,11 +23,15 @@ type Stored struct {
 	Lately  Lately  `json:",omitzero"`
 
 	Baseline baseline.Facts `json:",omitzero"`
+	Session  Session        `json:",omitzero"`
 }
 
 // Store returns the stored form.
 func (o *Observations) Store() Stored {
-	return Stored{storedVersion, *o, [4]Span{o.Last1m, o.Last5m, o.Last10m, o.Last1h}, o.Usual, o.New, o.Pattern, o.Maker, o.Lately, o.Baseline}
+	return Stored{
+		V: storedVersion, Seen: *o, Recent: [4]Span{o.Last1m, o.Last5m, o.Last10m, o.Last1h},
+		Usual: o.Usual, New: o.New, Pattern: o.Pattern, Maker: o.Maker, Lately: o.Lately, Baseline: o.Baseline, Session: o.Session,
+	}
 }
 
 // Observations returns what was stored. It fails for the version of a later release.
@@ -38,5 +42,6 @@ func (s *Stored) Observations() (Observations, error) {
 	o := s.Seen
 	o.Last1m, o.Last5m, o.Last10m, o.Last1h = s.Recent[0], s.Recent[1], s.Recent[2], s.Recent[3]
 	o.Usual, o.New, o.Pattern, o.Maker, o.Lately, o.Baseline = s.Usual, s.New, s.Pattern, s.Maker, s.Lately, s.Baseline
+	o.Session = s.Session
 	return o, nil
 }

@@ -62,7 +62,10 @@ func WriteFacts(w io.Writer) error {
 	out.WriteString("| name | type | meaning |\n|---|---|---|\n")
 	listed := make(map[string]string) // by what stands behind the group's name
 	for _, fact := range Facts() {
-		group, name, inner := strings.Cut(fact.Name, ".")
+		dot := strings.LastIndexByte(fact.Name, '.')
+		inner := dot >= 0
+		group := fact.Name[:dot+1]
+		name := fact.Name[dot+1:]
 		if first, known := listed[name+fact.Doc]; inner && known && first != group {
 			continue
 		}

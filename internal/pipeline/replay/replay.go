@@ -183,6 +183,11 @@ func (p armedPast) Of(cluster, subject string, at time.Time) observe.Past {
 	return found
 }
 
+// InSession implements escalation.Past.
+func (p armedPast) InSession(cluster string, s observe.Session, at time.Time) []observe.Signal {
+	return p.then.InSession(cluster, s, at)
+}
+
 // unset is how things stood with the guards then, but for what is set. Seals count that were made then, or that would
 // have been.
 func unset(then, now escalation.State) escalation.State {

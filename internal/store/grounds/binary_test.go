@@ -25,9 +25,9 @@ import (
 // test of its own.
 var notFilled = []string{
 	".Alert.Key", ".Identity", ".Past", ".Asking", ".Approved",
-	".Again.Cooling", ".Again.Besides", ".Again.Found.Age", ".Again.Found.Same",
 	".Alert.Record.SecretID", ".Alert.Record.SetsPassword", ".Alert.Record.Response.AuthToken", ".Alert.Record.Response.SecretID",
 	".Alert.Record.Response.SecretIDAccessor", ".Alert.Record.Response.TTL", ".Alert.Record.Response.Expires",
+	".Again.Cooling", ".Again.InSession", ".Again.Besides", ".Again.Found.Age", ".Again.Found.Same",
 }
 
 // later are fields that came after testdata/form-2 was written. Name each new field here.
@@ -35,7 +35,7 @@ var later = []string{
 	".Again.Implies",
 	".Alert.Record.OpenBao", ".Alert.Record.Forwarded", ".Alert.Record.MaybeForwarded", ".Alert.Record.Undated", ".Declared.Misnamed", ".Evidence.Own",
 	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below", ".Seen.Maker", ".Seen.Lately",
-	".Seen.Baseline", ".State.Unaccepted",
+	".Seen.Baseline", ".Seen.Session", ".State.Unaccepted",
 }
 
 // filled gives most fields a value that depends only on the seed and on the name of the field.
@@ -86,6 +86,8 @@ func fillByKind(v reflect.Value, n uint64, part func(v reflect.Value, suffix str
 		v.SetString(fmt.Sprint("é", n%1000))
 	case reflect.Bool:
 		v.SetBool(n%3 > 0)
+	case reflect.Uint64:
+		v.SetUint(n)
 	default:
 		v.SetInt(int64(n) >> (n % 64))
 	}

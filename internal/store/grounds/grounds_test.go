@@ -21,8 +21,9 @@ var at = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
 // remembered is what rules have found before.
 type remembered struct{ observe.Past }
 
-func (r remembered) Of(string, string, time.Time) observe.Past                 { return r.Past }
-func (r remembered) Acts(_, act string, _ time.Time, within time.Duration) int { return len(act) }
+func (r remembered) Of(string, string, time.Time) observe.Past                     { return r.Past }
+func (r remembered) Acts(_, act string, _ time.Time, within time.Duration) int     { return len(act) }
+func (r remembered) InSession(string, observe.Session, time.Time) []observe.Signal { return r.Signals }
 
 // example has something in every part.
 func example() Grounds {
@@ -41,7 +42,7 @@ func example() Grounds {
 }
 
 func difference(want, got Grounds) string {
-	return cmp.Diff(want, got, cmp.AllowUnexported(Past{}), cmpopts.IgnoreFields(Past{}, "from", "asked"))
+	return cmp.Diff(want, got, cmp.AllowUnexported(Past{}), cmpopts.IgnoreFields(Past{}, "from", "asked", "sessionAsked"))
 }
 
 func read(t *testing.T, text []byte) Grounds {
@@ -61,6 +62,20 @@ func TestGroundsAreReadAsTheyWereWritten(t *testing.T) {
 	}
 	if d := difference(example(), read(t, text)); d != "" {
 		t.Errorf("-written +read:\n%s", d)
+	}
+}
+
+func TestTheSignalsOfASessionAreReadAsTheyWereWritten(t *testing.T) {
+	t.Parallel()
+	want := example()
+	want.Past.InSession("prod", observe.Session{ID: 7}, at)
+	text, err := Write(&want.Input, want.Rules)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := read(t, text).Past.InSession("prod", observe.Session{ID: 7}, at)
+	if len(got) != 1 || got[0].Rule != "sweep" || got[0].Age != time.Minute {
+		t.Errorf("%+v", got)
 	}
 }
 

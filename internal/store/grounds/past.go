@@ -14,6 +14,9 @@ type Past struct {
 	asked bool
 	found observe.Past
 	acts  []acts
+
+	sessionAsked bool
+	inSession    []observe.Signal
 }
 
 // acts is how often something was done within a time.
@@ -45,6 +48,15 @@ func (p *Past) Of(cluster, subject string, at time.Time) observe.Past {
 	return p.found
 }
 
+// InSession implements escalation.Past for the one session that a decision is about.
+func (p *Past) InSession(cluster string, s observe.Session, at time.Time) []observe.Signal {
+	if !p.sessionAsked && p.from != nil {
+		p.inSession = p.from.InSession(cluster, s, at)
+	}
+	p.sessionAsked = true
+	return p.inSession
+}
+
 // Acts implements escalation.Past.
 func (p *Past) Acts(_, act string, _ time.Time, within time.Duration) int {
 	for _, done := range p.acts {
@@ -61,6 +73,7 @@ type past struct {
 	Around  []signal        `json:",omitempty"`
 	Asked   []observe.Asked `json:",omitempty"`
 	Acts    []acts          `json:",omitempty"`
+	Session []signal        `json:",omitempty"`
 }
 
 // signal has what the JSON form of a signal leaves out.
@@ -72,10 +85,13 @@ type signal struct {
 
 // written is nil where nothing was found.
 func (p *Past) written() *past {
-	if len(p.found.Signals)+len(p.found.Around)+len(p.found.Asked)+len(p.acts) == 0 {
+	if len(p.found.Signals)+len(p.found.Around)+len(p.found.Asked)+len(p.acts)+len(p.inSession) == 0 {
 		return nil
 	}
-	return &past{Signals: signalsOf(p.found.Signals), Around: signalsOf(p.found.Around), Asked: p.found.Asked, Acts: p.acts}
+	return &past{
+		Signals: signalsOf(p.found.Signals), Around: signalsOf(p.found.Around), Asked: p.found.Asked, Acts: p.acts,
+		Session: signalsOf(p.inSession),
+	}
 }
 
 func signalsOf(found []observe.Signal) []signal {
@@ -90,10 +106,16 @@ func (p *past) read() *Past {
 	if p == nil {
 		return new(Past)
 	}
-	return &Past{found: observe.Past{Signals: p.signals(p.Signals), Around: p.signals(p.Around), Asked: p.Asked}, acts: p.Acts}
+	return &Past{
+		found: observe.Past{Signals: p.signals(p.Signals), Around: p.signals(p.Around), Asked: p.Asked},
+		acts:  p.Acts, inSession: p.signals(p.Session),
+	}
 }
 
 func (*past) signals(kept []signal) []observe.Signal {
+	if len(kept) == 0 {
+		return nil
+	}
 	found := make([]observe.Signal, len(kept))
 	for i, one := range kept {
 		found[i] = one.Signal

@@ -2,6 +2,8 @@
 # them on your own alerts, and write a rule of the same name into a file of your own to change one.
 #
 # Rules with fixed amounts step back where baseline.covers says that enough is learned. What fits a declared job or ceremony leaves no signal.
+#
+# What an entity or an address does in all can alert. A rule that revokes or disables looks at the request's own session.
 rules:
   # ---- What Wazuh's rules have found ------------------------------------------------------------------------------
   - name: notable
@@ -304,16 +306,19 @@ rules:
 
   - name: successor-token
     description: >
-      Minutes after custom-vault revoked a token, its holder has a new one: a root token, or one in a new network outside the declared ones.
-      An owner who logs in again at home is not meant.
+      Minutes after custom-vault revoked a token, there is a new one of the same entity, address or session: a root token, or one in a new
+      network outside the declared ones. Innocent for an administrator on the same jump host, or for another instance of the service.
     row: F5
-    when: pattern.reminted and (actor.kind == "root" or outside and new.network_3d) and not declared.ceremony
+    when: (pattern.reminted or session.pattern.reminted) and (actor.kind == "root" or outside and new.network_3d) and not declared.ceremony
     severity: 13
     action: notify
     cooldown: 10m
     reasons: ["{actor.name} at {address} has a new token, minutes after custom-vault revoked the last one"]
     references: [T1550.001]
-    matches: [{pattern: {reminted: true}, actor: {kind: root}}, {pattern: {reminted: true}, outside: true, new: {network_3d: true}}]
+    matches:
+      - {pattern: {reminted: true}, actor: {kind: root}}
+      - {session: {pattern: {reminted: true}}, actor: {kind: root}}
+      - {pattern: {reminted: true}, outside: true, new: {network_3d: true}}
     ignores:
       - {actor: {kind: root}}
       - {pattern: {reminted: true}, outside: true}
@@ -921,11 +926,11 @@ rules:
 
   - name: stolen-credential
     description: >
-      Somebody seems to have stolen a credential, and uses it for something serious. The owner and the other instances of a service keep
-      their tokens. People travel, so what they did more than an hour ago does not count.
+      One session shows a sign of a stolen credential, and does something serious. The owner and the other instances of a service have
+      sessions of their own. People travel, so what they did more than an hour ago does not count.
     when: >
-      any(signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
-      and any(signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
+      any(session.signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
+      and any(session.signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
       and not declared.responder
     severity: 13
     action: revoke
@@ -934,24 +939,28 @@ rules:
     reasons: ["somebody else seems to use the credential of {actor.name}"]
     references: [T1078]
     matches:
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 10h}]}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 1h}], actor: {kind: person}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 10h}]}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 1h}]}, actor: {kind: person}}
     ignores:
-      - {signals: [{family: F, severity: 9}, {family: E, severity: 13, age: 61m}], actor: {kind: person}}
-      - {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], at_home: true}
-      - {signals: [{family: F, severity: 8}, {family: D, severity: 11}]}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 10}]}
-      - {signals: [{family: A, severity: 9}, {family: D, severity: 11}]}
-      - {signals: [{family: F, severity: 9}, {family: F, severity: 11}]}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {anonymous: true}}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], declared: {responder: true}}
+      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], session: {signals: [{family: F, severity: 9}]}}
+      - {session: {signals: [{family: F, severity: 9}, {family: E, severity: 13, age: 61m}]}, actor: {kind: person}}
+      - {session: {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}]}, at_home: true}
+      - {session: {signals: [{family: F, severity: 8}, {family: D, severity: 11}]}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 10}]}}
+      - {session: {signals: [{family: A, severity: 9}, {family: D, severity: 11}]}}
+      - {session: {signals: [{family: F, severity: 9}, {family: F, severity: 11}]}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {anonymous: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, declared: {responder: true}}
 
   - name: returns-after-revocation
-    description: As stolen-credential, but it does not help to revoke the token. The thief can get another one, or the token cannot be revoked.
+    description: >
+      As stolen-credential, but revoking the token does not help: the attacker holds the login credential, or a batch token from a login.
+      A token that was made with a stolen token is no reason to disable the victim.
     when: >
-      any(signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
-      and any(signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
-      and actor.entity != "" and (actor.batch or pattern.reminted or any(signals, .row in ["F3", "C8"])) and not declared.responder
+      any(session.signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
+      and any(session.signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
+      and actor.entity != "" and not declared.responder
+      and (actor.batch and not session.derived or session.returned or any(session.signals, .row in ["F3", "C8"]))
     severity: 14
     action: disable
     for: 24h
@@ -959,59 +968,67 @@ rules:
     reasons: ["somebody seems to have stolen the token or the login of {actor.name}. To revoke the token is not enough: the thief can log in again, or the token cannot be revoked"]
     references: [T1078]
     matches:
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1, batch: true}}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1}, pattern: {reminted: true}}
-      - {signals: [{family: F, severity: 12, row: F3}, {family: D, severity: 11, age: 1h}], actor: {entity: e-1, kind: person}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}], returned: true}, actor: {entity: e-1}}
+      - {session: {signals: [{family: F, severity: 12, row: F3}, {family: D, severity: 11, age: 1h}]}, actor: {entity: e-1, kind: person}}
     ignores:
-      - {signals: [{family: F, severity: 12, row: F3}, {family: E, severity: 13, age: 61m}], actor: {entity: e-1, kind: person}}
-      - {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], actor: {entity: e-1}, pattern: {reminted: true}, at_home: true}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1}}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {batch: true}}
-      - {signals: [{family: F, severity: 8}, {family: D, severity: 11}], actor: {entity: e-1, batch: true}}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 10}], actor: {entity: e-1, batch: true}}
-      - {signals: [{family: A, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1, batch: true}}
-      - {signals: [{family: F, severity: 9}, {family: F, severity: 11}], actor: {entity: e-1, batch: true}}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1, batch: true, anonymous: true}}
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], actor: {entity: e-1, batch: true}, declared: {responder: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}], derived: true}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, pattern: {reminted: true}, actor: {entity: e-1}}
+      - {session: {signals: [{family: F, severity: 12, row: F3}, {family: E, severity: 13, age: 61m}]}, actor: {entity: e-1, kind: person}}
+      - {session: {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], returned: true}, actor: {entity: e-1}, at_home: true}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {batch: true}}
+      - {session: {signals: [{family: F, severity: 8}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 10}]}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{family: A, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: F, severity: 11}]}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true, anonymous: true}}
+      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}, declared: {responder: true}}
 
   - name: second-holder
     description: >
       A token is used from two networks in turn. The holder in a new network outside the declared ones searches for secrets, or makes
       credentials that outlive the token. This holds for responders, too.
-    when: pattern.two_networks and outside and new.network_3d and any(signals, .row in ["C9", "C10", "D1", "D2", "D3"] and .age <= duration("10m"))
+    when: >
+      pattern.two_networks and outside and new.network_3d
+      and any(session.signals, .row in ["C9", "C10", "D1", "D2", "D3"] and .age <= duration("10m"))
     severity: 13
     action: revoke
     implies: other-hands
     cooldown: 10m
     reasons: ["the token of {actor.name} has a second holder at {address}, outside the declared networks"]
     references: [T1550.001]
-    matches: [{pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C10, age: 10m}]}]
+    matches: [{session: {signals: [{row: C10, age: 10m}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}]
     ignores:
-      - {outside: true, new: {network_3d: true}, signals: [{row: C10}]}
-      - {pattern: {two_networks: true}, new: {network_3d: true}, signals: [{row: C10}]}
-      - {pattern: {two_networks: true}, outside: true, signals: [{row: C10}]}
-      - {pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C1}]}
-      - {pattern: {two_networks: true}, outside: true, new: {network_3d: true}, signals: [{row: C10, age: 11m}]}
+      - {session: {signals: [{row: C10}]}, outside: true, new: {network_3d: true}}
+      - {session: {signals: [{row: C10}]}, pattern: {two_networks: true}, new: {network_3d: true}}
+      - {session: {signals: [{row: C10}]}, pattern: {two_networks: true}, outside: true}
+      - {session: {signals: [{row: C1}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}
+      - {session: {signals: [{row: C10, age: 11m}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}
 
   - name: successor-revoked
-    description: The reason for a revocation holds for the token that follows it.
-    when: pattern.reminted and any(signals, .rule == "successor-token" and .age == duration("0s"))
+    description: >
+      The reason for a revocation holds for the next token of the same session: one that the same parent creates, or that the same password
+      or secret id gives to the same address and client.
+    when: session.pattern.reminted and any(session.signals, .rule == "successor-token" and .age == duration("0s"))
     severity: 13
     action: revoke
     cooldown: 10m
     reasons: ["this token of {actor.name} follows one that custom-vault has revoked"]
     references: [T1550.001]
-    matches: [{pattern: {reminted: true}, signals: [{rule: successor-token}]}]
+    matches: [{session: {signals: [{rule: successor-token}], pattern: {reminted: true}}}]
     ignores:
-      - {signals: [{rule: successor-token}]}
-      - {pattern: {reminted: true}, signals: [{rule: sweep}]}
-      - {pattern: {reminted: true}, signals: [{rule: successor-token, age: 1m}]}
+      - {pattern: {reminted: true}, signals: [{rule: successor-token}]}
+      - {session: {signals: [{rule: successor-token}]}}
+      - {session: {signals: [{rule: sweep}], pattern: {reminted: true}}}
+      - {session: {signals: [{rule: successor-token, age: 1m}], pattern: {reminted: true}}}
 
   - name: theft
-    description: Both at once, and both strong. For a person at a new place, an overwhelming deed will do.
+    description: Both at once in one session, and both strong. For a person at a new place, an overwhelming deed will do.
     when: >
-      any(signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
-      and (baseline.hands >= 2 and baseline.deed >= 2 or baseline.new_place and baseline.deed >= 3 and not baseline.machine)
+      any(session.signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
+      and (session.baseline.hands >= 2 and session.baseline.deed >= 2
+      or session.baseline.new_place and session.baseline.deed >= 3 and not session.baseline.machine)
     severity: 13
     action: revoke
     implies: other-hands
@@ -1019,22 +1036,22 @@ rules:
     reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
     references: [T1078, T1555.006]
     matches:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3}}}
     ignores:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 4, deed: 1}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, deed: 3}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 2}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3, machine: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}, declared: {responder: true}}
-      - {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2, deed: 2}}
-      - {signals: [{rule: sweep}], baseline: {hands: 2, deed: 2}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 4, deed: 1}}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, deed: 3}}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 2}}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3, machine: true}}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}, declared: {responder: true}}
+      - {session: {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2, deed: 2}}}
+      - {session: {signals: [{rule: sweep}], baseline: {hands: 2, deed: 2}}}
 
   - name: theft-goes-on
-    description: As theft, but it does not help to revoke the token. The thief has got another one, or the token cannot be revoked.
+    description: As theft, but revoking the token does not help. The attacker has logged in again, or holds a batch token from a login.
     when: >
-      any(signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
-      and baseline.hands >= 2 and actor.entity != "" and (actor.batch or pattern.reminted)
+      any(session.signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
+      and session.baseline.hands >= 2 and actor.entity != "" and (actor.batch and not session.derived or session.returned)
     severity: 14
     action: disable
     implies: other-hands
@@ -1043,15 +1060,17 @@ rules:
     reasons: ["somebody else uses the credential of {actor.name}, and to revoke the token does not stop that. {baseline.why}"]
     references: [T1078, T1555.006]
     matches:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1}, pattern: {reminted: true}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{rule: strong-deed}], returned: true, baseline: {hands: 2}}, actor: {entity: e-1}}
     ignores:
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {batch: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 1}, actor: {entity: e-1, batch: true}}
-      - {signals: [{rule: strong-deed}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}, declared: {responder: true}}
-      - {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
-      - {signals: [{rule: sweep}], baseline: {hands: 2}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}, derived: true}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, pattern: {reminted: true}, actor: {entity: e-1}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {entity: e-1}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {batch: true}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1}}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}, declared: {responder: true}}
+      - {session: {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}}
+      - {session: {signals: [{rule: sweep}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}}
 
   # ---- Pairs that may seal. The guard corroboration asks for two channels besides ----------------------------------
   - name: blinded-and-in-power
@@ -1103,20 +1122,25 @@ rules:
       - {around: [{row: B3, severity: 15, done: true}], outside: true, actor: {kind: root}, declared: {ceremony: true}}
 
   - name: root-cannot-be-stopped
-    description: S3. Somebody reads or destroys secrets with a root token, although custom-vault has revoked an earlier one, or could not revoke this one.
-    when: actor.kind == "root" and any(signals, .row in ["D1", "D2", "E1", "E5"]) and (pattern.reminted or pattern.survived or any(signals, .row == "F5"))
+    description: >
+      S3. A root token reads or destroys secrets, although custom-vault has revoked an earlier token of the same session, or could not revoke
+      this one. Another root token at the same address is not meant.
+    when: >
+      actor.kind == "root" and any(session.signals, .row in ["D1", "D2", "E1", "E5"])
+      and (session.pattern.reminted or pattern.survived or any(session.signals, .row == "F5"))
     severity: 15
     action: seal
     cooldown: 1h
     reasons: ["somebody reads or destroys secrets with a root token, and it does not help to revoke the token"]
     matches:
-      - {actor: {kind: root}, signals: [{row: E1}], pattern: {survived: true}}
-      - {actor: {kind: root}, signals: [{row: D1}], pattern: {reminted: true}}
-      - {actor: {kind: root}, signals: [{row: E1}, {row: F5}]}
+      - {session: {signals: [{row: E1}]}, actor: {kind: root}, pattern: {survived: true}}
+      - {session: {signals: [{row: D1}], pattern: {reminted: true}}, actor: {kind: root}}
+      - {session: {signals: [{row: E1}, {row: F5}]}, actor: {kind: root}}
     ignores:
-      - {actor: {kind: person}, signals: [{row: D1}], pattern: {reminted: true}}
-      - {actor: {kind: root}, signals: [{row: B1}], pattern: {reminted: true}}
-      - {actor: {kind: root}, signals: [{row: D1}]}
+      - {session: {signals: [{row: D1}]}, actor: {kind: root}, pattern: {reminted: true}, signals: [{row: D1}, {row: F5}]}
+      - {session: {signals: [{row: D1}], pattern: {reminted: true}}, actor: {kind: person}}
+      - {session: {signals: [{row: B1}], pattern: {reminted: true}}, actor: {kind: root}}
+      - {session: {signals: [{row: D1}]}, actor: {kind: root}}
 
   - name: audit-to-code
     description: >

@@ -1,0 +1,76 @@
+package escalation
+
+import (
+	"github.com/expr-lang/expr/parser"
+
+	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/observe"
+)
+
+// SessionFacts are the facts of the request's session. Other logins of the same entity, or from the same address, add nothing.
+type SessionFacts struct {
+	Derived  bool             `expr:"derived" doc:"Another token has created this token. It does not come directly from a login."`
+	Returned bool             `expr:"returned" doc:"After custom-vault revoked a token of this session, the same login credential has given this one to the same address and client. A secret id counts from 10 seconds after the revocation, because the response may still be destroying it."`
+	Last1m   observe.Span     `expr:"last_1m" doc:"As last_1m, for this session alone."`
+	Last5m   observe.Span     `expr:"last_5m" doc:"As last_5m, for this session alone."`
+	Last10m  observe.Span     `expr:"last_10m" doc:"As last_10m, for this session alone."`
+	Last1h   observe.Span     `expr:"last_1h" doc:"As last_1h, for this session alone."`
+	Pattern  observe.Pattern  `expr:"pattern" doc:"As pattern, without what rests on another session or only on a shared address. reminted means that the revoked token belonged to this session."`
+	Baseline baseline.Facts   `expr:"baseline" doc:"As baseline, for this session alone. Amounts count from the first request with baseline.hands above 0."`
+	Signals  []observe.Signal `expr:"signals" doc:"The signals that this session has caused by itself: their rules also match with the counts, patterns and baseline facts of the session."`
+}
+
+func sessionFacts(s *observe.Session) SessionFacts {
+	return SessionFacts{
+		Derived: s.Derived, Returned: s.Returned,
+		Last1m: s.Last1m, Last5m: s.Last5m, Last10m: s.Last10m, Last1h: s.Last1h,
+		Pattern: s.Pattern, Baseline: s.Baseline,
+	}
+}
+
+// sessionSignals returns those signals of the alert that its session has caused by itself. It evaluates each matching rule
+// again, with the facts of the session in place of those of the actor.
+func (l *review) sessionSignals(in *Input) []observe.Signal {
+	if in.Seen.Session.ID == 0 || len(l.found) == 0 {
+		return nil
+	}
+	narrowed := evaluatorOf(l.facts)
+	defer evaluators.Put(narrowed)
+	narrowed.facts.narrowToSession()
+
+	var own []asking
+	for _, a := range l.matched {
+		if a.Family == "" {
+			continue
+		}
+		if matches, err := narrowed.matches(a.when); matches && err == nil {
+			own = append(own, a)
+		}
+	}
+	return signalsOf(*in, own)
+}
+
+func earlierInSession(in *Input) []observe.Signal {
+	if in.Past == nil || in.Seen.Session.ID == 0 {
+		return nil
+	}
+	return in.Past.InSession(in.State.Cluster, in.Seen.Session, EvidenceTime(in.Alert))
+}
+
+func (f *Facts) narrowToSession() {
+	f.Last1m = f.Session.Last1m
+	f.Last5m = f.Session.Last5m
+	f.Last10m = f.Session.Last10m
+	f.Last1h = f.Session.Last1h
+	f.Pattern = f.Session.Pattern
+	f.Baseline = f.Session.Baseline
+}
+
+// readsSessionSignals reports whether a condition names session.signals, or the session as a whole.
+func readsSessionSignals(condition string) bool {
+	tree, err := parser.Parse(condition)
+	if err != nil {
+		return false
+	}
+	return needsMore(tree.Node, func(name string) bool { return name != "session" && name != "session.signals" })
+}

@@ -1,0 +1,88 @@
+// Package session assigns each request to a session: one login with its descendants, used from one origin.
+//
+//	login ─▶ token A ── used at home ──────────────────────────▶ session 1
+//	            ├────── used from another network ─────────────▶ session 2
+//	            ├─▶ child with A's policies, used where it was made: the session that made it
+//	            └─▶ child that is handed over ─────────────────▶ session 3
+//	next login of the same entity, or from the same address ───▶ session 4
+//
+// Tokens are linked only by Vault's records of who created which. An address can separate two sessions, but never joins
+// them. The package is pure: it must never read a clock, a file or the network.
+package session
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"net/netip"
+	"time"
+)
+
+// ID identifies a session. The zero ID means that a request belongs to none.
+type ID uint64
+
+// Session is what the tracker knows about the session of a request.
+type Session struct {
+	ID    ID
+	Login ID // the session in which the token, or its ancestor, logged in; 0 if that login was not seen
+
+	Derived  bool      // another token has created the request's token
+	Reminted bool      // the token was issued soon after custom-vault revoked a token of this session
+	Returned bool      // and it comes from a login: the login credential has outlived the response
+	Reset    time.Time // when an operator last ended the actor's sessions; zero if never
+}
+
+// Revocation says that custom-vault has revoked a token, or has tried to.
+type Revocation struct {
+	Cluster   string
+	Subject   string   // the token's owner
+	Accessors []string // of the token, and of those that were made with it; raw, or as the audit log has them
+	From      string   // address that it was used from; empty if unknown
+	At        time.Time
+	Failed    bool // Vault may still accept the token
+}
+
+// remintWindow is how soon after a revocation a new token shows that the revocation has not stopped its holder.
+const remintWindow = 10 * time.Minute
+
+// secretIDGrace is the time that a response gets to destroy a secret id after it has revoked a token. A login within that
+// time does not show that only disabling the whole role would help.
+const secretIDGrace = 10 * time.Second
+
+// ShortlyPrecedes reports whether the revocation succeeded, and a token that was issued at the given time can be its successor.
+func (r Revocation) ShortlyPrecedes(issued time.Time) bool {
+	return !r.Failed && issued.After(r.At) && issued.Sub(r.At) <= remintWindow
+}
+
+// Prefix lengths of an origin. The gateways of one NAT, and the nodes of one load balancer, mostly share such a subnet.
+const (
+	originBitsIPv4 = 24
+	originBitsIPv6 = 64
+)
+
+// originOf returns the subnet of an address. All requests whose address a load balancer hides have the same, empty origin.
+func originOf(address string) string {
+	parsed, err := netip.ParseAddr(address)
+	if err != nil {
+		return address
+	}
+	parsed = parsed.Unmap().WithZone("")
+	bits := originBitsIPv4
+	if parsed.Is6() {
+		bits = originBitsIPv6
+	}
+	return string(netip.PrefixFrom(parsed, bits).Masked().Addr().AsSlice())
+}
+
+// key is a truncated SHA-256. The tracker keeps keys, because a string would keep the whole alert that it was cut from.
+type key uint64
+
+func keyOf(parts ...string) key {
+	var buffer [256]byte
+	text := buffer[:0]
+	for _, part := range parts {
+		text = append(text, part...)
+		text = append(text, 0)
+	}
+	sum := sha256.Sum256(text)
+	return key(binary.LittleEndian.Uint64(sum[:]))
+}
