@@ -134,6 +134,7 @@ func (c *client) login(method, path string, data object) *client {
 	request["data"] = data
 	auth := c.auth()
 	delete(auth, "token_issue_time")
+	auth["metadata"] = object{"username": c.entity}
 	c.send(object{"auth": auth, "request": request, "response": object{"auth": auth}})
 	return c
 }
@@ -155,7 +156,7 @@ func (c *client) create(batch bool, policies ...string) *client {
 	child := c.log.newClient("token", c.entity, c.address, policies...)
 	child.batch = batch
 	child.userAgent = c.userAgent
-	c.do("update", "token", "auth/token/", "create", object{"response": object{"auth": child.auth()}})
+	c.do("update", "token", "auth/token/", "create", object{"auth": child.auth()})
 	return child
 }
 
@@ -179,7 +180,7 @@ func (c *client) writePolicy(name string) {
 }
 
 func (c *client) setPassword(user string) {
-	c.do("update", "userpass", "auth/userpass/", "users/"+user+"/password", nil)
+	c.do("update", "userpass", "auth/userpass/", "users/"+user+"/password", object{"data": object{"password": "hmac-sha256:new"}})
 }
 
 func (c *client) auth() object {
@@ -206,20 +207,17 @@ func (c *client) request(operation, mountType, mount, path string) object {
 	}
 }
 
-func (c *client) do(operation, mountType, mount, path string, record object) {
+// do sends a request. extra may have the data of the request, and the auth of the response.
+func (c *client) do(operation, mountType, mount, path string, extra object) {
 	request := c.request(operation, mountType, mount, path)
+	request["data"] = extra["data"]
 	request["client_token"] = "hmac-sha256:" + c.token
 	if !c.batch {
 		request["client_token_accessor"] = c.token
 	}
 	auth := c.auth()
 	auth["policy_results"] = object{"allowed": true, "granting_policies": []object{{"name": c.policies[len(c.policies)-1]}}}
-	if record == nil {
-		record = object{"response": object{"mount_type": mountType}}
-	}
-	record["auth"] = auth
-	record["request"] = request
-	c.send(record)
+	c.send(object{"auth": auth, "request": request, "response": object{"mount_type": mountType, "auth": extra["auth"]}})
 }
 
 func (c *client) send(record object) {

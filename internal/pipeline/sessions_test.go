@@ -82,6 +82,8 @@ func TestAStolenSecretIDThatOutlivesTheResponseDisablesTheRole(t *testing.T) {
 	log.loginRole("shop", "shared", inOffice)
 	log.loginRole("shop", "shared", atAttacker).readDecoy()
 
+	log.loginRole("shop", "another", atAttacker).mustBeLeftAlone()
+
 	// The response may still be destroying the secret id.
 	log.loginRole("shop", "shared", atAttacker).mustMatch("successor-revoked").mustNotMatch("returns-after-revocation")
 	log.clock.pass(time.Minute)

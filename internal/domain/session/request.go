@@ -2,12 +2,11 @@ package session
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
 	"custom-vault/internal/domain/alert"
-	"custom-vault/internal/domain/endpoint"
+	"custom-vault/internal/domain/lineage"
 )
 
 // request is what an audit record says about sessions.
@@ -18,7 +17,7 @@ type request struct {
 	client  string
 	at      time.Time
 
-	token   string // accessor, or the hash of a token that has none
+	token   string // its id in the credential graph
 	issued  time.Time
 	derived bool
 
@@ -26,9 +25,9 @@ type request struct {
 	credential key  // of that login
 	bySecretID bool
 
-	child              string // the token that the request creates
-	childKeepsPolicies bool
-	passwordSet        key // the login credential that the request replaces
+	child             string // the token that the request creates
+	childIsHandedOver bool   // it has fewer policies, or is wrapped
+	passwordSet       key    // the login credential that the request replaces
 }
 
 // requestOf reads a record. ok is false unless Vault has accepted the request's token.
@@ -37,31 +36,35 @@ func requestOf(cluster, subject string, record *alert.Record) (r request, ok boo
 	if actor.Acting != alert.ActingToken && actor.Acting != alert.ActingLoggedIn && actor.Acting != alert.ActingJWT {
 		return request{}, false
 	}
-	auth := record.Credentials()
 	r = request{
 		cluster: cluster, subject: keyOf(cluster, subject), address: record.From(), client: record.UserAgent, at: record.Time,
-		token:    cmp.Or(actor.Accessor, auth.ClientToken, record.ClientToken, subject),
-		issued:   IssueTime(record),
-		derived:  isFromTokenStore(auth),
-		loggedIn: actor.Acting == alert.ActingLoggedIn,
+		token:      cmp.Or(lineage.CredentialOf(record), record.ClientToken, subject),
+		issued:     IssueTime(record),
+		derived:    isFromTokenStore(record.Credentials()),
+		loggedIn:   actor.Acting == alert.ActingLoggedIn,
+		bySecretID: record.SecretID != "",
 	}
-	if record.Cut || record.Outcome() != alert.Done {
+	if record.Operation == "read" && !r.loggedIn { // most requests; they create no token
 		return r, true
 	}
-	route := endpoint.RouteOf(record)
-	switch {
-	case r.loggedIn:
-		_, name, _ := strings.Cut(strings.TrimPrefix(record.Path, record.MountPoint), "login/")
-		r.credential = keyOf(cluster, record.Namespace, record.MountPoint, cmp.Or(strings.ToLower(name), subject))
-		r.bySecretID = record.MountType == "approle"
-	case record.CreatesToken():
-		r.child = record.Response.AuthAccessor
-		r.childKeepsPolicies = includesPolicies(record.Response.AuthPolicies, auth)
-	case route.Name == endpoint.User && record.Operation != "read":
-		name, _, _ := strings.Cut(route.Rest, "/")
-		r.passwordSet = keyOf(cluster, record.Namespace, record.MountPoint, strings.ToLower(name))
+	edges, _ := lineage.Read(cluster, &alert.Alert{Record: record})
+	for _, edge := range edges {
+		r.addEdge(edge)
 	}
 	return r, true
+}
+
+func (r *request) addEdge(edge lineage.Edge) {
+	switch {
+	case r.loggedIn && edge.Child == r.token:
+		r.credential = keyOf(r.cluster, edge.Parent)
+	case r.loggedIn:
+	case edge.Kind.IsToken() && edge.Parent == r.token:
+		r.child = edge.Child
+		r.childIsHandedOver = edge.Narrowed || edge.Wrapped
+	case edge.Kind == lineage.Password:
+		r.passwordSet = keyOf(r.cluster, edge.Child)
+	}
 }
 
 // IssueTime returns the latest time at which the token of a record can have been issued.
@@ -76,15 +79,4 @@ func IssueTime(record *alert.Record) time.Time {
 // "token", and that of a login with its mount (vault: request_handling.go, token_store.go).
 func isFromTokenStore(auth alert.Auth) bool {
 	return auth.DisplayName == "token" || strings.HasPrefix(auth.DisplayName, "token-")
-}
-
-// includesPolicies reports whether a new token has all token policies of its parent, apart from the default policy.
-func includesPolicies(child []string, parent alert.Auth) bool {
-	policies := parent.TokenPolicies
-	if len(policies) == 0 {
-		policies = parent.Policies
-	}
-	return !slices.ContainsFunc(policies, func(policy string) bool {
-		return policy != "default" && !slices.Contains(child, policy)
-	})
 }

@@ -13,8 +13,9 @@ package session
 import (
 	"crypto/sha256"
 	"encoding/binary"
-	"net/netip"
 	"time"
+
+	"custom-vault/internal/domain/lineage"
 )
 
 // ID identifies a session. The zero ID means that a request belongs to none.
@@ -53,25 +54,9 @@ func (r Revocation) ShortlyPrecedes(issued time.Time) bool {
 	return !r.Failed && issued.After(r.At) && issued.Sub(r.At) <= remintWindow
 }
 
-// Prefix lengths of an origin. The gateways of one NAT, and the nodes of one load balancer, mostly share such a subnet.
-const (
-	originBitsIPv4 = 24
-	originBitsIPv6 = 64
-)
-
-// originOf returns the subnet of an address. All requests whose address a load balancer hides have the same, empty origin.
-func originOf(address string) string {
-	parsed, err := netip.ParseAddr(address)
-	if err != nil {
-		return address
-	}
-	parsed = parsed.Unmap().WithZone("")
-	bits := originBitsIPv4
-	if parsed.Is6() {
-		bits = originBitsIPv6
-	}
-	return string(netip.PrefixFrom(parsed, bits).Masked().Addr().AsSlice())
-}
+// originOf returns the subnet of an address, also inside a declared network, which can hold a whole company. The gateways of one
+// NAT mostly share a subnet. All requests whose address a load balancer hides have the same, empty origin.
+func originOf(address string) string { return lineage.Networks{}.Of(address) }
 
 // key is a truncated SHA-256. The tracker keeps keys, because a string would keep the whole alert that it was cut from.
 type key uint64

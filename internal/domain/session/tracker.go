@@ -11,7 +11,7 @@ import (
 // It is stored with encoding/gob, so its fields are exported and must keep their names. A token that it has forgotten, or
 // never saw created, has a session of its own.
 type Tracker struct {
-	Tokens    cache[token] // by accessor; a batch token by its hash
+	Tokens    cache[token] // by their ids in the credential graph
 	Latest    cache[key]   // by subject: the session of its latest request
 	Ends      cache[int64] // by subject, and by session: when an operator ended it, in Unix microseconds
 	Passwords cache[int64] // by login credential: when it was last set, in Unix microseconds
@@ -150,13 +150,13 @@ func (t *Tracker) resumedBy(r request, login token, revocations []Revocation) ke
 	return 0
 }
 
-// noteChild notes a token that a request creates. With fewer policies than its parent it is meant for another holder.
+// noteChild notes a token that a request creates.
 func (t *Tracker) noteChild(r request, parent token, current key) {
 	if r.child == "" {
 		return
 	}
 	child := token{Address: keyOf(r.address), Login: parent.Login, Owner: parent.Owner}
-	if r.childKeepsPolicies {
+	if !r.childIsHandedOver {
 		child.Session = current
 	}
 	if child.Session == parent.Login && child.Address == parent.Address {
