@@ -43,13 +43,17 @@ const drillTime = 4 * time.Second
 func (h *host) drill(ctx context.Context) int {
 	cfg := h.cfg
 	cfg.Timeout = min(cfg.Timeout, drillTime)
-	found := findings(ctx, cfg, !h.direct)
+	return h.reportReadiness(findings(ctx, cfg, !h.direct))
+}
+
+func (h *host) reportReadiness(found []sealer.Finding) int {
+	cfg := h.cfg
 	for _, f := range found {
 		h.accessor = cmp.Or(f.Accessor, h.accessor)
 	}
 	for _, node := range cfg.Nodes {
 		level, text := sealer.ReadinessReport(node.Name, found)
-		h.report(level, node.Name, text)
+		h.reportReason(level, node.Name, sealer.ReasonOf(node.Name, found), text)
 	}
 	return codeOf(countReady(cfg, found), len(cfg.Nodes))
 }

@@ -37,9 +37,14 @@ func newReporter(stderr io.Writer) *reporter {
 }
 
 func (r *reporter) report(level sealer.Level, node, text string) {
+	r.reportReason(level, node, "", text)
+}
+
+func (r *reporter) reportReason(level sealer.Level, node string, reason signing.Reason, text string) {
 	now := time.Now()
 	line := sealer.Line{
-		At: now, Host: r.name, Level: level, Text: text, Plan: r.plan, Node: node, Took: now.Sub(r.started), Accessor: r.accessor,
+		At: now, Host: r.name, Level: level, Text: text, Reason: reason,
+		Plan: r.plan, Node: node, Took: now.Sub(r.started), Accessor: r.accessor,
 	}
 	fmt.Fprintln(r.stderr, line) // a person reads it here; execd has led it to /dev/null
 	if r.also != nil {
@@ -118,12 +123,9 @@ type host struct {
 func (h *host) carryOut(ctx context.Context, message sealer.Message, admission sealer.Admission, memoryErr error) int {
 	h.plan = admission.Plan
 	code := exit.Held
-	switch {
-	case admission.Refused != "":
-		h.refuse(admission.Refused)
-	case admission.Drill:
-		code = max(h.drill(ctx), h.reportMemoryError(memoryErr))
-	default:
+	if admission.Refused != "" {
+		h.refuse(admission.Reason, admission.Refused)
+	} else {
 		code = max(h.obey(ctx, message, admission), h.reportMemoryError(memoryErr))
 	}
 	if admission.Trouble != nil {
@@ -133,8 +135,8 @@ func (h *host) carryOut(ctx context.Context, message sealer.Message, admission s
 	return code
 }
 
-func (r *reporter) refuse(why string) {
-	r.report(sealer.Refused, sealer.NoNode, "the order does nothing: "+why)
+func (r *reporter) refuse(reason signing.Reason, why string) {
+	r.reportReason(sealer.Refused, sealer.NoNode, reason, "the order does nothing: "+why)
 }
 
 // reportMemoryError says that an order may be obeyed twice.

@@ -119,7 +119,7 @@ func (s *service) status() direct.Status {
 }
 
 func reportOf(line sealer.Line) direct.Report {
-	return direct.Report{Level: string(line.Level), Text: line.Said(), Accessor: line.Accessor}
+	return direct.Report{Level: string(line.Level), Text: line.Said(), Reason: string(line.Code()), Accessor: line.Accessor}
 }
 
 func (s *service) obey(ctx context.Context, signed string, report func(direct.Report)) {

@@ -37,21 +37,24 @@ type work struct {
 }
 
 // obey seals, and remembers it. execd runs nothing else until this process ends, so that what takes longer than a
-// moment is left to another one.
+// moment is left to another one. A drill passes the same checks, and remembers nothing.
 func (h *host) obey(ctx context.Context, message sealer.Message, admission sealer.Admission) int {
-	lock, lockErr := h.memory.Lock()
+	lock, lockErr := h.lock(admission)
 	if errors.Is(lockErr, sealer.ErrBusy) {
-		return max(exit.Unproved, h.skip(admission, lockErr.Error()))
+		return max(exit.Unproved, h.skip(admission, signing.ReasonBusy, lockErr.Error()))
 	}
 	w := &work{Plan: admission.Plan, Started: h.started, Ignored: message.Ignored, Targets: h.cfg.Targets(), lock: lock}
 	defer w.unlock()
 	at, obeyed, err := h.memory.Obeyed(admission.Plan)
 	if obeyed {
-		return h.skip(admission, "this plan was obeyed before, at "+at.UTC().Format(time.RFC3339))
+		return h.skip(admission, signing.ReasonRepeated, "this plan was obeyed before, at "+at.UTC().Format(time.RFC3339))
 	}
 	if admission.Overtaken {
-		h.refuse(signing.Overtaken)
+		h.refuse(signing.ReasonOvertaken, signing.Overtaken)
 		return exit.Held
+	}
+	if admission.Drill {
+		return h.drill(ctx)
 	}
 	if admission.Unsigned != "" {
 		defer h.report(sealer.Unsigned, sealer.NoNode, "the order was obeyed although "+admission.Unsigned)
@@ -66,9 +69,20 @@ func (h *host) obey(ctx context.Context, message sealer.Message, admission seale
 	return max(code, h.reportMemoryError(errors.Join(lockErr, err)))
 }
 
-// skip records an order that has nothing to do, such as the slower of two carriers'. It is used up all the same.
-func (h *host) skip(admission sealer.Admission, why string) int {
-	h.report(sealer.Info, sealer.NoNode, "nothing to do: "+why)
+// lock keeps other orders away. A drill only finds out whether it could.
+func (h *host) lock(admission sealer.Admission) (*os.File, error) {
+	if admission.Drill {
+		return nil, h.memory.Probe()
+	}
+	return h.memory.Lock()
+}
+
+// skip records an order that has nothing to do, such as the slower of two carriers'. It is used up all the same. A drill fails.
+func (h *host) skip(admission sealer.Admission, reason signing.Reason, why string) int {
+	if admission.Drill {
+		return h.reportReadiness([]sealer.Finding{{About: "orders", Verdict: sealer.Bad, Found: why, Code: reason}})
+	}
+	h.reportReason(sealer.Info, sealer.NoNode, reason, "nothing to do: "+why)
 	return h.reportMemoryError(h.advance(admission.Mark))
 }
 
@@ -148,7 +162,7 @@ func (w *work) reportTo(r *reporter) func(sealer.Outcome) {
 		if w.Ignored > 0 && o.State != sealer.AtWork {
 			text += fmt.Sprintf(" (arguments ignored: %d)", w.Ignored)
 		}
-		r.report(level, o.Node, text)
+		r.reportReason(level, o.Node, o.Code, text)
 	}
 }
 

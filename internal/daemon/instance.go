@@ -148,6 +148,7 @@ func (inst *instance) hooks() pipeline.Hooks {
 			if said := d.Alert.Report; said != nil && d.Trust == config.Declared {
 				inst.responder.Hear(response.Report{
 					Plan: said.Plan, Node: said.Node, Agent: d.Alert.Agent.ID, Level: said.Level, Text: watch.SealerText(said),
+					Reason: watch.SealerReason(said),
 				})
 			}
 			if d.Trust == config.Declared {

@@ -32,7 +32,7 @@ func (inst *instance) newDirectCarrier() *directcarrier.Carrier {
 		Services: inst.carriers.Services, Adjust: inst.expiring,
 		Hear: func(from directcarrier.Node, plan string, said direct.Report) {
 			inst.vaults.NoteService(from.Cluster, from.Name, said.Accessor)
-			inst.responder.Hear(response.Report{Plan: plan, Node: from.Name, Level: said.Level, Text: said.Text})
+			inst.responder.Hear(response.Report{Plan: plan, Node: from.Name, Level: said.Level, Reason: order.Reason(said.Reason), Text: said.Text})
 		},
 	})
 	inst.closers = append(inst.closers, func() error { carrier.Close(); inst.carriers.Close(); return nil })

@@ -3,6 +3,7 @@ package watch
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/platform/display"
+	"custom-vault/internal/respond/order"
 )
 
 // Sealers has what vault-seal on each agent last reported about its token. It is safe for concurrent use.
@@ -53,6 +55,17 @@ func (s *Sealers) Note(a *alert.Alert, from config.Origin) {
 func SealerText(about *alert.Report) string {
 	text, _, _ := strings.Cut(about.Message, " plan=")
 	return text
+}
+
+// reasonField is among the fields that end a report. Its text cannot imitate one: vault-seal writes no '=' there.
+var reasonField = regexp.MustCompile(` node=\S+ reason=([a-z-]{1,32})( \w+=\S+)* ms=\d+$`)
+
+// SealerReason is the code in a report; empty if it has none. It is read from the message, so it needs no newer decoder.
+func SealerReason(about *alert.Report) order.Reason {
+	if field := reasonField.FindStringSubmatch(about.Message); field != nil {
+		return order.Reason(field[1])
+	}
+	return ""
 }
 
 // Report adds the faults of the agents that are to seal a node.

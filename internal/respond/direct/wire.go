@@ -78,6 +78,7 @@ type Status struct {
 type Report struct {
 	Level    string `json:"level"`
 	Text     string `json:"text"`
+	Reason   string `json:"reason,omitempty"`   // an order.Reason; 0.2.0 sends none
 	Accessor string `json:"accessor,omitempty"` // of its token
 }
 

@@ -150,6 +150,7 @@ func Clean(said direct.Report) direct.Report {
 		said.Accessor = ""
 	}
 	said.Level, said.Text = display.Word(said.Level, 20), display.Line(said.Text, 600)
+	said.Reason = display.Line(said.Reason, 32)
 	return said
 }
 

@@ -34,28 +34,37 @@ const Halted = "somebody has halted this host"
 
 // Refusal says why a host does not obey an order with a good signature. It is empty where the host is to obey.
 func (o Order) Refusal(h Host) string {
+	_, why := o.Judge(h)
+	return why
+}
+
+// Judge is Refusal with its code.
+func (o Order) Judge(h Host) (code Reason, why string) {
 	switch {
 	case o.Action != Seal && o.Action != Drill:
-		return fmt.Sprintf("it is to %s, which this release cannot", o.Action)
+		return ReasonOther, fmt.Sprintf("it is to %s, which this release cannot", o.Action)
 	case o.Agent != h.Agent || o.Node != h.Node:
-		return fmt.Sprintf("it is for %s, and this is %s", addressee(o.Agent, o.Node), addressee(h.Agent, h.Node))
+		return ReasonOther, fmt.Sprintf("it is for %s, and this is %s", addressee(o.Agent, o.Node), addressee(h.Agent, h.Node))
 	case h.Cluster != "" && o.Cluster != h.Cluster:
-		return fmt.Sprintf("it is for cluster %s, and this host belongs to cluster %s", o.Cluster, h.Cluster)
+		return ReasonOther, fmt.Sprintf("it is for cluster %s, and this host belongs to cluster %s", o.Cluster, h.Cluster)
 	case !h.Now.Before(o.Expires):
-		return fmt.Sprintf("it expired %s ago by the clock of this host: it was held up, somebody has sent it again, or the clocks differ",
+		return ReasonOther, fmt.Sprintf("it expired %s ago by the clock of this host: it was held up, somebody has sent it again, "+
+			"or the clocks differ",
 			h.Now.Sub(o.Expires).Round(time.Second))
 	case o.Action == Drill && o.Expires.Sub(h.Now) > longestLife:
-		return fmt.Sprintf("the clock of this host is about %s behind the manager's, so it would obey orders that have expired: set it",
+		return ReasonOther, fmt.Sprintf("the clock of this host is about %s behind the manager's, "+
+			"so it would obey orders that have expired: set it",
 			o.Expires.Sub(h.Now).Round(time.Minute))
 	case o.Expires.Sub(h.Now) > longestSealLife:
-		return fmt.Sprintf("it expires at %s, later than any order of a manager: set the clock of this host, or rotate the signing key",
+		return ReasonOther, fmt.Sprintf("it expires at %s, later than any order of a manager: "+
+			"set the clock of this host, or rotate the signing key",
 			o.Expires.UTC().Format(time.RFC3339))
 	case o.Fence < h.Last.Fence:
-		return Overtaken
+		return ReasonOvertaken, Overtaken
 	case o.Fence == h.Last.Fence && o.Step <= h.Last.Step:
-		return Repeated
+		return ReasonRepeated, Repeated
 	}
-	return ""
+	return "", ""
 }
 
 func addressee(agent wazuh.AgentID, node string) string {

@@ -60,12 +60,13 @@ type Node struct {
 
 // Report is what vault-seal has reported about a plan.
 type Report struct {
-	Plan  string        `json:"-"`
-	Node  string        `json:"-"`     // empty: it is about all nodes of the agent
-	Agent wazuh.AgentID `json:"-"`     // empty: the node's service says it
-	Level string        `json:"level"` // one of package alert
-	Text  string        `json:"text"`
-	At    time.Time     `json:"at"` // when it was heard
+	Plan   string        `json:"-"`
+	Node   string        `json:"-"`                // empty: it is about all nodes of the agent
+	Agent  wazuh.AgentID `json:"-"`                // empty: the node's service says it
+	Level  string        `json:"level"`            // one of package alert
+	Reason order.Reason  `json:"reason,omitempty"` // empty: the level says all, or the report is from 0.2.0 or older
+	Text   string        `json:"text"`             // only for people
+	At     time.Time     `json:"at"`               // when it was heard
 	// Doubted: a refusal does not end the plan. Anybody who may use the Wazuh API can send a bad order in its name.
 	Doubted bool `json:"doubted,omitempty"`
 }
@@ -82,12 +83,25 @@ func (r *Report) failed() bool {
 	return r != nil && (r.Level == alert.ReportError || r.Level == alert.ReportRefused || r.Level == alert.ReportUnready)
 }
 
+// hasReason reports whether vault-seal gives this reason.
+func (r *Report) hasReason(reason order.Reason) bool {
+	if r.Reason == "" {
+		return order.LegacyReason(r.Text) == reason
+	}
+	return r.Reason == reason
+}
+
+// saysSealed reports whether vault-seal has sealed the node, or found it sealed.
+func (r *Report) saysSealed() bool {
+	return r.Level == alert.ReportSuccess || r.hasReason(order.ReasonAlreadySealed)
+}
+
 // isOutcome tells the result of an order from a line about its progress, which must not replace that result.
 func (r *Report) isOutcome() bool {
-	if strings.HasSuffix(r.Text, order.Repeated) { // somebody has replayed the order
+	if r.hasReason(order.ReasonRepeated) { // a replayed order says nothing about the first copy
 		return false
 	}
-	return r.failed() || r.Level == alert.ReportSuccess || r.Level == alert.ReportStopped || r.Level == alert.ReportDrill || strings.HasPrefix(r.Text, sealedBefore)
+	return r.failed() || r.saysSealed() || r.Level == alert.ReportStopped || r.Level == alert.ReportDrill
 }
 
 // closed reports whether nobody gets a secret from the node.
@@ -200,7 +214,7 @@ func (n *Node) believeAgent() {
 		return
 	}
 	switch {
-	case said.Level == alert.ReportSuccess, strings.HasPrefix(said.Text, sealedBefore):
+	case said.saysSealed():
 		n.State = NodeSealed
 	case said.Level == alert.ReportStopped:
 		n.State = NodeStopped
@@ -214,14 +228,11 @@ func (n *Node) believeAgent() {
 	n.believe(w)
 }
 
-// sealedBefore is how vault-seal begins to say, for information, that somebody else was faster.
-const sealedBefore = "already sealed"
-
 // needsQuorum reports whether the node serves nothing without a leader. OpenBao does serve, unless it has refused its
 // agent's seal as a standby: it refuses only with disable_standby_reads, and vault-seal then reports "no quorum".
 func (n *Node) needsQuorum() bool {
 	said := n.lastSaid()
-	return n.Raft && (!n.StandbyReads || said.failed() && strings.Contains(said.Text, "no quorum: "))
+	return n.Raft && (!n.StandbyReads || (said.failed() && said.hasReason(order.ReasonNoQuorum)))
 }
 
 // unclosable reports whether no order can ever close the node. Both ways end at one program, so one's word counts for both.

@@ -3,7 +3,6 @@ package response
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
@@ -58,7 +57,7 @@ func (g *Goal) setScale(target Target) {
 
 // halted reports whether the node's own operator does not want it sealed.
 func (n *Node) halted() bool {
-	return n.anyWay(func(w *Way) bool { return w.Said.failed() && strings.Contains(w.Said.Text, order.Halted+":") })
+	return n.anyWay(func(w *Way) bool { return w.Said.failed() && w.Said.hasReason(order.ReasonHalted) })
 }
 
 // canScale reports whether scaling is allowed, and could still change something.

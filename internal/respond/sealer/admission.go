@@ -22,7 +22,8 @@ const maxKeyFile = 64 << 10
 
 // Admission says whether a message is obeyed.
 type Admission struct {
-	Refused string // why it does nothing; empty: it is obeyed
+	Refused string       // why it does nothing; empty: it is obeyed
+	Reason  order.Reason // the code for Refused; can be empty
 	// Drill: all but the seal. An order that calls itself a drill is one, whoever has signed it.
 	Drill bool
 	// Plan is what the order says itself where its signature is good. Else it is the message's.
@@ -38,8 +39,7 @@ type Admission struct {
 func Admit(cfg Config, m Message, last Marks, now time.Time) Admission {
 	a := Admission{Plan: m.Plan, Drill: m.Drill || order.IsDrill(m.Signed)}
 	if why := cfg.halted(); why != "" && !a.Drill {
-		a.Refused = why
-		return a
+		return a.halted(why)
 	}
 	keys, err := cfg.PublicKeys()
 	switch {
@@ -74,9 +74,15 @@ func AdmitDirect(cfg Config, signed string, last Marks, now time.Time) Admission
 	}
 	last = last.binding(keys, now)
 	a = a.judge(o, signer, order.Host{Cluster: cfg.Cluster, Node: cfg.Nodes[0].Name, Now: now, Last: last.Direct}, last.Agent)
-	if a.Refused == "" && !a.Drill {
-		a.Refused = cfg.halted()
+	if why := cfg.halted(); why != "" && a.Refused == "" && !a.Drill {
+		return a.halted(why)
 	}
+	return a
+}
+
+func (a Admission) halted(why string) Admission {
+	a.Refused = why
+	a.Reason = order.ReasonHalted
 	return a
 }
 
@@ -94,11 +100,8 @@ func (a Admission) judge(o order.Order, signer string, host order.Host, other or
 	a.Plan = o.Plan
 	a.Mark = o.Mark()
 	a.Mark.Signer = signer
-	a.Refused = o.Refusal(host)
+	a.Reason, a.Refused = o.Judge(host)
 	a.Overtaken = o.Fence < other.Fence
-	if a.Drill && a.Overtaken && a.Refused == "" { // a seal with this number would be refused, too
-		a.Refused = order.Overtaken
-	}
 	return a
 }
 

@@ -1,6 +1,10 @@
 package sealer
 
-import "slices"
+import (
+	"slices"
+
+	"custom-vault/internal/respond/order"
+)
 
 // Verdict is what a finding means for a seal.
 type Verdict string
@@ -18,8 +22,9 @@ type Finding struct {
 	About    string
 	Verdict  Verdict
 	Found    string
-	Remedy   string // or what follows from it; can be empty
-	Accessor string // of the sealer's token, where Vault had told it by then
+	Remedy   string       // or what follows from it; can be empty
+	Code     order.Reason // of a bad one; can be empty
+	Accessor string       // of the sealer's token, where Vault had told it by then
 }
 
 // Text is the finding in one sentence.
@@ -31,7 +36,21 @@ func (f Finding) Text() string {
 	return text
 }
 
+// ReasonOf is the first code among the findings that keep a node from being sealed; empty: none has one.
+func ReasonOf(node string, found []Finding) order.Reason {
+	for _, f := range found {
+		if f.Code != "" && f.blocks(node) {
+			return f.Code
+		}
+	}
+	return ""
+}
+
+func (f Finding) blocks(node string) bool {
+	return f.Verdict == Bad && (f.Node == "" || f.Node == node)
+}
+
 // WouldSeal reports whether a node would be sealed.
 func WouldSeal(node string, found []Finding) bool {
-	return !slices.ContainsFunc(found, func(f Finding) bool { return f.Verdict == Bad && (f.Node == "" || f.Node == node) })
+	return !slices.ContainsFunc(found, func(f Finding) bool { return f.blocks(node) })
 }

@@ -119,6 +119,36 @@ var ErrBusy = errors.New("an order that came before is still being carried out")
 // Lock makes this process the one that carries orders out, until it closes the file. A process that it hands the file
 // to goes on with that.
 func (m *Memory) Lock() (*os.File, error) {
+	for began := time.Now(); ; time.Sleep(probePause) {
+		file, err := m.lock(unix.LOCK_EX)
+		if !errors.Is(err, ErrBusy) {
+			return file, err
+		}
+		if err := m.Probe(); err != nil {
+			return nil, err
+		}
+		if time.Since(began) > probeWait { // not ErrBusy: a drill that hangs must not keep Vault open
+			return nil, errors.New("memory of obeyed orders: a drill does not release the lock")
+		}
+	}
+}
+
+// How often and how long Lock tries again while only drills hold the lock.
+const (
+	probePause = time.Millisecond
+	probeWait  = 200 * time.Millisecond
+)
+
+// Probe fails as Lock would. It holds the lock for a moment, and shares it, so a drill never turns an order or another drill away.
+func (m *Memory) Probe() error {
+	file, err := m.lock(unix.LOCK_SH)
+	if file == nil {
+		return err
+	}
+	return errors.Join(unix.Flock(int(file.Fd()), unix.LOCK_UN), file.Close())
+}
+
+func (m *Memory) lock(how int) (*os.File, error) {
 	if m == nil {
 		return nil, nil
 	}
@@ -126,7 +156,7 @@ func (m *Memory) Lock() (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("memory of obeyed orders: %w", err)
 	}
-	err = unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
+	err = unix.Flock(int(file.Fd()), how|unix.LOCK_NB)
 	if errors.Is(err, unix.EWOULDBLOCK) {
 		err = ErrBusy
 	}

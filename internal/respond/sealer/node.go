@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"custom-vault/internal/respond/order"
 	"custom-vault/internal/vault/vaultclient"
 )
 
@@ -150,7 +151,7 @@ func (a *attempt) last(ctx context.Context) Outcome {
 		if !a.resort {
 			reason += ". It serves nothing until another one is unsealed: restart or stop it"
 		}
-		return Outcome{State: NotSealed, Reason: reason}
+		return Outcome{State: NotSealed, Reason: reason, Code: order.ReasonNoQuorum}
 	}
 	return Outcome{State: NotSealed, Reason: a.explain(a.refused)}
 }
@@ -185,7 +186,7 @@ func (a *attempt) unfinished(ctx context.Context) Outcome {
 
 func alreadySealed(status vaultclient.SealStatus) Outcome {
 	if !status.Initialized {
-		return Outcome{State: AlreadySealed, Reason: "it is not initialised"}
+		return Outcome{State: AlreadySealed, Reason: "it is not initialised", Code: order.ReasonAlreadySealed}
 	}
-	return Outcome{State: AlreadySealed}
+	return Outcome{State: AlreadySealed, Code: order.ReasonAlreadySealed}
 }

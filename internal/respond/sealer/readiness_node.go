@@ -65,12 +65,17 @@ func (l *inspection) at(ctx context.Context, cfg Config, node Node) {
 	switch {
 	case tokenErr != nil && cfg.AppRole != (AppRole{}):
 		l.say("token", Doubtful, "there has to be a login first: "+tokenErr.Error(), "run vault-seal renew")
+		if err == nil && !status.Sealed {
+			l.rehearse(ctx, cfg, node)
+		}
 	case tokenErr != nil:
 		l.say("token", Bad, tokenErr.Error(), "")
 	case err != nil || status.Sealed:
 		l.say("token", Doubtful, "whether it is valid cannot be seen now", "")
 	default:
-		l.atToken(ctx, client, cfg.AppRole != (AppRole{}))
+		if usable := l.atToken(ctx, client, cfg.AppRole != (AppRole{})); usable {
+			l.rehearse(ctx, cfg, node)
+		}
 	}
 }
 
@@ -113,17 +118,20 @@ func (l *inspection) atService(ctx context.Context, node Node) {
 	}
 }
 
-// atToken looks whether the token lives, for how long, and whether it may seal.
-func (l *inspection) atToken(ctx context.Context, client *vaultclient.Client, appRole bool) {
+// atToken looks whether the token lives, and for how long. It reports whether a seal could use it, or log in for another.
+func (l *inspection) atToken(ctx context.Context, client *vaultclient.Client, appRole bool) (usable bool) {
 	lifetime, err := TokenLifetime(ctx, client)
 	l.accessor = lifetime.Accessor
 	switch {
 	case vaultclient.Classify(err) == vaultclient.OwnTokenInvalid && appRole:
 		l.say("token", Doubtful, "it is not valid, so there has to be a login first", "run vault-seal renew")
-		return
+		return true
 	case err != nil:
 		l.failed("token", "lookup-self", err)
-		return
+		return false
+	case lifetime.LimitedUses && !appRole:
+		l.say("token", Bad, "it has a limited number of uses, which drills and renewals use up", "write one without num_uses into token_file")
+		return false
 	case lifetime.Never:
 		l.say("token", Doubtful, "it never ends", "use an orphan token with a period and the policy wazuh-seal")
 	case lifetime.IsShort():
@@ -131,16 +139,7 @@ func (l *inspection) atToken(ctx context.Context, client *vaultclient.Client, ap
 	default:
 		l.say("token", Good, "it is valid for "+display.Age(lifetime.Left), "")
 	}
-	answer, err := client.Write(ctx, "sys/capabilities-self", map[string]any{"paths": []string{"sys/seal"}})
-	if err != nil {
-		l.failed("permission", "capabilities-self", err)
-		return
-	}
-	if !maySeal(answer.Data["sys/seal"]) {
-		l.say("permission", Bad, "the sealer's token may not seal", "its policy needs update and sudo on sys/seal")
-		return
-	}
-	l.say("permission", Good, "the token may seal", "")
+	return true
 }
 
 // failed explains why a question about the token has no answer.
@@ -154,10 +153,4 @@ func (l *inspection) failed(about, question string, err error) {
 		why, remedy := Explain(err)
 		l.say(about, Bad, why, remedy)
 	}
-}
-
-// maySeal reads capabilities: a root token has "root", any other needs both of the others.
-func maySeal(capabilities any) bool {
-	list, _ := capabilities.([]any)
-	return slices.Contains(list, any("root")) || slices.Contains(list, any("update")) && slices.Contains(list, any("sudo"))
 }

@@ -1,6 +1,7 @@
 package sealer
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -43,29 +44,42 @@ const (
 
 // Line is one line of the report.
 type Line struct {
-	At    time.Time // in the zone in which it is to be shown: syslog's is local
-	Host  string
-	Level Level
-	Text  string // begins with a letter or digit, or the decoder does not take the line
-	Plan  string
-	Node  string
-	Took  time.Duration
+	At     time.Time // in the zone in which it is to be shown: syslog's is local
+	Host   string
+	Level  Level
+	Text   string       // begins with a letter or digit, or the decoder does not take the line
+	Reason order.Reason // see Code
+	Plan   string
+	Node   string
+	Took   time.Duration
 	// Accessor is that of the sealer's token, where Vault has just told it. The manager revokes no token that is reported so.
 	Accessor string
 }
 
 // String gives the line as the decoder "vault-seal" reads it, without a newline:
 //
-//	Nov  4 15:04:05 host vault-seal: SUCCESS - sealed plan=… node=… [accessor=…] ms=…
+//	Nov  4 15:04:05 host vault-seal: SUCCESS - sealed plan=… node=… [reason=…] [accessor=…] ms=…
 //
 // The text is made visible ASCII without '=', so that nothing in it can be taken for a field, and cut to its bound.
 func (l Line) String() string {
+	reason := ""
+	if code := l.Code(); code != "" {
+		reason = " reason=" + string(code)
+	}
 	accessor := ""
 	if l.Accessor != "" && len(l.Accessor) <= maxHost && !strings.ContainsFunc(l.Accessor, func(r rune) bool { return !order.IsPlain(r) }) {
 		accessor = " accessor=" + l.Accessor
 	}
-	return fmt.Sprintf("%s %s vault-seal: %s - %s plan=%s node=%s%s ms=%d",
-		l.At.Format(time.Stamp), hostname(l.Host), l.Level, l.Said(), l.Plan, l.Node, accessor, l.Took.Milliseconds())
+	return fmt.Sprintf("%s %s vault-seal: %s - %s plan=%s node=%s%s%s ms=%d",
+		l.At.Format(time.Stamp), hostname(l.Host), l.Level, l.Said(), l.Plan, l.Node, reason, accessor, l.Took.Milliseconds())
+}
+
+// Code is the line's reason. Each level that can have several reasons has one, so that a manager never has to read the text.
+func (l Line) Code() order.Reason {
+	if l.Level == Error || l.Level == Info || l.Level == Refused || l.Level == Unready {
+		return cmp.Or(l.Reason, order.ReasonOther)
+	}
+	return ""
 }
 
 // Said is the line's text as it is written.

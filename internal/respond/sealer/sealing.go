@@ -13,6 +13,7 @@ import (
 
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/order"
 	"custom-vault/internal/vault/vaultclient"
 )
 
@@ -35,6 +36,7 @@ type Outcome struct {
 	State State
 	// Reason says why the node is not sealed, and what can be done about it; for the others it may add something.
 	Reason string
+	Code   order.Reason // empty: the state says all that a program needs
 	// Misconfigured tells a cause that lies in this host's configuration from one that lies with Vault.
 	Misconfigured bool
 }
@@ -120,7 +122,8 @@ func onEach(cfg Config, targets []Target, each func(Outcome), do func(*job) (o O
 			continue
 		}
 		running.Go(func() {
-			job := &job{cfg: cfg, node: cfg.Nodes[at], token: token, tokenErr: tokenErr, onStep: func(step string) { say(Outcome{State: AtWork, Reason: step}) }}
+			job := &job{cfg: cfg, node: cfg.Nodes[at], token: token, tokenErr: tokenErr, connect: connectSealer}
+			job.onStep = func(step string) { say(Outcome{State: AtWork, Reason: step}) }
 			job.last.requested, job.last.cluster.begun = target.SealRequested, target.Since
 			defer job.close()
 			outcome, final := do(job)
@@ -137,6 +140,14 @@ func onEach(cfg Config, targets []Target, each func(Outcome), do func(*job) (o O
 	return left
 }
 
+// connection is a client of one node.
+type connection interface {
+	member
+	Close()
+}
+
+func connectSealer(to vaultclient.Config) (connection, error) { return vaultclient.NewSealer(to) }
+
 // job is to seal one node.
 type job struct {
 	cfg      Config
@@ -144,8 +155,9 @@ type job struct {
 	token    secret.Text
 	tokenErr error
 	onStep   func(step string)
+	connect  func(vaultclient.Config) (connection, error) // all that differs in a drill
 
-	clients  []*vaultclient.Sealer // the first is the node's
+	clients  []connection // the first is the node's
 	last     attempt
 	loggedIn bool
 }
@@ -156,8 +168,8 @@ func (j *job) close() {
 	}
 }
 
-func (j *job) client(node Node) (*vaultclient.Sealer, error) {
-	client, err := vaultclient.NewSealer(j.cfg.ClientOf(node, j.token))
+func (j *job) client(node Node) (connection, error) {
+	client, err := j.connect(j.cfg.ClientOf(node, j.token))
 	if err == nil {
 		j.clients = append(j.clients, client)
 	}

@@ -24,6 +24,8 @@ type Lifetime struct {
 	// Final: it ends then, however often it is renewed.
 	Final    bool
 	Accessor string // of the token
+	// LimitedUses: it also ends after a number of requests.
+	LimitedUses bool
 }
 
 // IsShort reports whether there is little time left.
@@ -60,7 +62,9 @@ func TokenLifetime(ctx context.Context, client *vaultclient.Client) (Lifetime, e
 		left = left.Round(time.Minute) // the second since the renewal would make 29 days of 30
 	}
 	accessor, _ := answer.Data["accessor"].(string)
-	return Lifetime{Left: left, Never: ttl == 0, Final: period == 0 || most > 0, Accessor: accessor}, nil
+	uses, _ := answer.Data["num_uses"].(json.Number)
+	limited := uses != "" && uses != "0"
+	return Lifetime{Left: left, Never: ttl == 0, Final: period == 0 || most > 0, Accessor: accessor, LimitedUses: limited}, nil
 }
 
 // Renew makes the sealer's token last longer. Where it is dead, or ends soon for good, Renew gets a new one by the
