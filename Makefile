@@ -167,10 +167,14 @@ demo-cluster: lab-postgres build lab-vault ## a theft across three managers on a
 	@cd lab && go build -o ../$(BIN)/managers ./cmd/managers
 	@$(WITH_POSTGRES) $(BIN)/managers
 
+# The default rules run with a learned baseline.
+TORTURED_RULES = $(or $(RULES),article default)
+TORTURE_FLAGS = $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
+
 .PHONY: torture-cluster
-torture-cluster: lab-postgres build lab-vault ## break three managers, their network and their database for 10 minutes: [SEED=] [MINUTES=] [BREAK=lease|fence|dedupe]
+torture-cluster: lab-postgres build lab-vault ## break three managers, their network and their database for 10 minutes with each rule set: [RULES=article|default] [SEED=] [MINUTES=] [BREAK=lease|fence|dedupe]
 	@cd lab && go build -o ../$(BIN)/managers ./cmd/managers
-	@$(WITH_POSTGRES) $(BIN)/managers -torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
+	@for rules in $(TORTURED_RULES); do $(WITH_POSTGRES) $(BIN)/managers -torture -rules $$rules $(TORTURE_FLAGS); done
 
 KUBE_BIN ?= build/kube/bin
 KUBE_PACKAGES := kubernetes-server etcd kubernetes-client kubernetes-helm docker-compose
@@ -270,9 +274,9 @@ lint: $(TOOLS)/golangci-lint $(TOOLS)/deadcode ## check style, mistakes and unus
 ##@ Longer checks
 
 .PHONY: torture
-torture: build lab-vault ## kill the daemon for 10 minutes, and check that no alert is lost or handled twice: [SEED=] [MINUTES=] [BREAK=dedupe|bookmark|torn|stream]
+torture: build lab-vault ## kill the daemon for 10 minutes with each rule set, and check that no alert is lost or handled twice: [RULES=article|default] [SEED=] [MINUTES=] [BREAK=dedupe|bookmark|torn|stream]
 	@cd lab && go build -o ../$(BIN)/torture ./cmd/torture
-	@$(BIN)/torture $(if $(SEED),-seed $(SEED)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(BREAK),-break $(BREAK))
+	@for rules in $(TORTURED_RULES); do $(BIN)/torture -rules $$rules $(TORTURE_FLAGS); done
 
 # RUNS has another default for demo-ha.
 .PHONY: simulate

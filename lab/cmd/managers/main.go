@@ -28,6 +28,7 @@ func run(ctx context.Context, args []string) int {
 	seed := flags.Uint64("seed", 0, "of all that is random; 0 draws one")
 	minutes := flags.Float64("minutes", 9, "how long the torture lasts, at least")
 	breaking := flags.String("break", "", "lease, fence or dedupe: take that out first, to see that it is noticed")
+	rules := flags.String("rules", "article", "article, or default: the default rules with a learned baseline")
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -41,9 +42,9 @@ func run(ctx context.Context, args []string) int {
 	if *seed == 0 {
 		*seed = rand.Uint64()
 	}
-	fmt.Printf("torture: seed %d, %g minutes\n", *seed, *minutes)
+	fmt.Printf("torture: %s rules, seed %d, %g minutes\n", *rules, *seed, *minutes)
 	result, err := managers.Torture(ctx, managers.Options{
-		Seed: *seed, Time: time.Duration(*minutes * float64(time.Minute)), Break: *breaking,
+		Seed: *seed, Time: time.Duration(*minutes * float64(time.Minute)), Break: *breaking, Rules: *rules,
 		Repository: repository, Dir: filepath.Join(repository, "build", "torture-cluster"+*breaking), Out: os.Stdout,
 	})
 	if err != nil {

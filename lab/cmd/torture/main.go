@@ -34,10 +34,15 @@ func run(ctx context.Context, args []string) int {
 	seed := flags.Uint64("seed", 0, "of all that is random; 0 draws one")
 	minutes := flags.Float64("minutes", wholeMinutes, "how long; fewer than 10 make everything happen less often")
 	breaking := flags.String("break", "", "dedupe, bookmark, torn or stream: take that out of the product first, to see that it is noticed")
+	rules := flags.String("rules", torture.ArticleRules, "article, or default: the default rules with a learned baseline")
 	seenWithin := flags.Duration("seen-within", 20*time.Second, "publish.seen_within of the configuration")
 	repository := flags.String("repository", ".", "root of the checkout, with build/bin in it")
 	dir := flags.String("dir", "", "folder of the run; empty: build/torture of the checkout")
 	if err := flags.Parse(args); err != nil {
+		return 2
+	}
+	if *rules != torture.ArticleRules && *rules != torture.DefaultRules {
+		fmt.Fprintf(os.Stderr, "torture: RULES is %q, and can be article or default\n", *rules)
 		return 2
 	}
 	if *seed == 0 {
@@ -52,10 +57,11 @@ func run(ctx context.Context, args []string) int {
 		fmt.Fprintln(os.Stderr, "torture:", err)
 		return 2
 	}
-	fmt.Printf("torture: seed %d, %g minutes\n", *seed, *minutes)
+	fmt.Printf("torture: %s rules, seed %d, %g minutes\n", *rules, *seed, *minutes)
 	report, err := torture.Run(ctx, torture.Options{
 		Seed: *seed, Time: time.Duration(*minutes * float64(time.Minute)), Kills: int(wholeKills * share), Hooks: int(wholeHooks * share), Share: share,
-		Rate: 20, SeenWithin: *seenWithin, Break: *breaking, Repository: *repository, Dir: path, Full: share >= 1, Settle: 40 * time.Second, Out: os.Stdout,
+		Rules: *rules,
+		Rate:  20, SeenWithin: *seenWithin, Break: *breaking, Repository: *repository, Dir: path, Full: share >= 1, Settle: 40 * time.Second, Out: os.Stdout,
 	})
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "torture:", err)

@@ -16,6 +16,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/postgres"
+	"custom-vault/lab/scenario/fleet"
 	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed/pause"
@@ -35,15 +36,16 @@ type node struct {
 
 // setting is what a group is made with.
 type setting struct {
-	repository, dir string
-	sealsPerDay     int
-	skew            time.Duration // the workers' Wazuh is ahead and behind by so much, and the database ahead
-	program         string        // in place of enrich serve; empty: that
-	prepare         string        // SQL, before the first daemon
-	bySetup         bool          // enrich setup installs the managers
-	sqlite          bool          // with bySetup: they share no store
-	withoutSetup    string        // with bySetup: a worker that only gets the master's files
-	onOrder         func(message []byte) []byte
+	repository, dir    string
+	sealsPerDay        int
+	responderTokenFile string        // set: the default rules decide, and may revoke and disable; empty: the article's
+	skew               time.Duration // the workers' Wazuh is ahead and behind by so much, and the database ahead
+	program            string        // in place of enrich serve; empty: that
+	prepare            string        // SQL, before the first daemon
+	bySetup            bool          // enrich setup installs the managers
+	sqlite             bool          // with bySetup: they share no store
+	withoutSetup       string        // with bySetup: a worker that only gets the master's files
+	onOrder            func(message []byte) []byte
 }
 
 // group is everything that runs.
@@ -80,10 +82,20 @@ func startGroup(ctx context.Context, set setting) (_ *group, err error) {
 }
 
 func (g *group) start(ctx context.Context, set setting) (err error) {
+	rules := "article"
+	if set.responderTokenFile != "" {
+		rules = "default"
+	}
 	g.Service, err = service.Start(ctx, service.Config{
 		Dir: set.dir, Repository: set.repository, OnAlert: g.record.at(names[0]),
-		Site:     site.Config{Manager: manager.Config{HostName: names[0], Tamper: set.onOrder, Balance: g.nextManager}},
-		Settings: site.Settings{Rules: "article", Seal: "armed", SealsPerDay: set.sealsPerDay, Publish: "all", SeenWithin: 20 * time.Second},
+		Site: site.Config{
+			TrustForwardedFrom: []string{fleet.Loopback},
+			Manager:            manager.Config{HostName: names[0], Tamper: set.onOrder, Balance: g.nextManager},
+		},
+		Settings: site.Settings{
+			Rules: rules, Seal: "armed", SealsPerDay: set.sealsPerDay, Publish: "all", SeenWithin: 20 * time.Second,
+			ResponderTokenFile: set.responderTokenFile,
+		},
 	})
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -20,13 +21,14 @@ type record struct {
 	perNode   map[string]int             // reads
 	frequency int                        // alerts in which Wazuh itself has counted a theft
 	ended     map[string]string          // plan → its last state
+	revoking  map[string]string          // plan of a revocation → its alert
 	accusing  []string                   // events that take one of our managers for an intruder
 }
 
 func newRecord() *record {
 	return &record{
 		reads: make(map[string]map[string]bool), lines: make(map[string][][]byte), perNode: make(map[string]int),
-		ended: make(map[string]string),
+		ended: make(map[string]string), revoking: make(map[string]string),
 	}
 }
 
@@ -63,6 +65,8 @@ func (r *record) event(event gjson.Result) {
 	switch kind := event.Get("event").Str; {
 	case kind == "response" && event.Get("response.action").Str == "seal" && event.Get("response.state").Str != "dispatched":
 		r.ended[event.Get("response.plan").Str] = event.Get("response.state").Str
+	case kind == "response" && event.Get("response.action").Str == "revoke":
+		r.revoking[event.Get("response.plan").Str] = event.Get("manager").Str + " " + event.Get("alert_id").Str
 	case kind == "other-manager", kind == "intruder":
 		r.accusing = append(r.accusing, event.Get("sentence").Str)
 	case kind == "enriched" && !event.Get("late").Bool(): // a late one follows the first, once Vault has named the actor
@@ -85,6 +89,14 @@ func (r *record) count() (all, unanswered, twice int) {
 		}
 	}
 	return len(r.reads), unanswered, twice
+}
+
+// repeatedRevocations counts the revocations whose alert has already led to another one.
+func (r *record) repeatedRevocations() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	alerts := slices.Compact(slices.Sorted(maps.Values(r.revoking)))
+	return len(r.revoking) - len(alerts)
 }
 
 func (r *record) plans() map[string]string {

@@ -24,6 +24,7 @@ import (
 type Options struct {
 	Seed            uint64
 	Time            time.Duration
+	Rules           string // article, or default: the default rules with a learned baseline
 	Break           string // lease, fence or dedupe; empty: the product as it is
 	Repository, Dir string
 	Out             io.Writer
@@ -31,16 +32,17 @@ type Options struct {
 
 // Result is what the receivers have seen: Vault, vault-seal, and the three analysisd.
 type Result struct {
-	Lost        int // alerts without an event, and thefts within the budget without a seal
-	Twice       int // alerts with two different events, and seals beyond one for a theft
+	Lost        int // alerts without an event, and thefts within the budget without a response
+	Twice       int // alerts with two different events or two revocations, and seals beyond one for a theft
 	StaleOrders int // that sealed Vault after their manager was replaced, and a person had halted
 	OverBudget  int
 	Accusations []string
+	Hits        []string // innocents that were stopped
 }
 
 // Failed reports whether anything is wrong.
 func (r Result) Failed() bool {
-	return r.Lost+r.Twice+r.StaleOrders+r.OverBudget+len(r.Accusations) > 0
+	return r.Lost+r.Twice+r.StaleOrders+r.OverBudget+len(r.Accusations)+len(r.Hits) > 0
 }
 
 func (r Result) String() string {
@@ -73,6 +75,13 @@ type torture struct {
 func Torture(ctx context.Context, o Options) (_ Result, err error) {
 	t := &torture{options: o, random: rand.New(rand.NewPCG(o.Seed, 0)), budget: max(2, int(o.Time/roundTime)), done: make(map[string]int)}
 	set := setting{repository: o.Repository, dir: o.Dir, sealsPerDay: t.budget, skew: skew, onOrder: t.trap.pass}
+	switch o.Rules {
+	case "article":
+	case "default":
+		set.responderTokenFile = filepath.Join(o.Dir, "responder-token")
+	default:
+		return Result{}, fmt.Errorf("RULES is %q, and can be article or default", o.Rules)
+	}
 	if err := breakProduct(ctx, o, &set); err != nil {
 		return Result{}, err
 	}
@@ -80,6 +89,9 @@ func Torture(ctx context.Context, o Options) (_ Result, err error) {
 		return Result{}, fmt.Errorf("set-up: %w", err)
 	}
 	defer func() { err = errors.Join(err, t.stop()) }()
+	if set.responderTokenFile != "" {
+		return t.tortureFleet(ctx, set.responderTokenFile)
+	}
 	worker, err := t.Vault.Root().AddPerson(ctx, "alice", story.UserPolicy)
 	if err == nil {
 		t.thief, err = t.Vault.Root().AddPerson(ctx, "mallory", story.UserPolicy)
@@ -99,6 +111,7 @@ func Torture(ctx context.Context, o Options) (_ Result, err error) {
 	if work.Wait(); err != nil {
 		return Result{}, err
 	}
+	t.awaitEvents(ctx)
 	return t.judge(ctx)
 }
 
@@ -133,9 +146,9 @@ func (t *torture) round(ctx context.Context, f fault) (outcome string, err error
 		t.inTurn(t.nodes[t.random.IntN(len(t.nodes))])
 	}
 	pause.For(ctx, skew+3*time.Second) // no record of this theft is dated before the last seal
-	var leader *node
-	if !within(ctx, patience, func() bool { leader = t.leader(ctx, t.nodes[t.random.IntN(len(t.nodes))]); return leader != nil }) {
-		return "", errors.New("no manager leads")
+	leader, err := t.awaitLeader(ctx)
+	if err != nil {
+		return "", err
 	}
 	if t.isSealed(ctx) {
 		t.Twice++
@@ -173,6 +186,17 @@ func (t *torture) round(ctx context.Context, f fault) (outcome string, err error
 	return "NOT SEALED", nil
 }
 
+func (t *torture) awaitLeader(ctx context.Context) (leader *node, err error) {
+	found := within(ctx, patience, func() bool {
+		leader = t.leader(ctx, t.nodes[t.random.IntN(len(t.nodes))])
+		return leader != nil
+	})
+	if !found {
+		return nil, errors.New("no manager leads")
+	}
+	return leader, nil
+}
+
 // reopen unseals as key holders do: once Wazuh has shown that the response has ended.
 func (t *torture) reopen(ctx context.Context, plansBefore int) error {
 	t.seals++
@@ -186,12 +210,17 @@ func (t *torture) reopen(ctx context.Context, plansBefore int) error {
 	return t.Vault.WaitActive(opening)
 }
 
-func (t *torture) judge(ctx context.Context) (Result, error) {
+// awaitEvents returns when each alert has its event, or the patience is over.
+func (t *torture) awaitEvents(ctx context.Context) {
 	pause.For(ctx, 3*time.Second)
 	within(ctx, patience, func() bool { _, unanswered, _ := t.record.count(); return unanswered == 0 })
+}
+
+func (t *torture) judge(ctx context.Context) (Result, error) {
 	all, unanswered, twice := t.record.count()
 	orders := obeyed(t.reportsFile())
 	t.Lost, t.Twice = t.Lost+unanswered, t.Twice+twice+max(0, len(orders)-t.seals)
+	t.Twice += t.record.repeatedRevocations()
 	t.record.mu.Lock()
 	t.Accusations = slices.Clone(t.record.accusing)
 	t.record.mu.Unlock()
@@ -204,6 +233,9 @@ func (t *torture) judge(ctx context.Context) (Result, error) {
 	fmt.Fprintf(out, "Vault was sealed %d times with a budget of %d, and vault-seal has reported %d seals\n", t.seals, t.budget, len(orders))
 	for _, accusation := range t.Accusations {
 		fmt.Fprintln(out, "A MANAGER WAS TAKEN FOR AN INTRUDER:", accusation)
+	}
+	for _, hit := range t.Hits {
+		fmt.Fprintln(out, "AN INNOCENT WAS HIT:", hit)
 	}
 	_, err := t.enrich(ctx, t.nodes[0], "ledger", "verify")
 	if err != nil && t.Failed() { // the result says more

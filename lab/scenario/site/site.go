@@ -261,6 +261,17 @@ type Settings struct {
 	Crowd []string
 	// MeasureEvery is wazuh.api.measure_every; empty: the default.
 	MeasureEvery string
+	// ResponderTokenFile arms revoke and disable with that token, and with large budgets; empty: neither is armed.
+	ResponderTokenFile string
+}
+
+// responder gives the lines that arm revoke and disable: one for the cluster, and those for the section decide.
+func (set Settings) responder() (cluster, decide string) {
+	if set.ResponderTokenFile == "" {
+		return "", ""
+	}
+	return fmt.Sprintf("    responder_token_file: %q\n", set.ResponderTokenFile),
+		"  revoke: armed\n  disable: armed\n  revokes_per_hour: 1000\n  revokes_per_day: 1000\n"
 }
 
 // crowd is the second cluster, if there is one.
@@ -304,6 +315,7 @@ func (s *Site) Configure(set Settings) (string, error) {
 	if set.MeasureEvery != "" {
 		measure = "    measure_every: " + set.MeasureEvery + "\n"
 	}
+	responderToken, responses := set.responder()
 	text := fmt.Sprintf(`wazuh:
   home: %q
   api:
@@ -316,7 +328,7 @@ func (s *Site) Configure(set Settings) (string, error) {
   - name: %s
     ca_file: %q
     token_file: %q
-    nodes:
+%s    nodes:
 %s    sources:
 %s    audit_devices:
       - {name: file/, hashed: false}
@@ -326,7 +338,7 @@ decide:
   seal: %s
   seals_per_day: %d
   halt_file: %q
-publish:
+%spublish:
   what: %s
   seen_within: %s
 store:
@@ -334,8 +346,9 @@ store:
 control:
   socket: %q
 %s`, s.ManagerHome(), s.Manager.URL(), s.Manager.CAFile(), APIUser, password, filepath.Join(secrets, "order.key"),
-		measure, Cluster, s.Vault.CAFile(), token, &nodes, &sources, s.crowd(set.Crowd),
-		set.Rules, set.Seal, set.SealsPerDay, s.Path("halt"), set.Publish, set.SeenWithin, set.Store, cmp.Or(set.Socket, s.Path("control.sock")), set.Access)
+		measure, Cluster, s.Vault.CAFile(), token, responderToken, &nodes, &sources, s.crowd(set.Crowd),
+		set.Rules, set.Seal, set.SealsPerDay, s.Path("halt"), responses,
+		set.Publish, set.SeenWithin, set.Store, cmp.Or(set.Socket, s.Path("control.sock")), set.Access)
 	path := s.Path("config.yml")
 	if err := os.WriteFile(path, []byte(text), 0o640); err != nil {
 		return "", err

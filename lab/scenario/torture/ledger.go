@@ -18,7 +18,7 @@ type ledger struct {
 
 	mu       sync.Mutex
 	begun    bool
-	accessor string            // of the product's token for lookups
+	ours     []string          // accessors of the product's tokens
 	alerts   map[string]*alert // by the id of the event that each must lead to
 	own      map[string]bool   // ids of events that may come: late ones, those about the product's own lookups, those from before the beginning
 	byKey    map[[sha256.Size]byte]*alert
@@ -63,11 +63,11 @@ func newLedger(b *bus) *ledger {
 	}
 }
 
-// setOwn says which token is the product's own.
+// setOwn adds one of the product's own tokens.
 func (l *ledger) setOwn(accessor string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.accessor = accessor
+	l.ours = append(l.ours, accessor)
 }
 
 // begin begins to count: what was written before the daemon first stood at the end of alerts.json is none of its.
@@ -134,7 +134,7 @@ func (l *ledger) wrote(line []byte) {
 		for _, later := range laterIDs(key) {
 			l.own[later] = true
 		}
-		if !l.begun || a.Get("data.auth.accessor").String() == l.accessor || aboutSealing(a) {
+		if !l.begun || slices.Contains(l.ours, a.Get("data.auth.accessor").String()) || aboutSealing(a) {
 			l.own[id] = true
 			return
 		}

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/lab/scenario/fleet"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/vault"
 )
@@ -48,8 +49,9 @@ type Report struct {
 	Gaps       int
 	Faults     int
 
-	Thefts, Sealed int      // at the real Vault, and how many of them were answered by a seal
-	NotSealed      []string // why the others were not
+	Thefts, Sealed int            // at the real Vault, and how many of them were answered by a seal
+	NotSealed      []string       // why the others were not
+	Fleet          *fleet.Verdict // in their place, with the default rules
 
 	Starts int      // of the daemon
 	Ended  []end    // by itself
@@ -98,6 +100,12 @@ func (r Report) Problems() []string {
 		check(!e.full, "the daemon ended by itself: %s: %s", e.how, e.last)
 	}
 	check(r.Intruders > 0, "%d times an intruder was told of, and there was none", r.Intruders)
+	if r.Fleet != nil {
+		check(r.Fleet.Thefts == 0, "no token was stolen")
+		check(r.Fleet.StillIn > 0, "%d stolen tokens still work", r.Fleet.StillIn)
+		check(r.Seals > 0, "Vault was sealed %d times, and a revocation would have done", r.Seals)
+		problems = append(problems, r.Fleet.Hits...)
+	}
 	if r.full {
 		check(sum(r.Kills) < wholeKills, "only %d kills of the daemon", sum(r.Kills))
 		check(sum(r.Hooks) < wholeHooks, "only %d kills of the hook", sum(r.Hooks))
@@ -132,7 +140,11 @@ func (r Report) Print(out io.Writer) {
 	fmt.Fprintf(out, "destroyed by truncation before anybody had read them: %d; events of ours %d; repeats where the echo was destroyed: %d\n", r.Destroyed, r.Events, r.Excused)
 	fmt.Fprintf(out, "audit records %d, lost %d, gaps reported %d, lost without a report %d\n",
 		r.Records.Written, r.Records.Lost, r.Records.Gaps, r.Records.Unreported)
-	fmt.Fprintf(out, "thefts %d, sealed %d\n", r.Thefts, r.Sealed)
+	if r.Fleet != nil {
+		fmt.Fprintln(out, r.Fleet)
+	} else {
+		fmt.Fprintf(out, "thefts %d, sealed %d\n", r.Thefts, r.Sealed)
+	}
 	for _, reason := range r.NotSealed {
 		fmt.Fprintf(out, "  not sealed in time at %s\n", reason)
 	}

@@ -19,6 +19,7 @@ import (
 	"syscall"
 	"time"
 
+	"custom-vault/lab/scenario/fleet"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed/pause"
 	"custom-vault/lab/testbed/scratch"
@@ -31,6 +32,8 @@ type Options struct {
 	Time  time.Duration // of the load and of all that happens meanwhile
 	Kills int           // of enrich serve
 	Hooks int           // kills of the hook
+	// Rules is ArticleRules or DefaultRules.
+	Rules string
 	// Share of the other ills of a whole run; each happens at least once.
 	Share float64
 	// Rate is how many events agents send in a second.
@@ -67,6 +70,7 @@ type run struct {
 	world          *world
 	load           *load
 	thefts         *thefts
+	fleet          *fleet.Fleet // nil with the article's rules
 	stream         *stream
 	store, journal string
 	mayMount       bool
@@ -112,7 +116,7 @@ func (r *run) set(ctx context.Context) (err error) {
 	bin := filepath.Join(r.o.Repository, "build", "bin")
 	r.site, err = site.Start(ctx, site.Config{
 		Dir: r.o.Dir, Repository: r.o.Repository, Bin: bin,
-		AgentPoll: 100 * time.Millisecond, Installed: r.mount, Disorder: r.o.Seed,
+		AgentPoll: 100 * time.Millisecond, Installed: r.mount, Disorder: r.o.Seed, TrustForwardedFrom: []string{fleet.Loopback},
 		Manager: manager.Config{
 			Now:        func() time.Time { return time.Now().In(r.zone.Load()) },
 			FlushEvery: 100 * time.Millisecond, IntegratorPoll: 100 * time.Millisecond,
@@ -127,9 +131,17 @@ func (r *run) set(ctx context.Context) (err error) {
 	if r.o.Break == breakStream {
 		measureEvery = "0s"
 	}
+	responderTokenFile := ""
+	if r.o.Rules == DefaultRules {
+		responderTokenFile = r.site.Path("responder-token")
+		if r.fleet, err = fleet.Prepare(ctx, r.site, r.o.Repository, responderTokenFile); err != nil {
+			return err
+		}
+		r.ledger.setOwn(r.fleet.ResponderAccessor)
+	}
 	config, err := r.site.Configure(site.Settings{
-		Rules: "article", Seal: "armed", SealsPerDay: sealsPerDay, Publish: "all", SeenWithin: r.o.SeenWithin, Store: r.store, Crowd: crowd,
-		MeasureEvery: measureEvery,
+		Rules: r.o.Rules, Seal: "armed", SealsPerDay: sealsPerDay, Publish: "all", SeenWithin: r.o.SeenWithin, Store: r.store, Crowd: crowd,
+		MeasureEvery: measureEvery, ResponderTokenFile: responderTokenFile,
 	})
 	if err != nil {
 		return err
@@ -250,6 +262,11 @@ func (r *run) play(ctx context.Context) (err error) {
 		giveUp(err)
 		served <- err
 	}()
+	if r.fleet != nil {
+		if err := r.fleet.Teach(hurting, r.daemon.config); err != nil {
+			return err
+		}
+	}
 	if err := r.hurt(hurting); err != nil {
 		return err
 	}
@@ -260,6 +277,9 @@ func (r *run) play(ctx context.Context) (err error) {
 		return err
 	}
 	r.drain(hurting)
+	if r.fleet != nil {
+		r.report.Fleet = new(r.fleet.Judge(hurting))
+	}
 	return context.Cause(hurting)
 }
 
@@ -276,7 +296,11 @@ func (r *run) hurt(ctx context.Context) error {
 	var background, foreground sync.WaitGroup
 	var theftErr, illErr error
 	background.Go(func() { r.load.run(loading) })
-	background.Go(func() { theftErr = r.thefts.run(loading) })
+	steal := r.thefts.run
+	if r.fleet != nil {
+		steal = r.robFleet
+	}
+	background.Go(func() { theftErr = steal(loading) })
 	background.Go(func() { r.progress(loading) })
 	foreground.Go(func() {
 		limit, cancel := context.WithTimeout(ctx, 2*r.o.Time+5*time.Minute) // used up by no run but one that hangs

@@ -22,7 +22,7 @@ func short(t *testing.T, seed uint64) Options {
 	t.Helper()
 	return Options{
 		// SeenWithin is long because an echo may be, where other tests run beside this one.
-		Seed: seed, Time: 12 * time.Second, Kills: 20, Hooks: 4, Share: 0.02, Rate: 15, SeenWithin: 30 * time.Second,
+		Rules: ArticleRules, Seed: seed, Time: 12 * time.Second, Kills: 20, Hooks: 4, Share: 0.02, Rate: 15, SeenWithin: 30 * time.Second,
 		Repository: filepath.Join("..", "..", ".."), Dir: filepath.Join(testbed.Home(t), "run"),
 	}
 }
