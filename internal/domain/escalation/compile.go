@@ -1,6 +1,7 @@
 package escalation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -139,12 +140,12 @@ func compileExpression(text string, more ...expr.Option) (*vm.Program, *wrong) {
 	for _, function := range Functions() {
 		options = append(options, expr.EnableBuiltin(function))
 	}
-	program, err := expr.Compile(text, options...)
-	if err != nil {
-		return nil, wrongOf(err)
+	tree, parseErr := parser.Parse(text)
+	if parseErr == nil && shadowsSession(tree.Node) {
+		options = append(options, expr.Patch(sessionVariable{}))
 	}
-	tree, err := parser.Parse(text)
-	if err != nil {
+	program, err := expr.Compile(text, options...)
+	if err := cmp.Or(err, parseErr); err != nil {
 		return nil, wrongOf(err)
 	}
 	if costly := costlyPart(tree.Node); costly != nil {

@@ -1,6 +1,7 @@
 package escalation
 
 import (
+	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/parser"
 
 	"custom-vault/internal/domain/baseline"
@@ -69,8 +70,34 @@ func (f *Facts) narrowToSession() {
 // readsSessionSignals reports whether a condition names session.signals, or the session as a whole.
 func readsSessionSignals(condition string) bool {
 	tree, err := parser.Parse(condition)
-	if err != nil {
+	if err != nil || shadowsSession(tree.Node) {
 		return false
 	}
 	return needsMore(tree.Node, func(name string) bool { return name != "session" && name != "session.signals" })
+}
+
+// shadowsSession reports whether a condition has a variable of its own called session. Rules for 0.2.0 may: the fact came later.
+func shadowsSession(condition ast.Node) bool {
+	return ast.Find(condition, func(node ast.Node) bool {
+		let, ok := node.(*ast.VariableDeclaratorNode)
+		return ok && let.Name == "session"
+	}) != nil
+}
+
+// sessionVariable renames such a variable, because expr rejects one that has the name of a fact.
+type sessionVariable struct{}
+
+// Visit implements ast.Visitor.
+func (sessionVariable) Visit(node *ast.Node) {
+	const renamed = "session (variable)" // no condition can contain this name
+	switch n := (*node).(type) {
+	case *ast.VariableDeclaratorNode:
+		if n.Name == "session" {
+			n.Name = renamed
+		}
+	case *ast.IdentifierNode:
+		if n.Value == "session" {
+			n.Value = renamed
+		}
+	}
 }
