@@ -83,6 +83,7 @@ type Daemon struct {
 	reloads      chan chan error // each takes the answer
 	ended        chan struct{}   // closed when Run has ended
 	served       bool            // some instance has followed alerts already
+	ownUnknown   error           // why a stand-in cannot know which tokens are ours
 	stillRunning bool            // something did not end with Run
 }
 
@@ -104,6 +105,9 @@ func New(ctx context.Context, o Options) (*Daemon, error) {
 	}
 	if d.sharedState, err = openSharedState(ctx, cfg, o, d.log); err != nil {
 		return nil, errors.Join(&storeError{err}, d.closeLog())
+	}
+	if err := d.keepOwnFiles(cfg, o); err != nil {
+		return nil, errors.Join(err, d.Close())
 	}
 	d.version, d.seams, d.monitor = o.Version, o.Seams, newMonitor(o, health.NewMonitor(ctx, d.store, d.log))
 	d.endpoints = listen.New(cfg, listen.Handlers{

@@ -28,6 +28,7 @@ import (
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/secret"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/halt"
 	"custom-vault/internal/respond/responder"
@@ -50,6 +51,7 @@ type instance struct {
 	sources    []source.Source
 	publishers map[event.Destination]*publish.Publisher
 	responder  *responder.Responder
+	patience   wait.Patience    // with the store, while an operator waits for a response
 	trial      *watch.Trial     // of the rules; nil in a dry run
 	seals      *sealwatch.Watch // nil in a dry run
 	members    vaults.Members

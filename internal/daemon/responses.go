@@ -98,6 +98,10 @@ func (inst *instance) newResponder() *responder.Responder {
 		Spool: inst.spool, Fence: inst.store.Lease().Fence, MayAct: inst.mayAct,
 		PredatesReset: inst.history.PredatesReset, Took: inst.revocations.Add, Stored: inst.stepWritten, Report: inst.report,
 	}
+	cfg.Patience = &inst.patience
+	if inst.term != nil {
+		cfg.ShareSpool = inst.term.ShareSpool
+	}
 	if inst.api != nil {
 		cfg.Carrier = inst.newCarrier()
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/unixhttp"
@@ -14,6 +15,7 @@ import (
 	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/internal/vault/conn"
 )
 
 // leaveFor is how long a command that has done the daemon's work waits until its events have left. What has not is sent
@@ -33,13 +35,53 @@ func StandIn(ctx context.Context, o Options, who unixhttp.Peer, do func(*api.Cli
 		}
 		defer func() { _ = os.RemoveAll(o.scratch) }()
 		if d, err = New(ctx, o); err == nil {
-			d.first.responder.Store = unwritable{d.store, broken}
+			d.first.doWithoutStore(broken)
 		}
 	}
 	if err != nil {
 		return err
 	}
 	return errors.Join(d.standIn(ctx, who, do), d.Close())
+}
+
+// keepOwnFiles has a stand-in with an empty store use the daemon's files about our tokens: it must know which tokens are ours,
+// and write its requests to Vault down where the daemon looks for them.
+func (d *Daemon) keepOwnFiles(cfg config.Config, o Options) error {
+	if o.scratch == "" || cfg.Store.URL == "" { // without a URL it only seals, and the folder may be what is broken
+		return nil
+	}
+	own, err := conn.OwnOfCommand(cfg.Store.Dir, d.reporter(d.log))
+	if err != nil {
+		d.ownUnknown = err // a seal needs no token
+		return nil
+	}
+	scratch := d.own.Requests
+	d.own = own
+	return scratch.Close()
+}
+
+// doWithoutStore keeps the empty store from passing for the real one: it takes no change, and does not say that a token has made
+// nothing.
+func (inst *instance) doWithoutStore(why error) {
+	r := inst.responder
+	r.Store = unwritable{inst.store, why}
+	ask := r.Vault
+	r.Vault = func(ctx context.Context, task response.Task) response.Fact {
+		return ask(wait.WithPatience(ctx, wait.NoPatience()), task)
+	}
+}
+
+// standInVault gets the Vault tokens when a command first needs them. A seal does not.
+type standInVault struct {
+	service.Vault
+	begin func() error
+}
+
+func (v standInVault) Resolve(ctx context.Context, cluster, typed string) (string, error) {
+	if err := v.begin(); err != nil {
+		return "", err
+	}
+	return v.Vault.Resolve(ctx, cluster, typed)
 }
 
 // storeError says that the store cannot be opened.
@@ -70,6 +112,12 @@ func (d *Daemon) standIn(ctx context.Context, who unixhttp.Peer, do func(*api.Cl
 	running.Go(func() { _ = inst.responder.Run(working) })
 	begun := false
 	deps := inst.serviceDeps()
+	deps.Vault = standInVault{deps.Vault, sync.OnceValue(func() error {
+		if d.ownUnknown == nil {
+			inst.vaults.BeginResponding(working)
+		}
+		return d.ownUnknown
+	})}
 	deps.OnOrder = func() {
 		if !begun {
 			begun = true

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"time"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/wait"
 )
 
 // query runs a query on the reader. Each text is prepared once: compiling takes longer than most queries do.
@@ -26,6 +28,8 @@ func (s *Store) query(ctx context.Context, query string, args []any) (*sql.Rows,
 
 // list reads rows. fields says where the columns of a row go, and what names the rows in an error.
 func list[T any](ctx context.Context, s *Store, what string, fields func(*T) []any, query string, args ...any) ([]T, error) {
+	ctx, done := wait.Read(ctx)
+	defer done()
 	rows, err := s.query(ctx, query, args)
 	all, err := scanned(rows, err, fields)
 	if err != nil {
@@ -53,6 +57,8 @@ func scanned[T any](rows *sql.Rows, err error, fields func(*T) []any) ([]T, erro
 
 // find reads the first row; ok is false where there is none.
 func (s *Store) find(ctx context.Context, what string, fields []any, query string, args ...any) (ok bool, err error) {
+	ctx, done := wait.Read(ctx)
+	defer done()
 	rows, err := s.query(ctx, query, args)
 	if err != nil {
 		return false, s.unread(what, err)
@@ -68,6 +74,9 @@ func (s *Store) find(ctx context.Context, what string, fields []any, query strin
 }
 
 func (s *Store) unread(what string, err error) error {
+	if errors.Is(err, context.Canceled) { // which wait.Read does to a slow one
+		return fmt.Errorf("read %s: stopped waiting for the store: %w", what, err)
+	}
 	return fmt.Errorf("read %s: %w", what, s.engine.Explain(err))
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/view"
+	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/managers"
@@ -104,7 +105,7 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 	var dryRun bool
 	var command *cobra.Command
 	command = cli.Asking(opts, "revoke ACCESSOR|NAME", "Revoke a token, or disable an entity, and see Vault confirm it", cobra.ExactArgs(1),
-		func(ctx context.Context, daemon *api.Client, args []string) (_ view.Result, err error) {
+		func(ctx context.Context, running *api.Client, args []string) (said view.Result, err error) {
 			if asked.Whom, err = vaultlookup.ReadKey(args[0], command.InOrStdin()); err != nil {
 				return nil, cli.Usage(err)
 			}
@@ -112,15 +113,25 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 				return nil, cli.Usage(errors.New("--for takes whole seconds, minutes or hours, such as 4h"))
 			}
 			asked.ForS = int64(lasts.Seconds())
-			if dryRun {
-				found, err := api.Revocable.Call(ctx, daemon, asked)
-				return view.Said(found.Said), err
+			revoke := func(daemon *api.Client) error {
+				if dryRun {
+					found, err := api.Revocable.Call(ctx, daemon, asked)
+					said = view.Said(found.Said)
+					return err
+				}
+				ordered, err := api.Revoke.Call(ctx, daemon, asked)
+				if err == nil {
+					ordered, err = daemon.Await(ctx, ordered, cli.Progress(command))
+				}
+				said = view.Ordered{Standing: ordered}
+				return err
 			}
-			ordered, err := api.Revoke.Call(ctx, daemon, asked)
-			if err == nil {
-				ordered, err = daemon.Await(ctx, ordered, cli.Progress(command))
+			if cfg, unread := config.Load(opts.Config); unread != nil || cfg.Store.URL == "" { // there is no database that could be down
+				err = revoke(running)
+			} else {
+				err = orStandIn(command, opts, running, revoke)
 			}
-			return view.Ordered{Standing: ordered}, err
+			return said, err
 		})
 	command.Flags().StringVar(&asked.Why, "reason", "", "`reason`, which events and the ledger show")
 	command.Flags().StringVar(&asked.Cluster, "cluster", "", "`name` of the cluster; needed where several are configured")

@@ -39,6 +39,7 @@ func (t *Term) Run(ctx context.Context, d Duties) error {
 		}
 		return nil
 	})
+	running.Go(func() error { t.adoptSharedSpools(ctx, d); return nil })
 	running.Go(func() error { t.answerCalls(ctx, d); return nil })
 	running.Go(func() error {
 		wait.Every(ctx, syncEvery, func(time.Time) { _, _ = t.readRequests(ctx), t.storeTokens(ctx) }) // the monitor reports the store

@@ -27,6 +27,16 @@ type call struct {
 	Spool   []byte       `json:"spool,omitempty"` // responses that were carried out without the store
 }
 
+// isUrgent reports whether the call is a step of a manual response. If that gets no answer, the command acts alone: to seal,
+// revoke or disable twice does no harm.
+func (c call) isUrgent() bool {
+	if c.Request == nil {
+		return false
+	}
+	method, path := c.Request.Method, c.Request.Path
+	return api.Preview.Is(method, path) || api.Order.Is(method, path) || api.Revoke.Is(method, path)
+}
+
 // callTime is less than a command waits.
 const callTime = 9 * time.Second
 
@@ -39,7 +49,7 @@ func ask(ctx context.Context, db *postgres.Shared, c call) (reply api.Reply, err
 	if err == nil {
 		text, err = db.Call(ctx, text)
 	}
-	if errors.Is(err, postgres.ErrNotTaken) {
+	if errors.Is(err, postgres.ErrNotTaken) || (err != nil && c.isUrgent()) {
 		return reply, fmt.Errorf("%w: %w", api.ErrNoLeader, err)
 	}
 	if err != nil {

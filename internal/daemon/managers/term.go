@@ -124,6 +124,9 @@ const unrenewed = 4 * time.Second
 
 // Failing says that the database is away, and that the term may end in the middle of a command.
 func (t *Term) Failing() error {
+	if t.store.Check() != nil { // the responder has stopped, and the term may still wait for a slow write
+		return fmt.Errorf("%w: this manager has lost the lease", api.ErrNoLeader)
+	}
 	if until := t.store.Lease().Until; !until.IsZero() && time.Until(until) < postgres.LeaseTime-unrenewed && t.troubles.sync.Load() != nil {
 		return fmt.Errorf("%w: the database does not answer", api.ErrNoLeader)
 	}

@@ -26,6 +26,9 @@ func (s *Service) Preview(ctx context.Context, who access.Principal, c response.
 	if err := who.Check(access.Ordering(c.Action)); err != nil {
 		return p, err
 	}
+	if c.Action != escalation.Drill {
+		ctx = s.hurry(ctx)
+	}
 	if p, err = s.deps.Responder.Preview(ctx, c); err != nil {
 		return p, held(err)
 	}
@@ -58,7 +61,7 @@ func (s *Service) Order(ctx context.Context, who access.Principal, c response.Co
 }
 
 func (s *Service) begin(ctx context.Context, who access.Principal, c response.Command, t response.Trigger) (response.Standing, error) {
-	by, err := s.awaitQuorum(ctx, who, c, t)
+	by, err := s.awaitQuorum(s.hurry(ctx), who, c, t)
 	if err != nil {
 		return response.Standing{}, err
 	}

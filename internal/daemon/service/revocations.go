@@ -99,6 +99,7 @@ func (s *Service) planRevocation(ctx context.Context, who access.Principal, aske
 	if !ok {
 		return r, held(errNoReason)
 	}
+	ctx = s.hurry(ctx)
 	found, err := s.find(ctx, cluster.Name, asked.Whom)
 	switch {
 	case errors.Is(err, vaultcluster.ErrGone), errors.Is(err, vaultcluster.ErrUnknown):

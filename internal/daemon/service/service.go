@@ -22,6 +22,7 @@ import (
 	"custom-vault/internal/notify"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -109,6 +110,7 @@ type Deps struct {
 	Arming      Arming
 	Pins        Pins
 	Receivers   []*notify.Destination
+	Patience    *wait.Patience // bounds the reads of a manual response
 
 	Status     func(context.Context) Status
 	Vitals     func() []Vitals
@@ -145,6 +147,12 @@ const maxWhy = 500
 func reason(typed string) (why string, ok bool) {
 	why = display.Line(typed, maxWhy)
 	return why, strings.TrimSpace(why) != ""
+}
+
+// hurry keeps a manual response from waiting for a slow store.
+func (s *Service) hurry(ctx context.Context) context.Context {
+	s.deps.Patience.Hurry()
+	return wait.WithPatience(ctx, s.deps.Patience)
 }
 
 func held(err error) error { return fmt.Errorf("%w: %w", ErrHeld, err) }

@@ -147,6 +147,18 @@ func (s *Set) Begin(ctx context.Context) error {
 	})
 }
 
+// BeginResponding gets both tokens of each cluster for a command that revokes without the daemon. A token that Vault does not accept
+// shows when it is used.
+func (s *Set) BeginResponding(ctx context.Context) {
+	_ = s.each(func(v *Cluster) error {
+		err := v.Token.Begin(ctx)
+		if v.Responder != nil && v.Responder.offered() {
+			err = errors.Join(err, v.Responder.Token.Begin(ctx))
+		}
+		return err
+	})
+}
+
 // Login gets the tokens for a command that asks once and ends.
 func (s *Set) Login(ctx context.Context) error {
 	return s.each(func(v *Cluster) error { return v.Token.Login(ctx) })

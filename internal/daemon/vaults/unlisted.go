@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
 	"custom-vault/internal/vault/vaultclient"
 )
@@ -35,14 +36,18 @@ type Members struct {
 
 // Unlisted names those nodes.
 func (m Members) Unlisted(ctx context.Context, cluster string) []string {
-	before, err := m.Store.Members(ctx, cluster)
+	reportFailure := func(err error) {
+		if err != nil && ctx.Err() == nil {
+			m.Report(report.Failure("response: the store failed; the daemon tries again", err, report.Fields{"cluster": cluster}))
+		}
+	}
+	// The survey comes first: orders wait only a moment for it, and a sealed cluster lists no nodes.
 	found := m.survey(ctx, cluster)
+	before, err := m.Store.Members(ctx, cluster)
+	reportFailure(err)
 	members := found.members(before)
 	if !slices.Equal(members, before) {
-		err = m.Store.KeepMembers(ctx, cluster, members, time.Now())
-	}
-	if err != nil && ctx.Err() == nil {
-		m.Report(report.Failure("response: the store failed; the daemon tries again", err, report.Fields{"cluster": cluster}))
+		wait.Write(func() { reportFailure(m.Store.KeepMembers(ctx, cluster, members, time.Now())) })
 	}
 	return found.surplus(members)
 }

@@ -16,8 +16,9 @@ import (
 // answerWaits is how long an answer waits until what it tells is stored.
 const answerWaits = 2 * time.Second
 
-// withState calls do under the lock of the core, and waits a moment until its steps are stored.
+// withState calls do under the lock of the core, and waits a moment until its steps are stored, or else journals them.
 func (r *Responder) withState(ctx context.Context, do func(*response.State)) error {
+	r.Patience.Hurry()
 	select {
 	case <-r.ready:
 	case <-ctx.Done():
@@ -27,7 +28,7 @@ func (r *Responder) withState(ctx context.Context, do func(*response.State)) err
 	do(&r.Memory.state)
 	outputs := r.enqueue(response.Output{}, time.Now())
 	r.Memory.mu.Unlock()
-	r.Memory.queue.await(ctx, outputs, answerWaits)
+	r.secure(ctx, outputs, answerWaits)
 	return nil
 }
 
@@ -51,7 +52,7 @@ func (r *Responder) Standing(ctx context.Context, plan string) (s response.Stand
 			s, ok = g.Standing(), true
 		}
 	})
-	s.Unstored = r.Memory.queue.fails()
+	s.Unstored = r.Memory.queue.fails() || r.Memory.queue.lag() >= answerWaits
 	return s, ok, err
 }
 

@@ -2,7 +2,6 @@ package responder
 
 import (
 	"context"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -17,9 +16,10 @@ import (
 type queue struct {
 	mu            sync.Mutex
 	change        response.Change
+	saving        response.Change // is on its way to the store
 	reports       []report.Logged // for the log, after the next try
 	added, stored int             // counts of outputs
-	spooled       int             // the count that the spool file has; 0: there is none
+	since         time.Time       // when the oldest output was queued that is not stored
 	failing       bool            // the last try has failed
 	work          wait.Signal
 	tried         chan struct{} // closed after each try
@@ -35,6 +35,23 @@ func (q *queue) fails() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.failing
+}
+
+// lag is how long the store has had the oldest output that it lacks.
+func (q *queue) lag() time.Duration {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.stored == q.added {
+		return 0
+	}
+	return time.Since(q.since)
+}
+
+// unstored returns a copy of all that the store may lack, and how many outputs were queued until now.
+func (q *queue) unstored() (change response.Change, outputs int, lacking bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return merged(merged(response.Change{}, q.saving), q.change), q.added, q.stored < q.added
 }
 
 // enqueue queues an output, and returns how many were queued until now.
@@ -58,6 +75,9 @@ func (r *Responder) enqueue(out response.Output, now time.Time) int {
 				r.Took(revoked)
 			}
 		}
+	}
+	if q.stored == q.added {
+		q.since = now
 	}
 	q.change, q.added = merged(q.change, change), q.added+1
 	q.work.Give()
@@ -96,11 +116,13 @@ func (r *Responder) flush(ctx context.Context) (ok bool) {
 	q.mu.Lock()
 	change, reports, added, nothing := q.change, q.reports, q.added, q.added == q.stored
 	q.change, q.reports = response.Change{}, nil
+	q.saving = change
 	q.mu.Unlock()
 	if nothing {
 		return true
 	}
 
+	began := time.Now()
 	err := r.Store.SaveGoals(context.WithoutCancel(ctx), change)
 	for _, logged := range reports {
 		r.Report(logged)
@@ -115,26 +137,29 @@ func (r *Responder) flush(ctx context.Context) (ok bool) {
 		r.Wake()
 	}
 
-	q.mu.Lock()
-	spooled := q.spooled
-	q.mu.Unlock()
-	switch {
-	case err == nil && spooled > 0:
-		_, spooled = os.Remove(r.Spool), 0 // if it stays, the store takes it again without harm
-	case err != nil && spooled != added && r.Spool != "" && r.writeSpool(change) == nil: // the store's fault is told
-		spooled = added
+	q.endTry(added, began, err)
+	if err == nil {
+		r.dropJournal(added)
+	} else {
+		r.writeJournal(added)
 	}
+	return err == nil
+}
 
+// endTry enters the result of a try to store so many outputs, and wakes those who wait for it.
+func (q *queue) endTry(outputs int, began time.Time, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.failing, q.spooled = err != nil, spooled; q.failing {
-		q.change = merged(change, q.change)
+	q.failing = err != nil
+	if q.failing {
+		q.change = merged(q.saving, q.change)
 	} else {
-		q.stored = added
+		q.stored = outputs
+		q.since = began // all that is left was queued later
 	}
+	q.saving = response.Change{}
 	close(q.tried)
 	q.tried = make(chan struct{})
-	return err == nil
 }
 
 // await waits until so many outputs are stored. It gives up at once while the store fails.

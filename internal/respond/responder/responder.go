@@ -75,6 +75,10 @@ type Config struct {
 
 	// Spool is a file apart from the store, which keeps what that cannot take for the next process.
 	Spool string
+	// ShareSpool copies its text to where the next leader finds it. version grows with each text.
+	ShareSpool func(ctx context.Context, text []byte, version int64) error
+	// Patience bounds reads of the store while an operator waits.
+	Patience *wait.Patience
 	// Fence is the least fencing number of an order, and MayAct says why this process may not act for a rule any more.
 	Fence  int64
 	MayAct func() error
@@ -92,6 +96,7 @@ type Memory struct {
 	started, restored bool
 	spooled           response.Change // by the process before, until it is restored
 	queue             queue
+	journal           journal
 	reports           []response.Report           // that the core has not had yet
 	heard             map[wazuh.AgentID]time.Time // when each agent last reported
 }
@@ -100,6 +105,8 @@ type Memory struct {
 type Responder struct {
 	Config
 	tick, inbox wait.Signal
+	sharing     wait.Signal // the spool file has changed
+	adopting    sync.Mutex
 	ready       chan struct{} // closed when Run has taken up what is stored
 	overdue     *report.Trouble
 	active      atomic.Pointer[time.Time]
@@ -114,7 +121,7 @@ func New(cfg Config) *Responder {
 		cfg.Report = report.Nobody
 	}
 	return &Responder{
-		Config: cfg, tick: wait.NewSignal(), inbox: wait.NewSignal(), ready: make(chan struct{}),
+		Config: cfg, tick: wait.NewSignal(), inbox: wait.NewSignal(), sharing: wait.NewSignal(), ready: make(chan struct{}),
 		overdue: report.NewTrouble(cfg.Report, time.Now, "response", "entities that were disabled for a time are enabled again"),
 	}
 }
@@ -131,6 +138,7 @@ const (
 
 // Run pursues goals until ctx ends. It may be called once.
 func (r *Responder) Run(ctx context.Context) error {
+	ctx = wait.WithPatience(ctx, r.Patience)
 	acting, stopActing := context.WithCancel(context.WithoutCancel(ctx))
 	storing, stopStoring := context.WithCancel(context.WithoutCancel(ctx))
 	var tasks, writer sync.WaitGroup
@@ -139,6 +147,7 @@ func (r *Responder) Run(ctx context.Context) error {
 		r.Memory.started, r.Memory.spooled = true, r.queueSpool()
 	}
 	writer.Go(func() { r.write(storing) })
+	writer.Go(func() { r.shareJournal(storing) })
 	r.step(response.Configured{Site: r.Site})
 	r.load(ctx)
 	close(r.ready)

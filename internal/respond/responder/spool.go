@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"time"
 
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/smallfile"
@@ -39,14 +40,6 @@ func parseSpool(text []byte) (file spooled, err error) {
 	return file, nil
 }
 
-func (r *Responder) writeSpool(change response.Change) error {
-	text, err := json.Marshal(spooled{spoolVersion, change})
-	if err != nil {
-		return err
-	}
-	return smallfile.Replace(r.Spool, text)
-}
-
 // queueSpool queues what the process before could not store, and returns it.
 func (r *Responder) queueSpool() response.Change {
 	if _, err := os.Lstat(r.Spool); errors.Is(err, fs.ErrNotExist) {
@@ -61,10 +54,15 @@ func (r *Responder) queueSpool() response.Change {
 		r.Report(report.Failure("response: responses that were not stored cannot be read; the ledger lacks them", err, nil))
 		return response.Change{}
 	}
-	q := &r.Memory.queue
+	j, q := &r.Memory.journal, &r.Memory.queue
+	j.mu.Lock()
+	defer j.mu.Unlock()
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.change, q.added, q.spooled = merged(file.Change, q.change), q.added+1, q.added+1
+	q.change = merged(file.Change, q.change)
+	q.added++
+	q.since = time.Now()
+	j.outputs = q.added
 	q.work.Give()
 	return file.Change
 }

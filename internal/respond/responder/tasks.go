@@ -8,7 +8,7 @@ import (
 	"custom-vault/internal/respond/response"
 )
 
-// How long an act waits for the store. Then that of a rule is not sent, and that of a person is.
+// How long an act waits for the store. Then that of a rule is not sent, and that of a person is journalled and sent.
 const (
 	ruleWaits   = 5 * time.Second
 	personWaits = 500 * time.Millisecond
@@ -34,11 +34,11 @@ func (r *Responder) run(ctx, acting context.Context, task response.Task, outputs
 		defer line.Release()
 		carrier = line
 	}
-	waits := ruleWaits
-	if act.ByHand() {
-		waits = personWaits
-	}
-	if !r.Memory.queue.await(acting, outputs, waits) && !act.ByHand() {
+	if act.ByHand() || r.endsManualDisable(task) {
+		if stored := r.secure(acting, outputs, personWaits); !stored {
+			r.awaitShared(acting, task, outputs)
+		}
+	} else if !r.Memory.queue.await(acting, outputs, ruleWaits) {
 		r.step(act.Unsent("the store cannot be written"))
 		return
 	}
@@ -53,6 +53,12 @@ func (r *Responder) run(ctx, acting context.Context, task response.Task, outputs
 		return
 	}
 	r.step(r.do(acting, task))
+}
+
+func (r *Responder) endsManualDisable(task response.Task) bool {
+	r.Memory.mu.Lock()
+	defer r.Memory.mu.Unlock()
+	return r.Memory.state.EndsManualDisable(task)
 }
 
 func (r *Responder) do(ctx context.Context, task response.Task) response.Fact {

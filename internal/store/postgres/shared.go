@@ -17,7 +17,7 @@ import (
 var sharedTables string
 
 // sharedNames are those tables, for SQL.
-const sharedNames = `('lease', 'managers', 'streams', 'inbox', 'halts', 'resumed', 'calls', 'request_log')`
+const sharedNames = `('lease', 'managers', 'streams', 'inbox', 'halts', 'resumed', 'calls', 'spools', 'request_log')`
 
 func createShared(ctx context.Context, db *sql.DB) error {
 	_, err := db.ExecContext(ctx, sharedTables)

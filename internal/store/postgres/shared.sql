@@ -58,6 +58,13 @@ CREATE TABLE IF NOT EXISTS calls (
   answer  BYTEA
 );
 
+-- Copies of the leaders' files of responses that a slow store has not taken. The next leader adopts them.
+CREATE TABLE IF NOT EXISTS spools (
+  name    TEXT PRIMARY KEY,
+  version BIGINT NOT NULL,
+  text    BYTEA NOT NULL
+);
+
 -- Lines of each manager's log of its requests to Vault.
 CREATE TABLE IF NOT EXISTS request_log (
   seq     BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,

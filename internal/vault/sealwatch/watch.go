@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"custom-vault/internal/platform/report"
+	"custom-vault/internal/platform/wait"
 )
 
 // Prober asks nodes about themselves.
@@ -244,9 +245,12 @@ func (w *Watch) recordStatus(ctx context.Context, name, node string, status Node
 	if !keep {
 		return
 	}
-	if err := w.cfg.Store.KeepSeals(context.WithoutCancel(ctx), seals...); err != nil {
-		w.cfg.Report(report.Failure("seal watch: the cluster's state could not be stored; after a restart the daemon may not know that it was sealed", err, report.Fields{"cluster": name}))
-	}
+	wait.Write(func() { // this answer may be the proof that a seal waits for
+		if err := w.cfg.Store.KeepSeals(context.WithoutCancel(ctx), seals...); err != nil {
+			const text = "seal watch: the cluster's state could not be stored; after a restart the daemon may not know that it was sealed"
+			w.cfg.Report(report.Failure(text, err, report.Fields{"cluster": name}))
+		}
+	})
 }
 
 // RecordSeals enters what Vault's logs say. When it returns nil, it is known after a restart, too.
