@@ -58,6 +58,40 @@ func TestANewInstanceInheritsNothingFromAStolenToken(t *testing.T) {
 	}
 }
 
+func TestANewInstanceInheritsNothingFromATheftBehindTheServicesOwnNAT(t *testing.T) {
+	t.Parallel()
+	for name, steal := range map[string]func(log *auditLog, victim *client){
+		"one of several instances": func(log *auditLog, victim *client) {
+			log.loginRole("shop", "shared", inNewCloud)
+			victim.readDecoy()
+		},
+		"with another client": func(_ *auditLog, victim *client) {
+			victim.userAgent = "curl/8.5.0"
+			victim.readDecoy()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			log := newAuditLog(t, declaredSite)
+			steal(log, log.loginRole("shop", "shared", inNewCloud))
+			log.clock.pass(time.Minute)
+			log.loginRole("shop", "shared", inNewCloud).read(3, "shop").mustBeLeftAlone()
+		})
+	}
+}
+
+// A response takes the address of the alerting request for the attacker's.
+func TestATokenInTwoNetworksIsRevokedForTheAttackersRequest(t *testing.T) {
+	t.Parallel()
+	log := newAuditLog(t, declaredSite)
+	owner := log.loginRole("export", "only", inOffice).read(25, "export")
+	attacker := owner.at(atAttacker)
+	attacker.userAgent = "curl/8.5.0"
+	attacker.read(1, "loot")
+	owner.read(1, "export").mustMatch("token-in-two-networks").mustBeLeftAlone()
+	attacker.read(12, "loot").mustMatch("second-holder")
+}
+
 // learnShop has the baselines learn a service that reads three secrets a day.
 func learnShop(log *auditLog) {
 	for range 10 {

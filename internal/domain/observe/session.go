@@ -68,6 +68,7 @@ func (w *Windows) observeSession(s *subject, d Doing, a act, seen *Observations)
 // another session of the entity, or only on a shared address.
 func (w *Windows) sessionPattern(s *subject, d Doing, a act, p Pattern, lastHour Span) Pattern {
 	p.Reminted = d.session.Reminted
+	p.TwoNetworks = p.TwoNetworks && d.session.ID != d.session.Login // where it has logged in, the token is with its owner
 	p.ListThenRead = w.listedThenRead(s, a, lastHour, d.session.ID)
 	p.Guessed = p.Guessed && w.shared.guessedByName(d, a)
 	p.SelfGranted = p.SelfGranted && w.shared.selfGranted(d, a, author.isHolderOf)

@@ -14,6 +14,7 @@ type Tracker struct {
 	Tokens    cache[token] // by their ids in the credential graph
 	Latest    cache[key]   // by subject: the session of its latest request
 	Ends      cache[int64] // by subject, and by session: when an operator ended it, in Unix microseconds
+	Logins    cache[int]   // by login credential and address: how many sessions have started there
 	Passwords cache[int64] // by login credential: when it was last set, in Unix microseconds
 }
 
@@ -31,9 +32,15 @@ type token struct {
 	LoggedIn   int64 // Unix microseconds
 }
 
+// loginPlace stands for the login credential at the address of the login.
+func (t token) loginPlace() key { return t.Credential ^ t.Address }
+
 // Clone returns a copy that can be encoded while the tracker is in use.
 func (t *Tracker) Clone() Tracker {
-	return Tracker{Tokens: t.Tokens.clone(), Latest: t.Latest.clone(), Ends: t.Ends.clone(), Passwords: t.Passwords.clone()}
+	return Tracker{
+		Tokens: t.Tokens.clone(), Latest: t.Latest.clone(), Ends: t.Ends.clone(),
+		Logins: t.Logins.clone(), Passwords: t.Passwords.clone(),
+	}
 }
 
 // Observe returns the session of a record, and notes the token that the record creates. A request that Vault has denied
@@ -49,6 +56,10 @@ func (t *Tracker) Observe(cluster, subject string, record *alert.Record, revocat
 	used, known := t.Tokens.get(keyOf(cluster, r.token))
 	if !known {
 		used.Owner = r.subject
+	}
+	if used.Credential != 0 && !record.Cut && used.Client != keyOf(r.client) { // it has left the client that logged in
+		used.Credential = 0
+		t.Tokens.put(keyOf(cluster, r.token), used)
 	}
 	current := t.sessionOf(cluster, r.token, r.address)
 	t.Latest.put(r.subject, current)
@@ -122,6 +133,8 @@ func (t *Tracker) noteLogin(r request, revocations []Revocation) {
 	issued.Login = issued.Session
 	if issued.Login == 0 {
 		issued.Login = t.sessionOf(r.cluster, r.token, r.address)
+		started, _ := t.Logins.get(issued.loginPlace())
+		t.Logins.put(issued.loginPlace(), started+1)
 	}
 	t.Tokens.put(name, issued)
 }
@@ -129,9 +142,11 @@ func (t *Tracker) noteLogin(r request, revocations []Revocation) {
 // resumedBy returns the revoked session that a login continues, or 0.
 //
 // If a token was revoked for what it did where it had logged in, the attacker holds the login credential, not just the token.
-// The next login with that credential, from there and with the same client, descends from a compromised credential.
+// The next login with that credential, from there and with the same client, descends from a compromised credential. That does
+// not hold where several sessions have started with it, as behind the NAT of a service's instances.
 func (t *Tracker) resumedBy(r request, login token, revocations []Revocation) key {
-	if login.Credential == 0 || r.address == "" {
+	started, _ := t.Logins.get(login.loginPlace())
+	if login.Credential == 0 || r.address == "" || started > 1 {
 		return 0
 	}
 	changed, _ := t.Passwords.get(login.Credential)

@@ -990,7 +990,7 @@ rules:
       A token is used from two networks in turn. The holder in a new network outside the declared ones searches for secrets, or makes
       credentials that outlive the token. This holds for responders, too.
     when: >
-      pattern.two_networks and outside and new.network_3d
+      session.pattern.two_networks and outside and new.network_3d
       and any(session.signals, .row in ["C9", "C10", "D1", "D2", "D3"] and .age <= duration("10m"))
     severity: 13
     action: revoke
@@ -998,13 +998,14 @@ rules:
     cooldown: 10m
     reasons: ["the token of {actor.name} has a second holder at {address}, outside the declared networks"]
     references: [T1550.001]
-    matches: [{session: {signals: [{row: C10, age: 10m}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}]
+    matches: [{session: {signals: [{row: C10, age: 10m}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}]
     ignores:
+      - {session: {signals: [{row: C10}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}
       - {session: {signals: [{row: C10}]}, outside: true, new: {network_3d: true}}
-      - {session: {signals: [{row: C10}]}, pattern: {two_networks: true}, new: {network_3d: true}}
-      - {session: {signals: [{row: C10}]}, pattern: {two_networks: true}, outside: true}
-      - {session: {signals: [{row: C1}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}
-      - {session: {signals: [{row: C10, age: 11m}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}
+      - {session: {signals: [{row: C10}], pattern: {two_networks: true}}, new: {network_3d: true}}
+      - {session: {signals: [{row: C10}], pattern: {two_networks: true}}, outside: true}
+      - {session: {signals: [{row: C1}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}
+      - {session: {signals: [{row: C10, age: 11m}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}
 
   - name: successor-revoked
     description: >
