@@ -308,6 +308,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 		running.Go(func() error { c.Run(ctx); return nil })
 	}
 	running.Go(func() error { inst.vaults.Run(ctx); return nil })
+	running.Go(func() error { inst.monitor.lockedOut.Run(ctx, inst.lockoutVault); return nil })
 	err = running.Wait()
 	inst.storeMeters(ctx, true)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {

@@ -156,6 +156,9 @@ func (inst *instance) hooks() pipeline.Hooks {
 			if d.Trust == config.Declared {
 				inst.recorder.NoteRead(d.Cluster, d.Alert)
 			}
+			if d.Cluster != "" && !d.Origin.Foreign() {
+				m.lockedOut.Note(d.Cluster, d.Alert.Record, d.Alert.Timestamp)
+			}
 		},
 		Committed: inst.committed, OnRead: inst.progress.setReadUntil, KeepMemory: inst.keepMemory,
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/sirupsen/logrus"
 
 	"custom-vault/internal/daemon/health"
+	"custom-vault/internal/daemon/lockouts"
 	"custom-vault/internal/daemon/logs"
 	"custom-vault/internal/daemon/metrics"
 	"custom-vault/internal/daemon/watch"
@@ -35,6 +36,7 @@ type monitor struct {
 	arrivals  *watch.Arrivals
 	records   *watch.Records
 	sealers   watch.Sealers
+	lockedOut *lockouts.Tracker
 	retention watch.Retention
 	analysisd analysisd.Link
 }
@@ -50,6 +52,7 @@ func publisherWorker(to event.Destination) string {
 
 func newMonitor(o Options, faults *health.Monitor) *monitor {
 	m := &monitor{Metrics: metrics.New(o.Version, nil), configFile: o.ConfigPath, faults: faults, records: watch.NewRecords()}
+	m.lockedOut = newLockoutTracker(faults.Faults())
 	m.arrivals = watch.NewArrivals(m.Arrived)
 	m.watchdog.Watch([]health.Worker{{Name: pipelineWorker, Within: time.Minute}}, nil)
 	m.RegisterGauges(func(ctx context.Context) metrics.Snapshot {
@@ -129,6 +132,7 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	inst.agents.Report(r)
 	inst.carriers.Report(r)
 	m.sealers.Report(r, cfg)
+	m.lockedOut.Report(r)
 	inst.arming.Report(r)
 	inst.trial.Report(r, cfg.Decide)
 	inst.responder.ReportFaults(r)

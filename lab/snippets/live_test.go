@@ -117,6 +117,7 @@ func TestVaultPoliciesOnALivingVault(t *testing.T) {
 		write  = call{http.MethodPut, "sys/policies/acl/x", map[string]string{"policy": ""}}
 		audit  = call{http.MethodGet, "sys/audit", nil}
 		nodes  = call{http.MethodGet, "sys/ha-status", nil}
+		locked = call{http.MethodGet, "sys/locked-users", nil}
 		quotas = call{http.MethodGet, "sys/quotas/config", nil}
 		limits = call{"LIST", "sys/quotas/rate-limit", nil}
 		limit  = call{http.MethodGet, "sys/quotas/rate-limit/x", nil}
@@ -154,7 +155,7 @@ func TestVaultPoliciesOnALivingVault(t *testing.T) {
 		{http.MethodPut, "secret/data/x", map[string]any{"data": map[string]string{"a": "b"}}},
 		{http.MethodDelete, "secret/metadata/x", nil},
 	}
-	looking := []call{lookup, hash, entity, policy, able, self, renew, audit, nodes, quotas, limits, limit}
+	looking := []call{lookup, hash, entity, policy, able, self, renew, audit, nodes, locked, quotas, limits, limit}
 	for _, test := range []struct {
 		policy          string
 		allowed, denied []call

@@ -32,7 +32,7 @@
     <if_sid>100619,100711</if_sid>
     <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^read$</field>
-    <field name="request.path" type="pcre2">^(?:auth/token/lookup-self|sys/(?:audit|auth|ha-status|quotas/config|quotas/rate-limit/[^/.][^/]*)|identity/(?:entity|group)/id/[^/]+|identity/entity/name/(?!(?:.*/)?\.).+|auth/(?:[^/.][^/]*/){1,2}(?:role|certs|users)/[^/.][^/]*|sys/policies/acl/(?!.*(?:^|/)\.).+)$</field>
+    <field name="request.path" type="pcre2">^(?:auth/token/lookup-self|sys/(?:audit|auth|ha-status|locked-users|quotas/config|quotas/rate-limit/[^/.][^/]*)|identity/(?:entity|group)/id/[^/]+|identity/entity/name/(?!(?:.*/)?\.).+|auth/(?:[^/.][^/]*/){1,2}(?:role|certs|users)/[^/.][^/]*|sys/policies/acl/(?!.*(?:^|/)\.).+)$</field>
     <description>Question of the look-up token about an identity, a policy or itself.</description>
   </rule>
 

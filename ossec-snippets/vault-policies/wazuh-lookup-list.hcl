@@ -31,6 +31,9 @@ path "sys/audit" { capabilities = ["read", "sudo"] }
 # Lists the nodes of the cluster. Without it, a seal or a drill does not notice a standby that the configuration lacks.
 path "sys/ha-status" { capabilities = ["read"] }
 
+# Confirms that a user or an AppRole is locked out. The token cannot unlock one. Without this line the daemon goes by the audit log alone.
+path "sys/locked-users" { capabilities = ["read"] }
+
 # Shows `enrich check` whether a rate limit could hold up a seal or a revocation. The daemon works without these lines.
 path "sys/quotas/config"       { capabilities = ["read"] }
 path "sys/quotas/rate-limit/"  { capabilities = ["list"] }

@@ -14,8 +14,8 @@ import (
 // lasts is how long a fault has to be there before it is an event. A restart of Wazuh or of Vault takes less.
 const lasts = 3 * time.Minute
 
-// events are the events about faults: at once for a failed test of the alarm chain, and for each other error or warning
-// that lasts and follows from no other fault.
+// events are the events about faults: at once for a failed test of the alarm chain and for an urgent fault, and for each other
+// error or warning that lasts and follows from no other fault.
 func events(r *catalog.Report, cfg config.Config, faults []Fault) (events []event.Event) {
 	add := func(kind event.Kind, fault Fault) {
 		e := eventOf(kind, fault)
@@ -29,12 +29,17 @@ func events(r *catalog.Report, cfg config.Config, faults []Fault) (events []even
 		if fault.Code.OfCanary() {
 			add(event.KindSilentLog, fault)
 		}
+		if catalog.Faults()[rank(fault.Code)].Urgent {
+			add(event.KindFault, fault)
+		}
 	}
 	if r.Now.Sub(r.Started) < lasts {
 		return events
 	}
 	for _, c := range Chains(faults) {
-		if r.Now.Sub(c.Since) >= lasts && !Healthy([]Fault{c.Fault}) && !c.Code.OfCanary() && !catalog.Faults()[rank(c.Code)].OwnEvent {
+		kind := catalog.Faults()[rank(c.Code)]
+		reported := c.Code.OfCanary() || kind.Urgent || kind.OwnEvent
+		if r.Now.Sub(c.Since) >= lasts && !Healthy([]Fault{c.Fault}) && !reported {
 			add(event.KindFault, c.Fault)
 		}
 	}

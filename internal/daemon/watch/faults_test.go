@@ -20,6 +20,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/canary"
+	"custom-vault/internal/daemon/lockouts"
 	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/catalog"
@@ -356,6 +357,7 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 	// The tests of Sealers, health.Watchdog and revoke.Desk show these, and the daemon sets the last three itself.
 	shown := []string{"sealer-token-expiring", "sealer-not-renewed", "worker-stuck", "entity-overdue", "store-failing", "configuration-refused", "not-listening"}
 	shown = append(shown, "rules-not-accepted", "rule-reference-dead") // by TestANewRuleOnlyPagesUntilItIsAccepted in package daemon
+	shown = append(shown, "approle-locked-out", "user-locked-out")     // by the tests of package lockouts
 	shown = slices.Concat(shown, ofCarriers, ofManagers)
 	for want, checks := range cases {
 		shown = append(shown, strings.Fields(want)...)
@@ -394,6 +396,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 		pager(notify.State{}, event.Queue{Pending: 1}), by(Readiness{}.Report), by(responder.New(responder.Config{}).ReportFaults),
 		by(func(r *catalog.Report) { new(Sealers).Report(r, configWith("")) }),
 		by((&Streams{Tracker: loss.NewTracker()}).Report),
+		by(func(r *catalog.Report) { lockouts.NewTracker([]string{prod}, r.Now).Report(r) }),
 		unasked(func(cfg *config.Config) {
 			cfg.Decide.Seal, cfg.Declared.Protected = config.ModeArmed, []identity.Ref{"bob"}
 			must(t, os.WriteFile(cfg.Clusters[0].Responder, []byte("hvs.responder"), 0o600))

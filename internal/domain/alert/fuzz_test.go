@@ -213,6 +213,7 @@ func recorded(r *Record) fields {
 			"mount_class": r.MountClass, "namespace": fields{"path": r.Namespace}, "remote_address": r.RemoteAddress,
 			"headers": fields{"user-agent": r.UserAgent, "x-forwarded-for": strings.Join(r.ForwardedFor, ",")}, "client_id": r.ClientID, "client_token": r.ClientToken,
 			"client_token_accessor": r.ClientTokenAccessor, "wrap_ttl": r.WrapTTL,
+			"mount_accessor": r.MountAccessor, "data": fields{"role_id": r.RoleID},
 		},
 	}
 	if r.HasAuth {

@@ -46,6 +46,10 @@ type Record struct {
 	SecretID     string `json:"-"` // hash of the one that a login presents
 	SetsPassword bool   `json:"-"`
 
+	// Of a login, to tell which account Vault has locked out.
+	MountAccessor string `json:"-"`
+	RoleID        string `json:"-"` // hashed by default
+
 	LogRaw     string `json:",omitempty"` // of an audit device that is added: whether it writes secrets in clear. It may be hashed; see Hides
 	Policy     string `json:",omitempty"` // text of a policy that is written: hashed, else its TextSum
 	Unreviewed bool   `json:",omitempty"` // somebody has compared it, and it is not the text that was reviewed
@@ -140,6 +144,10 @@ func recordFrom(doc, request, response, auth object) *Record {
 		r.Serial = cmp.Or(text(response.get("data").get("serial_number"), maxName), text(request.get("data").get("serial_number"), maxName))
 	}
 	r.readWritten(request.get("data"))
+	if strings.Contains(r.Path, "/login") {
+		r.MountAccessor = text(request.get("mount_accessor"), maxName)
+		r.RoleID = text(request.get("data").get("role_id"), maxName)
+	}
 	r.relative()
 	if len(response) > 0 {
 		r.readResponse(response)

@@ -35,6 +35,7 @@ type Fault struct {
 	Steps    []string      // what enrich texts prints besides
 	After    time.Duration // how long it must last before log and metrics show it; status does so at once
 	Recurs   bool          // a finding with a later Since is a new occurrence, and is reported again
+	Urgent   bool          // its event does not wait to see whether it lasts
 	OwnEvent bool          // another event reports it, so it gets no event "fault"
 
 	Probed bool // the probes of enrich check find it, and no component of the daemon

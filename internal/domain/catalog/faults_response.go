@@ -56,6 +56,22 @@ var (
 			"disabled=false",
 		Run: "vault write identity/entity/id/ID disabled=false",
 	})
+	AppRoleLockedOut = responses.fault(Fault{
+		Code: "approle-locked-out", Severity: Warning, Urgent: true,
+		What: "Vault has locked an AppRole out after too many failed logins",
+		Why:  "no instance of the role can log in, even with a valid secret id. Retries with a destroyed secret id are enough to cause it",
+		Do: "first stop the failing client, or give it a new secret id: it would lock the role again. Then unlock the role as a " +
+			"Vault administrator; vault read sys/locked-users lists what is locked",
+		Run: `vault write -f {prefix}"$(vault read -field=role_id {role})"`,
+		Or:  "vault write -f {unlock}",
+	})
+	UserLockedOut = responses.fault(Fault{
+		Code: "user-locked-out", Severity: Info,
+		What: "Vault has locked a user out after too many failed logins",
+		Why:  "the user cannot log in, even with the right password, until the lockout expires: after 15 minutes by default",
+		Do:   "find out whether the failed logins were the user's own. If so, unlock the user as a Vault administrator",
+		Run:  "vault write -f {unlock}",
+	})
 	ResponderToken = responses.fault(Fault{
 		Code: "responder-token", Severity: Error, After: 10 * time.Second,
 		What: "custom-vault is to revoke tokens or disable entities, and has no Vault token that can",

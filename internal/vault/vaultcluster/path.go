@@ -26,8 +26,9 @@ const (
 	LookupAccessor = "auth/token/lookup-accessor"
 	Capabilities   = "sys/capabilities-accessor"
 	Accessors      = "auth/token/accessors"
-	AuditDevices   = "sys/audit"            // for enrich check
-	HAStatus       = "sys/ha-status"        // for seals and drills
+	AuditDevices   = "sys/audit"     // for enrich check
+	HAStatus       = "sys/ha-status" // for seals and drills
+	LockedUsers    = "sys/locked-users"
 	EntityByID     = "identity/entity/id"   // with an id behind it
 	EntityByName   = "identity/entity/name" // with a name behind it
 	Aliases        = "identity/entity-alias/id"
