@@ -257,11 +257,13 @@ func (c *client) note(d *Decided) {
 	}
 }
 
+func distinct(rules []string) []string { return slices.Compact(slices.Sorted(slices.Values(rules))) }
+
 // mustBeLeftAlone fails the test if a rule that responds has matched one of the client's requests.
 func (c *client) mustBeLeftAlone() {
 	c.log.t.Helper()
 	if len(c.respondingRules) > 0 {
-		c.log.t.Errorf("%s at %s is hit by %v", cmp.Or(c.entity, c.name), c.address, slices.Compact(slices.Sorted(slices.Values(c.respondingRules))))
+		c.log.t.Errorf("%s at %s is hit by %v", cmp.Or(c.entity, c.name), c.address, distinct(c.respondingRules))
 	}
 }
 
@@ -269,7 +271,7 @@ func (c *client) mustBeLeftAlone() {
 func (c *client) mustMatch(rule string) *client {
 	c.log.t.Helper()
 	if !slices.Contains(c.rules, rule) {
-		c.log.t.Errorf("%s at %s: %s has not matched, only %v", cmp.Or(c.entity, c.name), c.address, rule, slices.Compact(slices.Sorted(slices.Values(c.rules))))
+		c.log.t.Errorf("%s at %s: %s has not matched, only %v", cmp.Or(c.entity, c.name), c.address, rule, distinct(c.rules))
 	}
 	return c
 }

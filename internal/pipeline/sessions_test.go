@@ -154,7 +154,9 @@ func stealPassword(log *auditLog) {
 
 func TestTheOwnerReturnsAfterAnIncident(t *testing.T) {
 	t.Parallel()
-	for name, address := range map[string]string{"at her desk": inOffice, "from a new network": inNewCloud, "from the attacker's address": atAttacker} {
+	for name, address := range map[string]string{
+		"at her desk": inOffice, "from a new network": inNewCloud, "from the attacker's address": atAttacker,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			log := newAuditLog(t, declaredSite)

@@ -54,13 +54,13 @@ type Facts struct {
 	Pattern  observe.Pattern `expr:"pattern" doc:"What only several records together can show."`
 	Baseline baseline.Facts  `expr:"baseline" doc:"How the record of an answer compares with what was learned of the actor, its role and the site."`
 
-	Signals  []observe.Signal  `expr:"signals" doc:"What rules found about the actor within the last 24 hours, also in the present alert. A rule that names signals, session.signals, around, weight or families is checked only if the present alert is a signal by itself."`
+	Signals  []observe.Signal  `expr:"signals" doc:"What rules found about the actor within the last 24 hours, also in the present alert. A rule that names signals, around, weight or families is checked only if the present alert is a signal by itself."`
 	Around   []observe.Signal  `expr:"around" doc:"The same about all actors of the cluster, but earlier signals only from severity 8 on."`
 	Weight   int               `expr:"weight" doc:"Sum of the severities in signals."`
 	Families []string          `expr:"families" doc:"Different families in signals. Signals below severity 8 do not count."`
 	Signs    baseline.Sentence `expr:"signs" doc:"The same families in words, for a reason."`
 
-	Session SessionFacts `expr:"session" doc:"The session of the request: one login with its descendants, used from one origin. A rule that responds should use these facts."`
+	Session SessionFacts `expr:"session" doc:"The request's session: one login with its descendants, used from one subnet."`
 }
 
 // RuleFacts is the Wazuh rule of the alert.

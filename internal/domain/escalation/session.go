@@ -11,14 +11,14 @@ import (
 // SessionFacts are the facts of the request's session. Other logins of the same entity, or from the same address, add nothing.
 type SessionFacts struct {
 	Derived  bool             `expr:"derived" doc:"Another token has created this token. It does not come directly from a login."`
-	Returned bool             `expr:"returned" doc:"After custom-vault revoked a token of this session, the same login credential has given this one to the same address and client. A secret id counts from 10 seconds after the revocation, because the response may still be destroying it."`
+	Returned bool             `expr:"returned" doc:"The login credential of a revoked token of this session has logged in again."`
 	Last1m   observe.Span     `expr:"last_1m" doc:"As last_1m, for this session alone."`
 	Last5m   observe.Span     `expr:"last_5m" doc:"As last_5m, for this session alone."`
 	Last10m  observe.Span     `expr:"last_10m" doc:"As last_10m, for this session alone."`
 	Last1h   observe.Span     `expr:"last_1h" doc:"As last_1h, for this session alone."`
-	Pattern  observe.Pattern  `expr:"pattern" doc:"As pattern, without what rests on another session or only on a shared address. reminted means that the revoked token belonged to this session."`
-	Baseline baseline.Facts   `expr:"baseline" doc:"As baseline, for this session alone. Amounts count from the first request with baseline.hands above 0."`
-	Signals  []observe.Signal `expr:"signals" doc:"The signals that this session has caused by itself: their rules also match with the counts, patterns and baseline facts of the session."`
+	Pattern  observe.Pattern  `expr:"pattern" doc:"As pattern, without what rests on another session or on an address alone."`
+	Baseline baseline.Facts   `expr:"baseline" doc:"As baseline, for this session alone, from its first sign in baseline.hands."`
+	Signals  []observe.Signal `expr:"signals" doc:"As signals, but only those that this session has caused by itself."`
 }
 
 func sessionFacts(s *observe.Session) SessionFacts {
