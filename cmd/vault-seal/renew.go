@@ -19,7 +19,7 @@ func renew(ctx context.Context, from source, stderr io.Writer) int {
 	r := newReporter(stderr)
 	cfg, err := from.load()
 	if err != nil {
-		r.report(sealer.Expiring, sealer.NoNode, "the token was not renewed: "+err.Error())
+		r.report(sealer.Expiring, "the token was not renewed: "+err.Error())
 		return exit.Usage
 	}
 	r.file = cfg.ReportFile
@@ -44,19 +44,20 @@ func (r *reporter) reportLifetime(cfg sealer.Config, lifetime sealer.Lifetime, a
 	left := time.Until(known)
 	switch {
 	case err == nil && lifetime.EndsSoon():
-		r.report(sealer.Expiring, sealer.NoNode, fmt.Sprintf("the token ends in %s, although it was renewed: write one with a period into %s", display.Age(lifetime.Left), cfg.TokenFile))
+		r.report(sealer.Expiring, fmt.Sprintf("the token ends in %s, although it was renewed: write one with a period into %s",
+			display.Age(lifetime.Left), cfg.TokenFile))
 		return exit.Failed
 	case err == nil && lifetime.Never:
-		r.report(sealer.Renewed, sealer.NoNode, "the token never ends")
+		r.report(sealer.Renewed, "the token never ends")
 		return exit.Done
 	case err == nil && anew:
-		r.report(sealer.Renewed, sealer.NoNode, "there is a new token, which lasts "+display.Age(lifetime.Left))
+		r.report(sealer.Renewed, "there is a new token, which lasts "+display.Age(lifetime.Left))
 		return exit.Done
 	case err == nil:
-		r.report(sealer.Renewed, sealer.NoNode, "the token lasts "+display.Age(lifetime.Left))
+		r.report(sealer.Renewed, "the token lasts "+display.Age(lifetime.Left))
 		return exit.Done
 	case vaultclient.Classify(err) == vaultclient.OwnTokenInvalid:
-		r.report(sealer.Expiring, sealer.NoNode, "the token is dead, it was revoked, has expired or is another Vault's: write a new one into "+cfg.TokenFile)
+		r.report(sealer.Expiring, "the token is dead, it was revoked, has expired or is another Vault's: write a new one into "+cfg.TokenFile)
 		return exit.Dead
 	case sealer.NoAnswer(err) && !(sealer.Lifetime{Left: left}).IsShort():
 		fmt.Fprintf(r.stderr, "vault-seal: the token was not renewed, and lasts %s yet: %v\n", display.Age(left), err)
@@ -66,6 +67,6 @@ func (r *reporter) reportLifetime(cfg sealer.Config, lifetime sealer.Lifetime, a
 	if left > 0 {
 		text = fmt.Sprintf("the token ends in %s, and was not renewed: %v", display.Age(left), err)
 	}
-	r.report(sealer.Expiring, sealer.NoNode, text)
+	r.report(sealer.Expiring, text)
 	return exit.Failed
 }

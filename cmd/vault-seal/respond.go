@@ -36,8 +36,9 @@ func newReporter(stderr io.Writer) *reporter {
 	return &reporter{file: sealer.DefaultReportFile, name: name, plan: sealer.NoPlan, started: time.Now(), stderr: stderr}
 }
 
-func (r *reporter) report(level sealer.Level, node, text string) {
-	r.reportReason(level, node, "", text)
+// report writes a line about the whole host.
+func (r *reporter) report(level sealer.Level, text string) {
+	r.reportReason(level, sealer.NoNode, "", text)
 }
 
 func (r *reporter) reportReason(level sealer.Level, node string, reason signing.Reason, text string) {
@@ -65,7 +66,7 @@ func respond(ctx context.Context, configFile string, former, drill bool, stdin *
 	r := newReporter(stderr)
 	code := handle(ctx, r, configFile, drill, stdin, stdout)
 	if former {
-		r.report(sealer.Info, sealer.NoNode, "the configuration is still read from "+configFile+": move it to "+sealer.DefaultConfigFile+
+		r.report(sealer.Info, "the configuration is still read from "+configFile+": move it to "+sealer.DefaultConfigFile+
 			", since the next release does not look there")
 	}
 	if r.failed && code == exit.Done {
@@ -86,19 +87,19 @@ func handle(ctx context.Context, r *reporter, configFile string, drill bool, std
 	}
 	switch {
 	case messageErr != nil:
-		r.report(sealer.Error, sealer.NoNode, "nothing was sealed: "+messageErr.Error())
+		r.report(sealer.Error, "nothing was sealed: "+messageErr.Error())
 		return exit.Failed
 	case message.Action == sealer.Undo:
-		r.report(sealer.Info, sealer.NoNode, "nothing to do: a seal is not undone by a response that ends")
+		r.report(sealer.Info, "nothing to do: a seal is not undone by a response that ends")
 		return exit.Done
 	case message.RollCall:
-		r.report(sealer.Info, sealer.NoNode, "roll call: vault-seal is installed")
+		r.report(sealer.Info, "roll call: vault-seal is installed")
 		return exit.Done
 	case configErr != nil:
-		r.report(sealer.Error, sealer.NoNode, "nothing was sealed: "+configErr.Error())
+		r.report(sealer.Error, "nothing was sealed: "+configErr.Error())
 		return exit.Usage
 	case sealer.HasTimeout() && sealer.CheckKeys(stdin, stdout):
-		r.report(sealer.Error, sealer.NoNode, "nothing was sealed: execd has aborted the response: remove its timeout from ossec.conf")
+		r.report(sealer.Error, "nothing was sealed: execd has aborted the response: remove its timeout from ossec.conf")
 		return exit.Held
 	}
 	memory, memoryErr := sealer.OpenMemory(cfg.MemoryDir)
@@ -129,7 +130,7 @@ func (h *host) carryOut(ctx context.Context, message sealer.Message, admission s
 		code = max(h.obey(ctx, message, admission), h.reportMemoryError(memoryErr))
 	}
 	if admission.Trouble != nil {
-		h.report(sealer.Error, sealer.NoNode, "signatures of orders cannot be checked: "+admission.Trouble.Error())
+		h.report(sealer.Error, "signatures of orders cannot be checked: "+admission.Trouble.Error())
 		code = max(code, exit.Failed)
 	}
 	return code
@@ -144,7 +145,7 @@ func (r *reporter) reportMemoryError(err error) int {
 	if err == nil {
 		return exit.Done
 	}
-	r.report(sealer.Error, sealer.NoNode, "the same order would be obeyed again: "+err.Error())
+	r.report(sealer.Error, "the same order would be obeyed again: "+err.Error())
 	return exit.Failed
 }
 

@@ -57,7 +57,7 @@ func (h *host) obey(ctx context.Context, message sealer.Message, admission seale
 		return h.drill(ctx)
 	}
 	if admission.Unsigned != "" {
-		defer h.report(sealer.Unsigned, sealer.NoNode, "the order was obeyed although "+admission.Unsigned)
+		defer h.report(sealer.Unsigned, "the order was obeyed although "+admission.Unsigned)
 	}
 	var code int
 	if !h.direct && startedByExecd() && h.cfg.Timeout > sealer.BeginTime {
@@ -213,7 +213,7 @@ func goOn(ctx context.Context, configFile string, stdin io.Reader, stderr io.Wri
 	r.plan, r.started = w.Plan, w.Started
 	cfg, err := sealer.LoadConfig(configFile)
 	if err != nil {
-		r.report(sealer.Error, sealer.NoNode, "not all was sealed: "+err.Error())
+		r.report(sealer.Error, "not all was sealed: "+err.Error())
 		return exit.Usage
 	}
 	r.file = cfg.ReportFile

@@ -153,7 +153,12 @@ func TestACommandThatLooksNeverActs(t *testing.T) {
 			name = args[1]
 		}
 		// Nobody knows how the seal ended, only a daemon makes the ledger's key, and nobody has made one for orders.
-		if want := map[string]int{"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable, "console": exit.Unreachable, "baseline": exit.Unreachable, "protected": exit.Unreachable, "notify": exit.Unreachable, "verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed}[name]; code != want {
+		codes := map[string]int{
+			"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable,
+			"console": exit.Unreachable, "baseline": exit.Unreachable, "protected": exit.Unreachable, "notify": exit.Unreachable,
+			"verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed,
+		}
+		if code != codes[name] {
 			t.Errorf("enrich %q ends with %d: %s", args, code, said)
 		}
 		if d := cmp.Diff(before, filesOf(t, m.path("state"))); d != "" {

@@ -70,7 +70,8 @@ func TestEveryMethodChecksItsRightFirst(t *testing.T) {
 	t.Parallel()
 	needs := map[string]access.Right{}
 	for right, methods := range map[access.Right]string{
-		access.Look: "Status Approvals Answer Silences Ordered Destinations Baseline ProtectedNames", access.Halt: "Halt", access.Resume: "Resume",
+		access.Look: "Status Approvals Answer Silences Ordered Destinations Baseline ProtectedNames",
+		access.Halt: "Halt", access.Resume: "Resume",
 		access.Silence: "Silence EndSilence ResetBaseline Learn", access.Close: "CloseIncident Rotate", access.Seal: "Release Preview Conditions Order",
 		access.Revoke: "Revoke Revocable Undo", access.Drill: "SendSample",
 		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest " +

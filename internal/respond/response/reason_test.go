@@ -19,7 +19,10 @@ func TestAReportCountsByItsCodeAndByItsTextOnlyWithoutOne(t *testing.T) {
 		{"INFO", "already sealed", order.ReasonAlreadySealed, sealed},
 		{alert.ReportError, "not sealed: no quorum: it is a standby", order.ReasonNoQuorum, (*Node).needsQuorum},
 		{alert.ReportRefused, "the order does nothing: somebody has halted this host: /halt is there", order.ReasonHalted, (*Node).halted},
-		{alert.ReportUnready, "would not have sealed this node: halt: somebody has halted this host: remove it", order.ReasonHalted, (*Node).halted},
+		{
+			alert.ReportUnready, "would not have sealed this node: halt: somebody has halted this host: remove it", order.ReasonHalted,
+			(*Node).halted,
+		},
 		{
 			alert.ReportRefused, "the order does nothing: this host has had it before: somebody has sent it again", order.ReasonRepeated,
 			func(n *Node) bool { return n.Said == nil },

@@ -20,7 +20,9 @@ func CheckHost(cfg Config, viaAgent bool) (found []Finding) {
 		found = append(found, orders(cfg))
 	}
 	if cfg.halted() != "" {
-		found = append(found, Finding{About: "halt", Verdict: Bad, Found: order.Halted, Remedy: "remove " + cfg.HaltFile, Code: order.ReasonHalted})
+		found = append(found, Finding{
+			About: "halt", Verdict: Bad, Found: order.Halted, Remedy: "remove " + cfg.HaltFile, Code: order.ReasonHalted,
+		})
 	}
 	judge := func(about, good, remedy string, err error) {
 		if err != nil {

@@ -73,7 +73,8 @@ func lockOut(t *testing.T, w *world) {
 		must(t, write(w.root, t, "auth/approle/role/pay/custom-secret-id", map[string]any{"secret_id": id}))
 	}
 	logIn := func(secretID string) bool {
-		answer, err := w.root.WithToken("").Do(t.Context(), http.MethodPost, "auth/approle/login", map[string]any{"role_id": roleID, "secret_id": secretID})
+		credential := map[string]any{"role_id": roleID, "secret_id": secretID}
+		answer, err := w.root.WithToken("").Do(t.Context(), http.MethodPost, "auth/approle/login", credential)
 		must(t, err)
 		return answer.Status == http.StatusOK
 	}

@@ -71,7 +71,10 @@ func (g *group) awaitDisabled(t *testing.T, entity string, want bool) {
 
 func (g *group) awaitLedger(t *testing.T, on *node, text string) {
 	t.Helper()
-	if !within(t.Context(), patience, func() bool { said, _ := g.enrich(t.Context(), on, "ledger", "show"); return strings.Contains(said, text) }) {
+	if !within(t.Context(), patience, func() bool {
+		said, _ := g.enrich(t.Context(), on, "ledger", "show")
+		return strings.Contains(said, text)
+	}) {
 		t.Errorf("the ledger lacks %q", text)
 	}
 }
