@@ -61,7 +61,8 @@ func run(ctx context.Context, args []string) int {
 	report, err := torture.Run(ctx, torture.Options{
 		Seed: *seed, Time: time.Duration(*minutes * float64(time.Minute)), Kills: int(wholeKills * share), Hooks: int(wholeHooks * share), Share: share,
 		Rules: *rules,
-		Rate:  20, SeenWithin: *seenWithin, Break: *breaking, Repository: *repository, Dir: path, Full: share >= 1, Settle: 40 * time.Second, Out: os.Stdout,
+		Rate:  20, SeenWithin: *seenWithin, Break: *breaking, Repository: *repository, Dir: path,
+		Full: share >= 1, Settle: 40 * time.Second, Out: os.Stdout,
 	})
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "torture:", err)

@@ -39,7 +39,8 @@ func (f *Fleet) Teach(ctx context.Context, config string) error {
 	if err := os.WriteFile(file, history, 0o600); err != nil {
 		return err
 	}
-	out, err := exec.CommandContext(ctx, f.site.Enrich(), "scan", "--learn", "--cluster", site.Cluster, "--config", config, file).CombinedOutput()
+	scan := exec.CommandContext(ctx, f.site.Enrich(), "scan", "--learn", "--cluster", site.Cluster, "--config", config, file)
+	out, err := scan.CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("enrich scan --learn: %w: %s", err, out)
 	}
