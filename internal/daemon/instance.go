@@ -141,6 +141,7 @@ func (inst *instance) hooks() pipeline.Hooks {
 		OnProgress: m.beat,
 		OnDated:    func(d pipeline.Dated) { m.records.Ahead(d.Cluster, d.Agent, d.Ahead) },
 		OnUndated:  func(u pipeline.Undated) { m.records.Undated(u.Cluster, u.Agent) },
+		OnMarker:   inst.markers.Add,
 		OnEcho:     func(id string) { inst.canaries.EventCame(id) },
 		OnScreened: func(s pipeline.Screened) { inst.canaries.RequestCame(s) },
 		OnDecided: func(d *pipeline.Decided) {
@@ -218,6 +219,7 @@ func (inst *instance) workers() error {
 		Terms:        func(act escalation.Action) approval.Terms { return pipeline.TermsOf(inst.cfg, act) },
 		ClusterState: inst.pipeline.ClusterState,
 		Roster:       inst.roster,
+		Trace:        inst.revoker.Trace,
 		Halted:       func() bool { halted, err := halt.On(inst.cfg.HaltFiles()...); return halted || err != nil },
 		Changed:      func() { inst.stepWritten(); inst.responder.Wake() },
 	})

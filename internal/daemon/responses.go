@@ -72,11 +72,11 @@ func (inst *instance) newRevoker() *revoke.Driver {
 			Lookups: v.Nodes, Responder: v.Responder.Nodes, Namespaces: cluster.NamespacePaths(),
 			Who:   revoke.Confirming(v.Lookup, inst.cfg.Declared),
 			Ready: v.Responder.Ready, Changed: v.ForgetEntity,
-			Hashes: v.Hashes, Seeks: v.Seeks,
+			Hashes: v.Hashes, DataHashes: v.DataHashes, Seeks: v.Seeks,
 			Spares: func(who identity.Identity) string { return inst.vaults.Protection(cluster.Name).Spares(who) },
 		}
 	}
-	return &revoke.Driver{Store: inst.store, Clusters: clusters}
+	return &revoke.Driver{Store: inst.store, Clusters: clusters, Networks: inst.cfg.Declared.LineageNetworks(), Logged: inst.markers.Has}
 }
 
 // newResponder makes what pursues goals.

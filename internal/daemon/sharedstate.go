@@ -47,6 +47,7 @@ type sharedState struct {
 	monitor       *monitor                   // nil in a dry run
 	history       history
 	revocations   revoke.Recent
+	markers       revoke.Markers
 	goals         responder.Memory
 	recorder      *recorder.Recorder // nil in a dry run
 	hosts         watch.Hosts

@@ -5,6 +5,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
@@ -38,7 +39,8 @@ func (p *Pipeline) addApproval(j *job, d *Decided, act escalation.Act, snap *sna
 		return
 	}
 	trigger := d.trigger(d.Decision.Only(act), "", snap.now)
-	trigger.Made = p.countMade(j, d, act.Action, snap)
+	radius := p.radiusOf(j, d, trigger.Suspicion(d.Cluster, act.Action), act.Action, snap)
+	trigger.Made, trigger.Shared = radius.Tokens, radius.Shared
 	asked := approval.New(targets[at], trigger, TermsOf(p.cfg, act.Action), snap.now).Under(d.Input.State)
 	message, err := asked.Event("")
 	if err != nil {
@@ -50,35 +52,19 @@ func (p *Pipeline) addApproval(j *job, d *Decided, act escalation.Act, snap *sna
 	snap.markAsked(d.Cluster, asked.Question())
 }
 
-// countMade counts the tokens that would go with a revocation or a disable, those of this batch included. Few questions
+// radiusOf counts the tokens that would go with a revocation or a disable, those of this batch included. Few questions
 // may wait, so this may ask the store. If that fails it is 0, which authorises the least.
-func (p *Pipeline) countMade(j *job, d *Decided, act escalation.Action, snap *snapshot) int {
-	var accessor, entity string
-	switch {
-	case act == escalation.Revoke && d.Alert.Record != nil:
-		accessor = d.Alert.Record.Actor().Accessor // hashed or not, as in the other records
-	case act == escalation.Disable:
-		entity = d.whom().Entity
-	default:
-		return 0
+func (p *Pipeline) radiusOf(j *job, d *Decided, s lineage.Suspicion, act escalation.Action, snap *snapshot) lineage.Radius {
+	if act != escalation.Revoke && act != escalation.Disable {
+		return lineage.Radius{}
 	}
-	stored, err := snap.tokensMade(d.Cluster, accessor, entity)
+	s.Networks = p.cfg.Declared.LineageNetworks()
+	part, err := snap.trace(p.lineageWith(j), s)
 	if err != nil {
 		p.report(report.Failure("keep: the tokens that were made with a token could not be counted; people are asked without that", err,
 			report.Fields{"alert": d.Alert.ID}))
-		return 0
 	}
-	made := make(map[string]bool)
-	for _, child := range stored {
-		made[child] = true
-	}
-	for _, o := range j.commit.Offspring {
-		descends := accessor != "" && o.Parent == accessor || entity != "" && o.Entity == entity || made[o.Parent]
-		if descends && o.Cluster == d.Cluster && !o.Lease && o.Expires.IsZero() {
-			made[o.Child] = true
-		}
-	}
-	return len(made)
+	return part.Radius(s.Token)
 }
 
 // markAsked notes a question of this batch: the next alert of the same subject finds it waiting.

@@ -18,7 +18,7 @@ import (
 // memory still knows what was decided.
 func (p *Pipeline) commit(ctx context.Context, c store.Commit) error {
 	if len(c.Bookmarks)+len(c.Alerts)+len(c.Routine)+len(c.Late)+len(c.Incidents)+len(c.Events)+len(c.Intents)+len(c.Seen)+
-		len(c.Suspects)+len(c.Settled)+len(c.Waits)+len(c.Memories) == 0 {
+		len(c.Suspects)+len(c.Settled)+len(c.Waits)+len(c.Memories)+len(c.Edges)+len(c.Uses) == 0 {
 		return nil
 	}
 	began := time.Now()
@@ -66,7 +66,7 @@ func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 	if d.Event != nil {
 		p.publish(j, *d.Event, d.Alert)
 	}
-	j.commit.Offspring = append(j.commit.Offspring, d.offspring()...)
+	p.addLineage(j, d)
 	j.commit.Memories = append(j.commit.Memories, d.replacement()...)
 	p.addResponses(j, d, snap)
 	p.addSuspect(j, d, snap)

@@ -128,7 +128,7 @@ func (d *Decided) trigger(decision escalation.Decision, plan string, now time.Ti
 	return response.Trigger{
 		Decision: decision, AlertID: d.Alert.ID, AlertKey: d.Alert.Key.String(), Agent: event.AgentOf(d.Alert),
 		Evidence: response.EvidenceOf(d.Alert, now.Sub(d.Arrived)), Subject: d.Seen.Subject, Maker: d.Seen.Maker, Name: d.Identity.Name(),
-		Whom:     d.whom(),
+		Whom: d.whom(), Certain: d.Input.Place.Honey,
 		Incident: d.incidentID(), Plan: plan, Deed: event.Deed(d.Input), From: event.SourceOf(d.Alert.Record),
 	}
 }

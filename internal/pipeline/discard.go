@@ -7,6 +7,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -60,8 +61,14 @@ func (Discard) Questions(context.Context, string, time.Time) ([]escalation.Quest
 	return nil, nil
 }
 
-// TokensMade knows none.
-func (Discard) TokensMade(context.Context, string, string, string) ([]string, error) { return nil, nil }
+// EdgesFrom knows none.
+func (Discard) EdgesFrom(context.Context, lineage.Query) ([]lineage.Edge, error) { return nil, nil }
+
+// EdgesTo knows none.
+func (Discard) EdgesTo(context.Context, string, []string) ([]lineage.Edge, error) { return nil, nil }
+
+// UsesOf knows none.
+func (Discard) UsesOf(context.Context, string, []string) ([]lineage.Use, error) { return nil, nil }
 
 // Silences knows none.
 func (Discard) Silences(context.Context, time.Time) ([]escalation.Silence, error) { return nil, nil }

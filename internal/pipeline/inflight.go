@@ -18,7 +18,7 @@ type inFlight struct {
 
 // mayOverlap reports whether a decided job can be in flight: more waits behind it, and it has nothing that guards read.
 func (j *job) mayOverlap() bool {
-	return j.primary && j.full() && j.until.IsZero() && len(j.commit.Intents)+len(j.commit.Approvals)+len(j.commit.Offspring) == 0
+	return j.primary && j.full() && j.until.IsZero() && len(j.commit.Intents)+len(j.commit.Approvals) == 0
 }
 
 // startCommit puts a job in flight. awaitCommit must have succeeded.

@@ -25,6 +25,7 @@ type job struct {
 	parsed     []Accepted
 	foreign    []Accepted     // lines from no declared source
 	echoes     []*alert.Alert // events of ours that are back
+	markers    []string       // see announceMarkers
 	identified []Identified
 	commit     store.Commit
 	result     Result
@@ -71,6 +72,7 @@ func (p *Pipeline) advance(j *job) {
 	if j.primary && j.cursor != "" {
 		p.committedAt = j.cursor
 	}
+	p.announceMarkers(j)
 	if j.catchesUp() {
 		p.catchingUp.Store(false)
 	}
@@ -85,6 +87,9 @@ func (j *job) catchesUp() bool { return j.primary && !j.until.IsZero() }
 // runStages does everything but the commit.
 func (p *Pipeline) runStages(ctx context.Context, j *job) error {
 	if j.step == stepParsed {
+		if j.markers == nil { // before accept drops those that another source has brought
+			j.markers = markersIn(j.parsed)
+		}
 		accepted, err := p.accept(ctx, j.parsed)
 		if err != nil {
 			return err

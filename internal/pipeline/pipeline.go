@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
@@ -31,6 +32,7 @@ import (
 
 // Store is what the pipeline needs of the state. storetest.RunPipeline holds its contract.
 type Store interface {
+	lineage.Source
 	Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error)
 	LastIncidents(ctx context.Context, cluster string, subjects []string) (map[string]*incident.Incident, error)
 	GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error)
@@ -38,7 +40,6 @@ type Store interface {
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
 	Fates(ctx context.Context, intents []string) (map[string]observe.Fate, error)
 	Issued(ctx context.Context, plan string) (bool, error)
-	TokensMade(ctx context.Context, cluster, accessor, entity string) ([]string, error)
 	Questions(ctx context.Context, cluster string, since time.Time) ([]escalation.Question, error)
 	Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error)
 	Commit(ctx context.Context, c store.Commit) error
@@ -136,6 +137,8 @@ type Hooks struct {
 	OnDecided func(*Decided)
 	// Committed follows a commit that left events or intents. It is called from several goroutines.
 	Committed func(events, intents int)
+	// OnMarker takes the id of a request with which a token has looked itself up. All records before it are committed.
+	OnMarker func(requestID string)
 	// OnRead says that all is committed that a source had until a time.
 	OnRead func(source string, until time.Time)
 	// KeepMemory is to write a snapshot of the memory with observe.Save. It is called on a goroutine of its own.
@@ -146,6 +149,7 @@ type Hooks struct {
 
 func (h *Hooks) setDefaults() {
 	ignoreIfNil(&h.OnEcho)
+	ignoreIfNil(&h.OnMarker)
 	ignoreIfNil(&h.OnScreened)
 	ignoreIfNil(&h.OnDated)
 	ignoreIfNil(&h.OnUndated)
@@ -223,6 +227,7 @@ type Pipeline struct {
 
 	deciding          Decided // used again for each alert: it has 4 kB
 	inFlight          *inFlight
+	notedUses         *notedUses
 	otherManager      screen.OtherManager
 	rulesKept         time.Time   // when the store was last told which rules decide
 	outwaited         time.Time   // when Vault last had no answer at all for alerts that could not wait
@@ -245,6 +250,7 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 		armed: inMode(cfg.Decide, config.ModeArmed), approve: inMode(cfg.Decide, config.ModeApprove),
 		recognizes:   deps.Recognize != nil && !cfg.Publish.All() && !deps.Rules.NeedsLookups(),
 		otherManager: screen.OtherManager{ArmedNode: cfg.Decide.ArmedNode},
+		notedUses:    newNotedUses(),
 	}
 }
 

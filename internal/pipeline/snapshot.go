@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/halt"
 	"custom-vault/internal/respond/response"
@@ -23,9 +24,9 @@ type snapshot struct {
 	changed     map[string]*incident.Incident  // by id
 	triggers    map[alert.Key]response.Trigger // why we sealed, for alerts that are a consequence of it
 	silences    []escalation.Silence
-	unordered   map[alert.Key]subjectKey                                 // alerts that report a seal which custom-vault has not ordered
-	foreignPlan *screen.ForeignPlan                                      // of another manager; nil: none was met
-	tokensMade  func(cluster, accessor, entity string) ([]string, error) // asks the store
+	unordered   map[alert.Key]subjectKey                                      // alerts that report a seal which custom-vault has not ordered
+	foreignPlan *screen.ForeignPlan                                           // of another manager; nil: none was met
+	trace       func(lineage.Source, lineage.Suspicion) (lineage.Part, error) // asks the store
 	confirmer   confirmer
 
 	maintenance struct { // the last answer of maintenanceAt
@@ -52,8 +53,8 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 		triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]subjectKey),
 	}
 	snap.confirmer = confirmer{Pipeline: p, ctx: ctx}
-	snap.tokensMade = func(cluster, accessor, entity string) ([]string, error) {
-		return p.deps.Store.TokensMade(context.WithoutCancel(ctx), cluster, accessor, entity) // a decided batch is stored whole
+	snap.trace = func(source lineage.Source, s lineage.Suspicion) (lineage.Part, error) {
+		return lineage.Trace(context.WithoutCancel(ctx), source, s) // a decided batch is stored whole
 	}
 	p.windows.SetRevocations(p.deps.Revocations())
 	var err error

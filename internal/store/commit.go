@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -64,7 +65,8 @@ type Commit struct {
 	Settled   []alert.Key // suspects that were judged
 	Waits     []Wait
 	Memories  []Memory
-	Offspring []response.Offspring
+	Edges     []lineage.Edge
+	Uses      []lineage.Use
 	Entries   []ledger.Entry // for the ledger, beside those that intents bring along
 }
 
@@ -139,7 +141,7 @@ func (w *transaction) commit(c Commit) error {
 	if err := w.waits(c.Waits); err != nil {
 		return err
 	}
-	if err := errors.Join(w.memories(c.Memories), w.offspring(c.Offspring)); err != nil {
+	if err := errors.Join(w.memories(c.Memories), w.lineage(c.Edges, c.Uses)); err != nil {
 		return err
 	}
 	return w.marks(c)

@@ -34,11 +34,14 @@ func intentFields(i *response.Intent) []any {
 // fences is the kind of memory that holds the last fencing number, as a time.
 const fences = "fence"
 
-// Goals returns the plans and holds that last, and those that have ended or had their effect since a time.
+// Goals returns the plans and holds that last, and those that have ended or had their effect since a time. Plans that may
+// have left credentials alive reach further back.
 func (s *Store) Goals(ctx context.Context, since time.Time) (all response.Restored, err error) {
 	all.Plans, err = list(ctx, s, "plans", func(p *response.Plan) []any { return append(planFields(p), &p.Released) },
 		`SELECT `+planColumns+`, (SELECT COUNT(*) FROM ledger WHERE id='released '||p.id AND id<>'')
-  FROM plans AS p WHERE state='running' OR ended>=$1 OR effect>=$1 ORDER BY started, id`, millis(since))
+  FROM plans AS p WHERE state='running' OR ended>=$1 OR effect>=$1
+  OR ended>=$2 AND action IN ('revoke','disable') AND state IN ('partly','failed') ORDER BY started, id`,
+		millis(since), millis(since.Add(response.Remembered-response.WatchListed)))
 	if err != nil {
 		return all, err
 	}

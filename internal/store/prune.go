@@ -33,6 +33,7 @@ var prunable = []rowSet{
 	{table: "told", key: "destination, incident", old: "last<$1 ORDER BY last"},
 	{table: "memories", key: "kind, cluster, subject", old: "last<$1 ORDER BY last"},
 	allOffspring,
+	allUses,
 	{table: "disabled", key: "plan", old: "ended<>0 AND ended<$1"},
 	{table: "approvals", key: "id", old: "state<>'waiting' AND ended<$1"},
 	{table: "plans", key: "id", old: "state<>'running' AND ended<$1"},
@@ -42,11 +43,14 @@ var prunable = []rowSet{
 var (
 	doneEvents   = rowSet{table: "outbox", key: "event_id, destination", old: "state IN ('seen', 'fault') AND created<$1 ORDER BY created"}
 	allOffspring = rowSet{table: "offspring", key: "cluster, parent, child", old: "at<$1 ORDER BY at"}
+	allUses      = rowSet{table: "uses", key: "cluster, credential, address", old: "last<$1 ORDER BY last"}
 )
 
 // spare are the only rows that go early to make room, in this order. Incidents with their evidence, responses,
 // certificates, baselines and the ledger are not among them.
-var spare = []rowSet{{table: "alerts", key: "key", old: "incident='' AND leads=0 AND kept<$1 ORDER BY kept"}, doneEvents, allOffspring}
+var spare = []rowSet{
+	{table: "alerts", key: "key", old: "incident='' AND leads=0 AND kept<$1 ORDER BY kept"}, doneEvents, allOffspring, allUses,
+}
 
 // Tables are the tables that are pruned, for metrics that begin at zero.
 func Tables() []string {

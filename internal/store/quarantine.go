@@ -64,11 +64,14 @@ func split(c Commit) (parts []commitPart, rest Commit) {
 	for i, row := range c.Memories {
 		add("the "+row.Kind+" of "+row.Subject, Commit{Memories: c.Memories[i : i+1]})
 	}
-	for i := range c.Offspring {
-		add("a child token", Commit{Offspring: c.Offspring[i : i+1]})
+	for i := range c.Edges {
+		add("a credential", Commit{Edges: c.Edges[i : i+1]})
+	}
+	for i := range c.Uses {
+		add("the use of a credential", Commit{Uses: c.Uses[i : i+1]})
 	}
 	c.Incidents, c.Alerts, c.Routine, c.Late, c.LeadUps, c.Events, c.Intents = nil, nil, nil, nil, nil, nil, nil
-	c.Entries, c.Approvals, c.Suspects, c.Waits, c.Memories, c.Offspring = nil, nil, nil, nil, nil, nil
+	c.Entries, c.Approvals, c.Suspects, c.Waits, c.Memories, c.Edges, c.Uses = nil, nil, nil, nil, nil, nil, nil
 	return parts, c
 }
 

@@ -65,16 +65,16 @@
     <if_sid>100619</if_sid>
     <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-respond\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^update$</field>
-    <field name="request.path" type="pcre2">^(?:auth/token/(?:revoke-accessor|renew-self)|identity/entity/id/[^/]+|sys/leases/lookup)$</field>
-    <description>The responder's token revokes a token, disables or enables an entity, looks at a lease, or is renewed.</description>
+    <field name="request.path" type="pcre2">^(?:auth/token/(?:revoke-accessor|renew-self)|identity/entity/id/[^/]+|sys/leases/lookup|auth/(?:[^/.][^/]*/){1,2}role/[^/.][^/]*/secret-id-accessor/(?:lookup|destroy))$</field>
+    <description>The responder's token revokes a token, destroys a secret id, disables or enables an entity, looks at a lease, or is renewed.</description>
   </rule>
 
   <rule id="100888" level="0">
-    <if_sid>100619</if_sid>
+    <if_sid>100619,100711</if_sid>
     <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-respond\\?"\s*\]$</field>
-    <field name="request.operation" type="pcre2">^read$</field>
-    <field name="request.path" type="pcre2">^auth/token/lookup-self$</field>
-    <description>The responder's token looks at itself.</description>
+    <field name="request.operation" type="pcre2">^(?:read|list)$</field>
+    <field name="request.path" type="pcre2">^auth/(?:token/(?:lookup-self|accessors/?)|(?:[^/.][^/]*/){1,2}role/[^/.][^/]*/secret-id/?)$</field>
+    <description>The responder's token looks at itself, or lists accessors.</description>
   </rule>
 
   <rule id="100889" level="3">

@@ -9,6 +9,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -87,7 +88,8 @@ func commitOf(id string) store.Commit {
 		Approvals: []approval.Approval{{ID: "apr-" + id, Proposal: response.Proposal{Cluster: "cluster-" + id, Action: escalation.Seal}, State: approval.Waiting, Asked: now, Deadline: now}},
 		Suspects:  []store.Suspect{{Key: sha256.Sum256([]byte("suspect-" + id)), Until: now, Alert: "{}"}},
 		Waits:     []store.Wait{{Key: sha256.Sum256([]byte(id)), Awaits: "proof", Since: now, Detail: "{}"}},
-		Offspring: []response.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
+		Edges:     []lineage.Edge{{Cluster: "prod", Parent: id, Child: "child-of-" + id, Kind: lineage.Token, At: now}},
+		Uses:      []lineage.Use{{Cluster: "prod", Credential: id, Address: "10.0.0.7", At: now}},
 		Memories:  []store.Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
 	}
 }

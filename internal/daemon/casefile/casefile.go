@@ -30,7 +30,9 @@ type Incident struct {
 	Why      Why      `json:"why"`
 	Done     []Step   `json:"done"`
 	Next     []Step   `json:"next"`
-	Verdict  *Verdict `json:"verdict,omitempty"` // nil: nobody has closed the incident
+	// Remaining are the credentials that responses have left alive.
+	Remaining []Remaining `json:"remaining,omitempty"`
+	Verdict   *Verdict    `json:"verdict,omitempty"` // nil: nobody has closed the incident
 
 	Paths    []Path    `json:"paths"`
 	Tokens   []Token   `json:"tokens"`
@@ -46,6 +48,13 @@ type Incident struct {
 
 	activities []event.Activity
 	misused    bool // the login was probably used by somebody who should not have it
+}
+
+// Remaining is a credential that the attacker may hold, and that no response has ended.
+type Remaining struct {
+	Name    string `json:"name"`
+	Reason  string `json:"reason,omitempty"`
+	Command string `json:"command,omitempty"` // that ends it
 }
 
 // Actor is who it was.

@@ -75,6 +75,7 @@ func gather(m material, now time.Time) *Incident {
 		n.Done = append(n.Done, Step{Text: "That is certified. This prints the signed proof: enrich incident certificate " + n.ID})
 	}
 	n.Verdict = verdictOf(m)
+	n.Remaining = remainingOf(m.goals)
 	n.Next = n.nextOf(gravest, m, now)
 	return n
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/netip"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -14,6 +15,7 @@ import (
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/vault/accessorindex"
 	"custom-vault/internal/vault/conn"
 	"custom-vault/internal/vault/vaultclient"
@@ -118,9 +120,25 @@ func (v *Cluster) rehash() {
 }
 
 // Hashes gives an accessor as each audit device that hashes writes it.
-func (v *Cluster) Hashes(ctx context.Context, accessor string) (hashes []string, err error) {
-	for _, device := range v.names.finder.Devices {
-		hash, failure := v.Nodes.Hash(ctx, device, accessor)
+func (v *Cluster) Hashes(ctx context.Context, accessor string) ([]string, error) {
+	return v.hashWith(ctx, v.names.finder.Devices, accessor)
+}
+
+// DataHashes gives a value of a request or an answer as each audit device writes it. Those are hashed even where accessors are not.
+func (v *Cluster) DataHashes(ctx context.Context, value string) ([]string, error) {
+	var devices []string
+	for _, device := range v.cfg.AuditDevices {
+		devices = append(devices, strings.Trim(device.Name, "/"))
+	}
+	if len(devices) == 0 {
+		return nil, revoke.ErrNoDevice
+	}
+	return v.hashWith(ctx, devices, value)
+}
+
+func (v *Cluster) hashWith(ctx context.Context, devices []string, value string) (hashes []string, err error) {
+	for _, device := range devices {
+		hash, failure := v.Nodes.Hash(ctx, device, value)
 		if failure != vaultclient.None {
 			return hashes, vaultcluster.ErrorOf(failure)
 		}

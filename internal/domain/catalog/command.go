@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+
+	"custom-vault/internal/platform/display"
 )
 
 // With is what stands in the place of {file} and the like in the command that mends a fault.
@@ -30,20 +32,10 @@ func (with With) fill(template string) string {
 	command := placeholder.ReplaceAllStringFunc(template, func(name string) string {
 		value, ok := with[strings.Trim(name, "{}")]
 		missing = missing || !ok || value == ""
-		return quote(value)
+		return display.ShellWord(value)
 	})
 	if missing {
 		return ""
 	}
 	return command
-}
-
-var plain = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-
-// quote makes a text one word for a shell.
-func quote(text string) string {
-	if plain.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

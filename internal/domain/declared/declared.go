@@ -4,6 +4,7 @@
 package declared
 
 import (
+	"cmp"
 	"net/netip"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/lineage"
 )
 
 // Declared is the section of the configuration.
@@ -93,6 +95,16 @@ func (d *Declared) SiteOf(record *alert.Record) string {
 		return name
 	}
 	return d.networkOf(address.Unmap(), true)
+}
+
+// LineageNetworks is how the credential graph tells which addresses belong together. As in SiteOf, a declared host is no network.
+func (d *Declared) LineageNetworks() lineage.Networks {
+	if len(d.Networks) == 0 {
+		return lineage.Networks{}
+	}
+	return lineage.Networks{Name: func(address netip.Addr) string {
+		return cmp.Or(d.networkOf(address, false), d.networkOf(address, true))
+	}}
 }
 
 // networkOf is the network with the longest prefix that holds the address, with or without prefixes of single hosts.

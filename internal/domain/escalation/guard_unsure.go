@@ -26,10 +26,17 @@ func holdUnsure(in Input, action Action) (string, bool) {
 	}
 	switch action {
 	case Revoke:
-		return "Vault has not confirmed whose token it is", !confirmed
+		return "Vault has not confirmed whose token it is", !confirmed && !hasOnlyRelatives(in)
 	case Disable:
 		return "Vault has not confirmed which entity it is", who.Entity == nil || !who.Entity.Confirmed
 	default:
 	}
 	return "", false
+}
+
+// hasOnlyRelatives reports whether Vault cannot confirm a token, and a revocation is still of use: it ends the rest of the
+// compromised credentials. Each of those is looked up before it is touched.
+func hasOnlyRelatives(in Input) bool {
+	gone := in.Identity.Token.State == identity.StateGone && tokenOf(in) != ""
+	return gone || isMadeBatchToken(in)
 }

@@ -3,6 +3,7 @@ package escalation
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/domain/observe"
@@ -27,12 +28,24 @@ func irrevocable(in Input) string {
 	switch {
 	case who.Accessor != "" || who.AccessorHash != "": // a hash is looked up in the index
 		return ""
+	case isMadeBatchToken(in): // it may end with its parent; if not, the response disables its entity
+		return ""
 	case who.Entity == nil || !who.Entity.Confirmed || who.Entity.Gone:
 		return ""
 	case who.JWT != nil:
 		return "the actor has no token that could be revoked, but a JWT"
 	}
 	return "a batch token cannot be revoked"
+}
+
+// isMadeBatchToken reports whether the actor is a batch token that a token has made, and no login. Vault begins the display name of
+// such a token with "token", and that of a login's with the name of its mount.
+func isMadeBatchToken(in Input) bool {
+	r := in.Alert.Record
+	if r == nil || r.Auth.TokenType != "batch" || r.Login() {
+		return false
+	}
+	return r.Auth.DisplayName == "token" || strings.HasPrefix(r.Auth.DisplayName, "token-")
 }
 
 // tokenOf names the token of an alert.

@@ -73,14 +73,18 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 		}
 	}
 	top := t.memberAt(id, Stolen)
-	for _, e := range ancestry[:height] {
-		t.onPath[e.Child] = Attackers
-		if kindOf(e.Parent).IsToken() && t.originOf(e) == fromShared { // the owner may work with it, too
-			t.onPath[e.Child] = Stolen
+	if height > 0 {
+		highest := ancestry[height-1]
+		top = t.loginAt(highest, Stolen)
+		standing := Attackers
+		if !highest.FromLogin() {
+			top = t.memberAt(highest.Parent, Stolen)
 		}
-		top = t.memberAt(e.Parent, Stolen)
-		if top.Kind.LogsIn() {
-			top = t.loginAt(e, Stolen)
+		if !highest.FromLogin() && t.originOf(highest) == fromShared { // the owner may work with these tokens, too
+			standing = Stolen
+		}
+		for _, e := range ancestry[:height] {
+			t.onPath[e.Child] = standing
 		}
 	}
 	return append([]Member{top}, doubtful...), nil
@@ -97,14 +101,16 @@ func (t *tracer) loginAt(login Edge, standing Standing) Member {
 func (t *tracer) showsStolenToken(e Edge, below []Edge, adjoins bool) bool {
 	switch t.originOf(e) {
 	case fromSuspect:
-		onlyTokens := !slices.ContainsFunc(below, func(lower Edge) bool { return kindOf(lower.Parent).LogsIn() })
+		onlyTokens := !slices.ContainsFunc(below, Edge.FromLogin)
 		return t.staysWithin(below, e.Address) || (t.isRecent(e.At) && onlyTokens && !t.wasHandedOn(e))
 	case fromStranger:
 		return t.isRecent(e.At) && !e.Narrowed && !t.wasHandedOn(e) && t.staysWithin(below, e.Address)
 	case fromShared:
 		// An administrator or a broker issues a token for another holder. An attacker copies the one that he has.
 		issued := e.Narrowed || e.Wrapped || slices.Contains(e.Policies, "root")
-		return adjoins && e.Kind.IsToken() && t.isRecent(e.At) && !issued && !t.wasHandedOn(e)
+		located, _ := t.Networks.locate(e.Address)
+		during := t.isRecent(e.At) || (t.Certain && located)
+		return adjoins && e.Kind.IsToken() && during && !issued && !t.wasHandedOn(e)
 	case fromHome, fromNearby:
 	}
 	return false
@@ -148,6 +154,8 @@ func (t *tracer) judgeLoginAtSuspect(ctx context.Context, login Edge) (Standing,
 	}
 	newNetwork := !slices.Contains(before.networks, t.Networks.Of(t.Address))
 	switch {
+	case !t.isRecent(first) && !t.isOutside() && t.Certain && newNetwork:
+		return Doubtful, nil
 	case !t.isRecent(first) && !t.isOutside():
 		return Owned, nil
 	case newNetwork && (t.Certain || len(before.networks) < roamingNetworks):
@@ -167,6 +175,8 @@ func (t *tracer) judgeFirstLogin(ctx context.Context, login Edge) (Standing, err
 	madeThere := made.Address == t.Address && kindOf(made.Parent) != Role
 	located, _ := t.Networks.locate(t.Address)
 	switch {
+	case t.isOutside() && t.Certain:
+		return Stolen, nil
 	case !t.isRecent(first):
 		return Owned, nil
 	case t.isOutside(), t.Certain && located && !madeThere:

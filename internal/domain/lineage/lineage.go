@@ -76,6 +76,9 @@ type Edge struct {
 	Detail
 }
 
+// FromLogin reports whether a login has issued the child.
+func (e Edge) FromLogin() bool { return kindOf(e.Parent).LogsIn() }
+
 // DetailVersion is the version of the stored form of Detail.
 const DetailVersion = 1
 

@@ -79,7 +79,7 @@ func (t *tracer) homeOf(id string) *home {
 	if known && kindOf(id).IsToken() {
 		h.add(made.Address, t.Networks)
 	}
-	loggedIn := kindOf(made.Parent).LogsIn() && made.Address != "" // so the first holder is known
+	loggedIn := made.FromLogin() && made.Address != "" // so the first holder is known
 	for i, use := range t.uses[id] {
 		first := i == 0 && !loggedIn
 		established := !t.isRecent(use.At) && use.Address != t.Address

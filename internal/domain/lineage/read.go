@@ -15,7 +15,10 @@ func Read(cluster string, a *alert.Alert) (edges []Edge, use Use) {
 	if record == nil {
 		return nil, Use{}
 	}
-	r := reading{Record: record, cluster: cluster, request: cmp.Or(record.RequestID, a.Key.String()), at: record.Time}
+	r := reading{Record: record, cluster: cluster, request: record.RequestID, at: record.Time}
+	if r.request == "" {
+		r.request = a.Key.String()
+	}
 	if r.at.IsZero() {
 		r.at = a.Timestamp
 	}
@@ -139,7 +142,8 @@ var renewals = []string{"auth/token/renew", "auth/token/renew-self", "auth/token
 
 // made gives the edges of a request that has succeeded.
 func (r reading) made(maker string) []Edge {
-	if slices.Contains(renewals, alert.CleanPath(r.Path)) {
+	handsOut := r.Response.WrapAccessor != "" || r.Response.LeaseID != "" || r.MountType == "identity"
+	if (!r.writes() && !handsOut) || slices.Contains(renewals, alert.CleanPath(r.Path)) {
 		return nil
 	}
 	if r.Unwraps == "" {

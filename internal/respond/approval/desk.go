@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/platform/wait"
@@ -45,6 +46,8 @@ type Config struct {
 	Halted       func() bool // nothing is carried out now; nil: never
 	// Roster says who may approve now. A vote counts only while its person may. nil: votes are not checked again.
 	Roster func(ctx context.Context) (*access.Roster, error)
+	// Trace finds what a revocation would end now. nil: the blast radius is not checked again.
+	Trace func(context.Context, lineage.Suspicion) (lineage.Part, error)
 
 	Now    func() time.Time
 	Report report.Func
@@ -92,6 +95,10 @@ func (d *Desk) Answer(ctx context.Context, who access.Principal, id string, yes 
 	if err != nil {
 		return Approval{}, err
 	}
+	radius, err := d.radiusOf(ctx, id)
+	if err != nil {
+		return Approval{}, err
+	}
 	var refused error // though something was kept
 	err = d.Store.ChangeApproval(ctx, id, func(a Approval) (Change, error) {
 		a = a.Under(states[a.Proposal.Cluster]).withoutLapsedVotes(roster)
@@ -99,7 +106,7 @@ func (d *Desk) Answer(ctx context.Context, who access.Principal, id string, yes 
 		if err := who.Check(access.Approving(a.Proposal.Action)); err != nil {
 			return Change{}, err
 		}
-		change, err := d.overtaken(a, states[a.Proposal.Cluster], said.At)
+		change, err := d.overtaken(a, states[a.Proposal.Cluster], radius, said.At)
 		if !yes && change.Approval != nil && change.Approval.State == Replaced {
 			change = Change{} // whoever refuses one plan is not asked about the next
 		}
@@ -146,6 +153,18 @@ func (d *Desk) states(ctx context.Context) (map[string]escalation.State, error) 
 	return states, nil
 }
 
+// radiusOf is the present blast radius of a revocation that waits for an answer. It reads the store, as states does.
+func (d *Desk) radiusOf(ctx context.Context, id string) (lineage.Radius, error) {
+	waiting, err := d.Store.WaitingApprovals(ctx)
+	i := slices.IndexFunc(waiting, func(a Approval) bool { return a.ID == id && a.Proposal.Action == escalation.Revoke })
+	if i < 0 || d.Trace == nil {
+		return lineage.Radius{}, err
+	}
+	suspicion := waiting[i].Trigger.Suspicion(waiting[i].Proposal.Cluster, escalation.Revoke)
+	part, err := d.Trace(ctx, suspicion)
+	return part.Radius(suspicion.Token), err
+}
+
 // changeOf is the change to an approval that has got an answer, with its event, and the response if it is approved.
 func (d *Desk) changeOf(a Approval, at time.Time) (Change, error) {
 	message, err := a.Event("")
@@ -164,8 +183,9 @@ func (d *Desk) changeOf(a Approval, at time.Time) (Change, error) {
 }
 
 // overtaken is the change to an approval that has waited too long, whose cluster is sealed, or whose plan would be
-// another one now. It is the zero value for any other one.
-func (d *Desk) overtaken(a Approval, state escalation.State, now time.Time) (Change, error) {
+// another one now. It is the zero value for any other one. What the attacker himself has added to the radius changes no plan, or he
+// could put the response off for ever.
+func (d *Desk) overtaken(a Approval, state escalation.State, radius lineage.Radius, now time.Time) (Change, error) {
 	if a.State != Waiting {
 		return Change{}, nil
 	}
@@ -182,8 +202,12 @@ func (d *Desk) overtaken(a Approval, state escalation.State, now time.Time) (Cha
 		a.State, a.Ended = Replaced, now
 		return Change{At: now, Approval: &a}, nil
 	}
-	fresh := New(d.Targets[at], a.triggerAt(now), d.Terms(a.Proposal.Action), now).Under(state)
-	if fresh.Proposal.Hash() == a.Proposal.Hash() {
+	trigger := a.triggerAt(now)
+	if radius.Shared > trigger.Shared {
+		trigger.Made, trigger.Shared = radius.Tokens, radius.Shared
+	}
+	fresh := New(d.Targets[at], trigger, d.Terms(a.Proposal.Action), now).Under(state)
+	if fresh.Proposal.Hash() == a.Proposal.Hash() && trigger.Shared == a.Trigger.Shared {
 		return Change{}, nil
 	}
 	fresh.AskedBy = a.AskedBy
@@ -220,13 +244,13 @@ func (d *Desk) reviewWaiting(ctx context.Context) error {
 		return err
 	}
 	for _, a := range waiting {
-		if change, failed := d.overtaken(a, states[a.Proposal.Cluster], d.Now()); failed != nil || change.Approval == nil {
+		if change, failed := d.overtaken(a, states[a.Proposal.Cluster], lineage.Radius{}, d.Now()); failed != nil || change.Approval == nil {
 			err = errors.Join(err, failed)
 			continue
 		}
 		now := a
 		failed := d.Store.ChangeApproval(ctx, a.ID, func(a Approval) (Change, error) { // somebody may have answered since
-			change, err := d.overtaken(a, states[a.Proposal.Cluster], d.Now())
+			change, err := d.overtaken(a, states[a.Proposal.Cluster], lineage.Radius{}, d.Now())
 			if change.Approval != nil {
 				now = *change.Approval
 			}

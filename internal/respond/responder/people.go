@@ -81,6 +81,9 @@ func (r *Responder) Undo(ctx context.Context, of, by string) (said []string, err
 				said = append(said, "custom-vault no longer tries to "+g.Standing().Act+".")
 			}
 		}
+		for _, h := range state.Rogues(of) {
+			said = append(said, h.RogueText())
+		}
 		if holds = out.Holds; len(holds) == 0 && state.Left(of) != nil {
 			text, do := state.Left(of).EndText()
 			left = errors.New(text + " Next: " + do)

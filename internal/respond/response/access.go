@@ -2,10 +2,10 @@ package response
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/lineage"
 )
 
 const (
@@ -13,55 +13,35 @@ const (
 	CredentialsAtOnce = 16
 	// freshFor is how long after a look an act may rest on it.
 	freshFor = 2 * time.Second
-	// listLasts is how long a list of offspring counts as complete. It is renewed sooner, unless the process was held up.
-	listLasts = 8 * time.Second
+	// traceLasts is how long a trace counts as complete. It is renewed sooner, unless the process was held up.
+	traceLasts = 8 * time.Second
 	// patience is how long something may outlive its token before people are told. Vault ends leases one by one, and
 	// tries again for days where a database does not answer.
 	patience = 10 * time.Second
 )
 
-// pursueAccess ends a token or waits for its entity to be disabled, and then ends what lives on of it. Vault ends children
-// and leases by itself, but not orphans. For a goal that has ended it only looks for what the log tells late.
+// pursueAccess ends the compromised part of the credential graph. A goal is met when each member is seen dead, no unknown node is
+// left, and the log has caught up. For a goal that has ended it only looks for what the log tells late.
 func (s *State) pursueAccess(g *Goal) {
 	pursued := g.Work.Ending == "" || !g.running()
-	if g.inheritAll(); pursued {
-		s.listOffspring(g)
-		s.decideBystanders(g)
+	if pursued {
+		s.trace(g)
 	}
-	busy, left, waiting := 0, false, !g.listed || g.listing || g.outdated
-	for _, c := range g.members {
-		if c.busy {
-			busy++
-		}
-	}
-	for _, c := range g.members {
-		switch c.inherit(); {
-		case c.busy, !pursued && !c.owed, c.stage >= stageLeft, busy >= CredentialsAtOnce:
-		case !c.ready && (c.peeked || c.exempt || c.Lease || g.root.stage != stageGone):
-		case !c.ready: // a long chain of children has ended with its root, and must not cost a round for each link
-			c.busy, c.peeked = true, true
-			busy++
-			s.do(c.inspection(g))
-		case c.stage == stageAlive && s.since(c.seen) < freshFor && pursued:
-			s.revoke(g, c)
-		case c.stage != stageBystander && (c.owed || s.since(c.seen) >= s.backoff(g)) && (c != g.root || g.Action == escalation.Revoke):
-			c.busy, c.stage = true, stageUnseen
-			busy++
-			s.do(c.inspection(g))
-		}
-		left = left || c.stage == stageLeft
-		waiting = waiting || c.stage < stageLeft && !c.exempt
-	}
+	tally := s.advanceAll(g, pursued)
 	if !g.running() {
 		return
 	}
-	if !waiting && (left || g.truncated) {
-		g.stop(Withdrawn, "something that the attacker may have made lives on")
+	if g.Work.Ending == "" && s.complete(g, tally) {
+		if tally.left || g.truncated || !g.log.caughtUp {
+			g.stop(Withdrawn, cmp.Or(g.root.reason, "a credential that the attacker may hold still works"))
+		}
+		s.end(g)
+		return
 	}
 	switch {
-	case g.Work.Ending == "" && !waiting,
-		g.Work.Ending != "" && !slices.ContainsFunc(g.members, func(c *credential) bool { return c.busy || c.owed }):
+	case g.Work.Ending != "" && !tally.underWay:
 		s.end(g)
+		return
 	case s.since(g.Started) >= patience && !g.byHand():
 		s.markStuck(g)
 	}
@@ -71,66 +51,208 @@ func (s *State) pursueAccess(g *Goal) {
 	}
 }
 
-// listOffspring asks for what was made with the token: at first, again after the last act, and while the goal is watched.
-func (s *State) listOffspring(g *Goal) {
-	due := g.listedAt.IsZero() || s.since(g.listedAt) >= s.backoff(g) ||
-		g.outdated && g.listed && !slices.ContainsFunc(g.members, func(c *credential) bool { return c.busy || c.stage == stageAlive })
-	if g.listing || !due {
-		return
-	}
-	g.listing, g.listedAt, g.outdated = true, s.now, false
-	whom := g.Work.Trigger.Whom
-	list := ListOffspring{Ref: g.ref(""), Accessors: []string{cmp.Or(whom.Accessor, g.root.accessor), whom.AccessorHash}}
-	if list.Accessors = slices.DeleteFunc(list.Accessors, func(a string) bool { return a == "" }); g.Action == escalation.Disable {
-		list.Entity = whom.Entity
-	}
-	s.do(list)
+// tally is how the members of a family stand.
+type tally struct {
+	open     bool // a compromised one is still to be ended
+	unsorted bool // a doubtful one is still to be looked at
+	unknown  bool // an unknown node waits for a sweep
+	left     bool // one is listed
+	underWay bool // a task is under way, or a look is owed
 }
 
-// revoke ends a token that was just seen alive, if the goal may.
-func (s *State) revoke(g *Goal, c *credential) {
-	// Nothing ends before it is known that none of our own tokens would end with it. A person does not wait for the store.
-	if !g.listed && (!g.byHand() || g.listProblem == "") ||
-		slices.ContainsFunc(g.members, func(m *credential) bool { return m.ours && m.stage == stageUnseen }) {
+// advanceAll takes the next step for each member.
+func (s *State) advanceAll(g *Goal, pursued bool) (t tally) {
+	free := CredentialsAtOnce
+	for _, c := range g.members {
+		if c.busy {
+			free--
+		}
+	}
+	for _, c := range g.members {
+		g.inherit(c)
+		if !c.busy && free > 0 && (pursued || c.owed) && g.concerns(c) {
+			s.advance(g, c, pursued)
+			if c.busy {
+				free--
+			}
+		}
+		t.underWay = t.underWay || c.busy || c.owed
+		t.left = t.left || (c.stage == stageLeft && !c.exempt)
+		switch {
+		case !g.concerns(c):
+		case c.Kind == lineage.Unknown && c.Standing.Compromised():
+			t.unknown = true
+		case c.Standing.Compromised():
+			t.open = true
+		default:
+			t.unsorted = true
+		}
+	}
+	return t
+}
+
+// concerns reports whether something is still to be done or found out about a member.
+func (g *Goal) concerns(c *credential) bool {
+	switch {
+	case c.stage >= stageLeft:
+		return false
+	case c.owed, g.isWitness(c) && !c.inspected:
+		return true
+	}
+	return !c.exempt && (c.Standing > lineage.Owned || (c.Kind == lineage.Lease && g.Action == escalation.Revoke))
+}
+
+// complete reports whether nothing is left to wait for. Until then it sweeps, and asks how far the log is read.
+func (s *State) complete(g *Goal, t tally) bool {
+	if t.open {
+		g.log.reset()
+	}
+	if s.chase(g) || t.open || !g.traced {
+		return false
+	}
+	if !s.awaitLog(g) || g.tracing || g.outdated || t.unsorted || t.underWay {
+		return false
+	}
+	if t.unknown {
+		s.sweepForUnknown(g)
+	}
+	return !t.unknown
+}
+
+// advance takes the next step for one member.
+func (s *State) advance(g *Goal, c *credential, pursued bool) {
+	switch {
+	case g.Action == escalation.Disable && (c == g.root || (g.root.stage < stageLeft && !c.owed)): // see pursueEntity
+	case !g.running() && !s.isNews(g, c):
+	case c.hasAccessor(), c.Kind == lineage.Lease:
+		s.advanceInVault(g, c, pursued)
+	case !g.traced && !c.owed:
+	case c.Kind == lineage.Batch:
+		s.advanceBatch(g, c)
+	case !c.Expires.IsZero() && !c.Expires.After(s.now):
+		c.stage = stageExempt
+	case !g.running():
+		s.takeUp(g, c)
+	case !c.Standing.Compromised():
+		s.listDoubtful(g, c)
+	case !c.cleared, c.Kind == lineage.Unknown:
+	case c.Kind == lineage.SecretID:
+		s.advanceInVault(g, c, pursued)
+	case c.Kind.LogsIn():
+		s.disableLogin(g, c)
+	default:
+		s.list(g, c, unendable(c))
+	}
+}
+
+// advanceInVault looks at a credential that Vault can be asked about, or ends one that was just seen alive.
+func (s *State) advanceInVault(g *Goal, c *credential, pursued bool) {
+	mustLook := c.owed || (g.isWitness(c) && !c.inspected)
+	switch {
+	case c.waits && !mustLook: // it may end with its maker
+		c.stage = stageUnseen
+	case c.stage == stageAlive && s.since(c.seen) < freshFor && pursued:
+		if c.cleared {
+			s.endCredential(g, c)
+		}
+	case c.owed || c.stage == stageAlive || s.since(c.seen) >= s.accessPace(g) || (c.covered && c.problem == "" && !c.Tried):
+		c.busy, c.stage = true, stageUnseen
+		s.do(c.inspection(g))
+	}
+}
+
+// accessPace is how often a goal asks again. While Vault is sealed it stays quick: after the unseal it races the attacker.
+func (s *State) accessPace(g *Goal) time.Duration {
+	if g.running() && !g.Work.Paused.IsZero() {
+		return sealedPace
+	}
+	return s.backoff(g)
+}
+
+func (c *credential) inspection(g *Goal) Task {
+	switch c.Kind {
+	case lineage.Lease:
+		return InspectLease{g.ref(c.id)}
+	case lineage.SecretID:
+		return InspectSecretID{Ref: g.ref(c.id), SecretID: c.secretID(), FirstSeen: c.At}
+	case lineage.Wrapping:
+		return InspectToken{g.ref(c.id), cmp.Or(c.accessor, c.Accessor)}
+	default:
+		return InspectToken{g.ref(c.id), c.accessor}
+	}
+}
+
+// endCredential revokes a token or destroys a secret id that was just seen alive, if the goal may.
+func (s *State) endCredential(g *Goal, c *credential) {
+	// Nothing ends before its blast radius is known. A person does not wait for the store.
+	if !g.traced && (!g.byHand() || g.traceProblem == "") {
 		return
 	}
 	if !g.running() {
 		s.takeUp(g, c)
-		c.stage = stageLeft
 		return
 	}
-	if g.blocked != "" {
-		s.giveUp(g, c, g.blocked)
-		return
-	}
-	if !s.permits(g) {
-		return
-	}
-	if g.Work.Trigger.unarmed(*g.guards, escalation.Revoke) != "" { // under a goal to disable
-		s.giveUp(g, c, "it has no entity to disable, and revoking is not armed: enrich revoke "+c.accessor)
+	if !s.permits(g) || !s.admitsRadius(g, c) {
 		return
 	}
 	first := g.Effect.IsZero() && !c.Tried
 	c.busy, c.Tried, c.stage = true, true, stageUnseen
-	if s.markActing(g); first || c.Charged { // what costs budget is stored before it leaves
+	s.markActing(g)
+	if first { // what costs budget is stored before it leaves
 		s.save(g)
 	}
-	s.do(RevokeToken{act{g.ref(c.Child), g.byHand()}, c.accessor})
+	if c.Kind == lineage.SecretID {
+		s.do(DestroySecretID{act{g.ref(c.id), g.byHand()}, c.secretID()})
+		return
+	}
+	s.do(RevokeToken{act{g.ref(c.id), g.byHand()}, c.accessor})
 }
 
-// giveUp leaves a credential alive, and names it. Without its first one a goal is over.
-func (s *State) giveUp(g *Goal, c *credential, why string) {
-	c.stage, c.owed, g.progressed = stageLeft, false, true
-	if c == g.root {
-		g.stop(Withdrawn, why)
-	} else {
-		c.Detail = why
+// advanceBatch deals with a batch token, which nothing can revoke. It ends with its parent, or is refused with its entity.
+func (s *State) advanceBatch(g *Goal, c *credential) {
+	sameEntity := c.Entity != "" && c.Entity == g.Work.Trigger.Whom.Entity
+	loginShut := c.parent != nil && c.parent.Kind != lineage.SecretID && c.FromLogin() && c.parent.stage >= stageGone
+	switch {
+	case c.Bond == lineage.BondChild && c.parent != nil && c.parent.stage == stageGone:
+		c.Thing.Detail = "it has ended with its parent"
+		s.prove(g, c)
+	case !c.Expires.IsZero() && !c.Expires.After(s.now):
+		c.Thing.Detail = "it has expired"
+		s.prove(g, c)
+	case loginShut, g.Action == escalation.Disable && sameEntity && g.root.stage == stageGone:
+		c.Thing.Detail = "its entity is disabled"
+		s.prove(g, c)
+	case c.parent != nil && g.concerns(c.parent) && (c.Bond == lineage.BondChild || c.FromLogin()):
+	case !g.running():
+		s.takeUp(g, c)
+	case c == g.root && g.Work.Trigger.Whom.Entity != "":
+		c.Entity = g.Work.Trigger.Whom.Entity
+		s.disableLogin(g, c)
+	default:
+		s.list(g, c, unendable(c))
 	}
+}
+
+// abandon ends a goal without its first credential.
+func (s *State) abandon(g *Goal, why string) {
+	g.root.stage, g.root.owed, g.progressed = stageLeft, false, true
+	g.stop(Withdrawn, why)
+}
+
+// giveUp leaves a credential alive, and lists it with a reason. A goal to disable is over without its entity.
+func (s *State) giveUp(g *Goal, c *credential, why string) {
+	if c == g.root && g.Action == escalation.Disable {
+		s.abandon(g, why)
+		return
+	}
+	s.list(g, c, why)
 }
 
 // fail enters a problem with a credential.
 func (s *State) fail(g *Goal, c *credential, p Problem) {
-	if c.problem = p.Text; p.Lasts == ForGood || p.Lasts == UntilMended && g.byHand() {
+	c.problem = p.Text
+	s.notePause(g, p)
+	if p.Lasts == ForGood || (p.Lasts == UntilMended && g.byHand()) {
 		c.problem = ""
 		s.giveUp(g, c, p.Text)
 	}
@@ -138,100 +260,16 @@ func (s *State) fail(g *Goal, c *credential, p Problem) {
 
 // prove enters that a credential works no more.
 func (s *State) prove(g *Goal, c *credential) {
-	c.stage, c.Proved, c.problem, g.progressed = stageGone, s.now, "", true
+	c.stage, c.Proved, c.problem, c.Command, c.Watched, g.progressed = stageGone, s.now, "", "", false, true
 	if !g.running() {
 		return
 	}
-	if g.outdated = g.outdated || c.Tried || c == g.root; c.Tried {
+	g.outdated = g.outdated || c.Tried || c == g.root
+	if c.Tried {
 		s.markEffect(g)
 	}
 	if c == g.root && g.Action == escalation.Revoke {
 		s.note(NoteTook, g)
-	}
-}
-
-// decideBystanders decides about live tokens that the thief may not have made, once all are known. A revocation takes them
-// along if the budget has a unit for each. A disable can be undone, and leaves them.
-func (s *State) decideBystanders(g *Goal) {
-	count := 0
-	for _, c := range g.members {
-		if c.stage == stageBystander {
-			count++
-		} else if c.stage == stageUnseen && !c.Lease && c.ready {
-			return
-		}
-	}
-	if count == 0 {
-		return
-	}
-	charged := s.charged(g.Cluster, time.Hour)
-	for _, c := range g.members {
-		if _, paid := charged[c.Name]; paid && c.stage == stageBystander {
-			count--
-		}
-	}
-	spent, free := s.room(g, escalation.Revoke, count)
-	take := g.Action == escalation.Revoke && spent == ""
-	for _, c := range g.members {
-		switch {
-		case c.stage != stageBystander:
-		case !g.running():
-			c.stage = stageAlive
-		case !take:
-			s.giveUp(g, c, "it was made before the attack or from another address, and may be somebody else's: enrich revoke "+c.accessor)
-		case free:
-			c.stage, c.Charged = stageAlive, true
-		}
-	}
-	if take && free && g.running() {
-		s.save(g) // which reserves their part
-	}
-}
-
-func (f OffspringListed) apply(s *State) {
-	g := s.Goal(f.Plan)
-	if g == nil || !g.listing {
-		return
-	}
-	if g.listing, g.listProblem = false, f.Problem.Text; f.Problem.Text != "" {
-		if g.outdated = true; g.byHand() && g.root.stage == stageGone && g.running() {
-			g.stop(Withdrawn, f.Problem.Text)
-		}
-		g.listed = false
-		return
-	}
-	g.listed, g.truncated = true, f.Truncated || g.Work.Trigger.Whom.Unhashed
-	g.inheritAll()
-	for _, made := range f.All {
-		c := s.adopt(g, made)
-		if c == nil {
-			continue
-		}
-		switch c.inherit(); {
-		case c.exempt:
-		case !made.Expires.IsZero() && made.Expires.After(s.now):
-			s.outlives(g, c, "it cannot be revoked, and works until "+made.Expires.UTC().Format(time.RFC3339)+
-				" unless its policies are deleted or Vault is sealed")
-		case !made.Expires.IsZero(),
-			made.Lease && g.Action == escalation.Revoke && !g.running(), // it ends with its token
-			made.Lease && g.Action == escalation.Disable && !c.suspect:
-			c.stage = stageExempt
-		default:
-			c.ours = slices.Contains(f.Ours, made.Child)
-		}
-	}
-}
-
-// outlives names a credential that no act can end.
-func (s *State) outlives(g *Goal, c *credential, why string) {
-	s.takeUp(g, c)
-	s.giveUp(g, c, why)
-}
-
-// takeUp has another goal go on with a live credential that a goal has ended without.
-func (s *State) takeUp(g *Goal, c *credential) {
-	if s.watched(g) && !g.told(c) {
-		s.repeat(g)
 	}
 }
 
@@ -244,56 +282,70 @@ func (f CredentialSeen) apply(s *State) {
 	if whom := g.Work.Trigger.Whom; f.Unlisted && whom.Accessor != "" && whom.AccessorHash != "" { // so the index knows this device
 		f.Gone, f.Problem = true, Problem{}
 	}
-	if !c.ready && !f.Gone {
-		c.busy = false
-		return
-	}
 	retried := c.owed && c.Tried
-	c.busy, c.owed, c.seen = false, false, s.now
-	if g.identify(c, f); c.ours && !f.Gone && (f.Problem.Text == "" && !f.Orphan || f.Problem.Lasts == ForGood) {
-		g.blocked = "it has made one of custom-vault's own tokens or a protected one, which would end with it: make that one an orphan"
-	}
+	c.busy, c.owed, c.seen, c.problem = false, false, s.now, ""
+	g.identify(c, f)
+	s.notePause(g, f.Problem)
 	switch {
 	case f.Problem.Text != "":
 		s.fail(g, c, f.Problem)
 	case f.Gone:
 		s.prove(g, c)
-	case c.Lease:
+	case c.stage == stageGone: // under the name that Vault has told
+	case c.Kind == lineage.Lease:
 		s.leaseLives(g, c)
-	case c == g.root && f.Spared != "":
-		s.giveUp(g, c, f.Spared)
-	case g.Action == escalation.Disable && f.Entity == g.Work.Trigger.Whom.Entity && !f.Login:
+	default:
+		c.inspected, c.orphan = true, f.Orphan
+		s.sortAlive(g, c, f, retried)
+	}
+}
+
+// sortAlive decides about a token or a secret id that Vault has just shown alive.
+func (s *State) sortAlive(g *Goal, c *credential, seen CredentialSeen, retried bool) {
+	c.spared = seen.Spared != ""
+	madeByToken := c != g.root && c.Standing != lineage.Stolen && !c.FromLogin()
+	switch {
+	case c == g.root && c.spared:
+		s.abandon(g, seen.Spared)
+	case g.Action == escalation.Disable && seen.Entity == g.Work.Trigger.Whom.Entity && g.root.stage == stageGone:
 		c.stage = stageRefused
-	case c != g.root && f.Login, f.Spared != "" && !c.suspect: // a forged line must not choose whose token ends
+	case seen.Login && madeByToken: // a forged line must not choose whose token ends
 		c.stage = stageExempt
-	case f.Spared != "":
-		c.spared = true
-		s.outlives(g, c, f.Spared)
+	case c.Standing == lineage.Owned, c.exempt:
+	case c.spared && (!c.Standing.Compromised() || (g.byHand() && s.since(c.At) > time.Hour)):
+		c.stage = stageExempt
+	case !g.running():
+		s.takeUp(g, c)
+	case c.spared:
+		s.list(g, c, seen.Spared)
+	case !c.Standing.Compromised():
+		g.inherit(c)
+		if !c.waits {
+			s.listDoubtful(g, c)
+		}
 	case retried: // it is seen once more before the next try
 		if c == g.root {
 			s.note(NoteTook, g)
 		}
-	case c.suspect || c.Charged || g.takesAll():
-		c.stage = stageAlive
 	default:
-		c.stage = stageBystander
+		c.stage = stageAlive
 	}
 }
 
 func (s *State) leaseLives(g *Goal, c *credential) {
 	c.problem = "Vault has not ended it yet"
 	switch {
-	case c.parent.stage != stageGone || c.parent == g.root && g.Action == escalation.Disable:
-		s.outlives(g, c, "it ends only with its token: vault lease revoke "+c.Child)
-	case g.byHand() && s.since(c.parent.Proved) >= patience:
-		s.giveUp(g, c, c.problem)
+	case !g.running() && g.Action == escalation.Revoke: // it ends with its token
+		c.stage = stageExempt
+	case !c.covered && c.Standing == lineage.Owned:
+		c.stage = stageExempt
+	case !g.running():
+		s.takeUp(g, c)
+	case !c.covered:
+		s.list(g, c, "it ends only with its token")
+	case g.byHand() && s.since(cmp.Or(c.parent.Proved, g.Started)) >= patience:
+		s.list(g, c, c.problem)
 	}
-}
-
-// takesAll reports whether people have asked for all that was made with the token.
-func (g *Goal) takesAll() bool {
-	t := &g.Work.Trigger
-	return g.byHand() && g.Action == escalation.Revoke || t.Consent != nil && t.Made > 0
 }
 
 func (f Revoked) apply(s *State) {
@@ -309,7 +361,8 @@ func (f Revoked) apply(s *State) {
 	} else if c != g.root { // the goal may end before it is proved
 		g.outdated = true
 	}
-	if s.fail(g, c, f.Problem); f.Problem.NoEffect && c == g.root {
+	s.fail(g, c, f.Problem)
+	if f.Problem.NoEffect && c == g.root {
 		s.note(NoteTook, g)
 	}
 }

@@ -36,6 +36,12 @@ type Trigger struct {
 	Disabled time.Time           `json:"disabled,omitzero"`  // since when, by Vault's clock, the entity was found disabled
 	Enabled  time.Time           `json:"enabled,omitzero"`   // when it was enabled again, likewise; only where that was within requestTime
 	Again    string              `json:"again,omitempty"`    // the plan that is repeated, since what it closed was opened by no person
+
+	Certain bool     `json:"certain,omitempty"` // the evidence is proof by itself
+	Shared  int      `json:"shared,omitempty"`  // those of Made that may be in other hands than the attacker's
+	Found   []string `json:"found,omitempty"`   // the attacker's tokens that a sweep has found for cut records
+	PartOf  string   `json:"part_of,omitempty"` // the plan that needs this entity disabled to end a login
+	Rogue   bool     `json:"rogue,omitempty"`   // the attacker has created that login
 }
 
 // Detail is the trigger as an intent keeps it.
@@ -48,7 +54,9 @@ func (t Trigger) Detail() (string, error) {
 }
 
 // settled reports whether nothing that became known since can change that there is to be a response.
-func (t Trigger) settled() bool { return t.Command != nil || t.Again != "" || t.Followed }
+func (t Trigger) settled() bool {
+	return t.Command != nil || t.Again != "" || t.PartOf != "" || t.Followed
+}
 
 // since completes the trigger that an earlier release has written, which kept no evidence: the alert is taken to be as
 // old as what was decided on it.

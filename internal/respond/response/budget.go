@@ -34,15 +34,13 @@ func (s *State) room(g *Goal, action escalation.Action, more int) (spent string,
 }
 
 // used counts the units of a cluster's budget within a time, with that of the goal which asks. A unit is a seal, an
-// actor however many tokens they lose, or an orphan that may be somebody else's.
+// actor however many tokens they lose, or a Charge.
 func (s *State) used(asking *Goal, action escalation.Action, within time.Duration) (spent, reserved int) {
-	if action == escalation.Revoke {
-		for _, gone := range s.charged(asking.Cluster, within) {
-			if gone {
-				spent++
-			} else {
-				reserved++
-			}
+	for _, took := range s.charged(asking.Cluster, action, within) {
+		if took {
+			spent++
+		} else {
+			reserved++
 		}
 	}
 	var paid, pending []string
@@ -66,22 +64,46 @@ func (s *State) used(asking *Goal, action escalation.Action, within time.Duratio
 	return spent + len(paid), reserved + len(pending)
 }
 
-// charged names the tokens that cost a unit of their own, each once however many goals are about it: true where it is gone,
-// false where it is about to go.
-func (s *State) charged(cluster string, within time.Duration) map[string]bool {
-	tokens := make(map[string]bool)
+// Charge is a unit of a budget that a goal has taken for a bystander: an entity whose token ends with a stolen one, or the owner of
+// a stolen secret id.
+type Charge struct {
+	Action escalation.Action `json:"action"`
+	Name   string            `json:"name"`
+	At     time.Time         `json:"at"`
+}
+
+// readOldCharges takes over the orphans for which 0.2.0 has charged the budget.
+func (w *Work) readOldCharges() {
+	if w.Acted == nil {
+		return
+	}
+	for i := range w.Acted.Things {
+		thing := &w.Acted.Things[i]
+		if thing.Charged && thing.Tried && !thing.Proved.IsZero() {
+			w.Charges = append(w.Charges, Charge{Action: escalation.Revoke, Name: thing.Name, At: thing.Proved})
+		}
+		thing.Charged = false
+	}
+}
+
+// charged names the charges within a time, each once however many goals have taken it: true where the goal has had an effect,
+// false where it may yet have one.
+func (s *State) charged(cluster string, action escalation.Action, within time.Duration) map[string]bool {
+	var names map[string]bool
 	for _, g := range s.goals {
-		if g.Cluster != cluster || g.Work.Acted == nil {
+		if len(g.Work.Charges) == 0 || g.Cluster != cluster || (g.Effect.IsZero() && !g.running()) {
 			continue
 		}
-		for _, thing := range g.Work.Acted.Things {
-			gone := thing.Tried && !thing.Proved.IsZero() && s.now.Sub(thing.Proved) < within
-			if thing.Charged && (gone || thing.Proved.IsZero() && g.running()) {
-				tokens[thing.Name] = tokens[thing.Name] || gone
+		if names == nil {
+			names = make(map[string]bool)
+		}
+		for _, charge := range g.Work.Charges {
+			if charge.Action == action && s.now.Sub(charge.At) < within {
+				names[charge.Name] = names[charge.Name] || !g.Effect.IsZero()
 			}
 		}
 	}
-	return tokens
+	return names
 }
 
 func (g *Goal) unit() string {

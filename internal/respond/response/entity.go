@@ -75,7 +75,7 @@ func (s *State) pursueEntity(e *entity) (forget bool) {
 	}
 	look := InspectEntity{Ref: Ref{Cluster: e.cluster, ID: e.id}}
 	switch {
-	case g != nil && (g.root.owed || s.since(g.root.seen) >= s.backoff(g)):
+	case g != nil && (g.root.owed || s.since(g.root.seen) >= s.accessPace(g)):
 		look.Plan, look.Namespace, look.Accessor = g.ID, g.Work.Trigger.Whom.Namespace, g.Work.Trigger.Whom.Accessor
 	case g != nil, s.site.StandIn && !slices.ContainsFunc(lasting, func(h *Hold) bool { return h.UndoneBy != "" }):
 		return false
@@ -105,6 +105,7 @@ func (s *State) reconcile(e *entity, seen EntitySeen) {
 	g := s.runningGoal(seen.Plan)
 	if g != nil {
 		g.root.owed, g.root.seen = false, s.now
+		s.notePause(g, seen.Problem)
 	}
 	if seen.Problem.Text != "" {
 		if e.problem = seen.Problem.Text; g != nil {
@@ -195,18 +196,18 @@ func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
 		t.Disabled = seen.Changed
 	}
 	if g.root.problem = ""; seen.Name != "" {
-		g.root.Detail = "of " + display.Word(seen.Name, maxName)
+		g.root.Thing.Detail = "of " + display.Word(seen.Name, maxName)
 	}
 	switch {
 	case seen.Gone && (seen.TokenWorks || t.Whom.Accessor == ""):
 		s.giveUp(g, g.root, "Vault has no such entity any more, and its tokens work on if it was merged into another: disable that one")
 		return
 	case seen.Gone:
-		g.root.Detail, g.root.Tried = "Vault has no such entity any more", false
+		g.root.Thing.Detail, g.root.Tried = "Vault has no such entity any more", false
 		s.prove(g, g.root)
 		return
 	case seen.Disabled && ours < 0:
-		g.root.Detail, g.root.Tried = "it was disabled already, so custom-vault does not enable it again", false
+		g.root.Thing.Detail, g.root.Tried = "it was disabled already, so custom-vault does not enable it again", false
 		s.prove(g, g.root)
 		return
 	case seen.Disabled && h != nil && h.Changed != "":
@@ -233,7 +234,7 @@ func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
 	}
 	// The hold is stored first, so that the entity is enabled again whatever happens in between.
 	*h = Hold{Plan: g.ID, Cluster: g.Cluster, Entity: e.id, Namespace: seen.Namespace, Name: seen.Name, Incident: t.Incident}
-	h.Before, h.Sent = seen.Stamp, s.now
+	h.Before, h.Sent, h.Rogue = seen.Stamp, s.now, t.Rogue
 	if t.Decision.For > 0 {
 		h.Until = s.now.Add(time.Duration(t.Decision.For) * time.Second)
 	}
@@ -310,7 +311,10 @@ func (f Undone) apply(s *State) {
 	means := func(ids ...string) bool { return f.Of != "" && slices.Contains(ids, f.Of) }
 	var undone []string
 	for _, g := range s.goals {
-		if t := &g.Work.Trigger; g.Action == escalation.Disable && (means(g.ID, t.Incident, t.Whom.Entity) || slices.Contains(undone, t.Again)) {
+		t := &g.Work.Trigger
+		named := means(g.ID, t.Whom.Entity) || (means(t.Incident) && !t.Rogue)
+		if g.Action == escalation.Disable && (named || slices.Contains(undone, t.Again)) {
+			s.endWatchAbove(g)
 			switch undone = append(undone, g.ID); {
 			case g.State == StandingWaiting:
 				s.drop(g, enabledSince)
@@ -326,7 +330,7 @@ func (f Undone) apply(s *State) {
 	}
 	for _, e := range s.entities {
 		for _, h := range e.lasting() {
-			if means(h.Plan, h.Incident, h.Entity) {
+			if means(h.Plan, h.Entity) || (means(h.Incident) && !h.Rogue) {
 				h.UndoneBy, h.Until, h.Lifted, e.looked, e.problem = f.By, s.now, s.now, time.Time{}, ""
 				s.saveHold(h)
 			}

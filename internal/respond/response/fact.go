@@ -3,6 +3,7 @@ package response
 import (
 	"time"
 
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/vault/sealwatch"
 )
 
@@ -13,8 +14,8 @@ type Fact interface{ apply(*State) }
 type (
 	// Configured is a start or a reload. The tasks from before it have ended.
 	Configured struct{ Site Site }
-	// Restored is what the store has at a start: plans that run, or have ended or had an effect within Remembered, the
-	// oldest first; and holds that last, or have ended within that time.
+	// Restored is what the store has at a start: plans that run, or have ended or had an effect within Remembered, or
+	// have left credentials within WatchListed, the oldest first; and holds that last, or have ended within that time.
 	Restored struct {
 		Plans []Plan
 		Holds []Hold
@@ -69,15 +70,30 @@ type (
 		Pods            []string // the nodes whose pod exists, also while it ends
 		Problem         Problem
 	}
-	// OffspringListed answers ListOffspring.
-	OffspringListed struct {
+	// Traced answers Trace.
+	Traced struct {
 		Ref
-		All       []Offspring // a maker before what it has made
-		Ours      []string    // accessors among them that must not end: custom-vault's own, and protected ones
-		Truncated bool
+		Part      lineage.Part
+		Protected []string // members that must not end: custom-vault's own tokens, and protected ones
+		Dismissed bool     // a person has closed the incident as no attack
 		Problem   Problem
 	}
-	// CredentialSeen answers InspectToken and InspectLease.
+	// LogChecked answers CheckLog.
+	LogChecked struct {
+		Ref
+		Round    int
+		Marker   string // id of the request that was sent
+		CaughtUp bool
+		Problem  Problem
+	}
+	// Swept answers Sweep.
+	Swept struct {
+		Ref
+		Tokens  []Unlogged     // the oldest first
+		Peers   []lineage.Edge // likewise
+		Problem Problem
+	}
+	// CredentialSeen answers InspectToken, InspectSecretID and InspectLease.
 	CredentialSeen struct {
 		Ref
 		Gone     bool
@@ -90,7 +106,7 @@ type (
 		Spared   string // why custom-vault must not touch it
 		Problem  Problem
 	}
-	// Revoked answers RevokeToken. It proves nothing.
+	// Revoked answers RevokeToken and DestroySecretID. It proves nothing.
 	Revoked struct {
 		Ref
 		Problem Problem
@@ -115,11 +131,23 @@ type (
 	}
 )
 
+// Unlogged is a live token whose making the log has not shown.
+type Unlogged struct {
+	ID       string // its accessor, as the audit log would have it
+	Accessor string // raw
+	Created  time.Time
+	Policies []string // see lineage.PolicySet
+	Orphan   bool
+	Entity   string
+	Spared   string // why custom-vault must not touch it
+}
+
 // Problem is why a task has failed; the zero value is none.
 type Problem struct {
 	Text     string
 	Lasts    Lasting
 	NoEffect bool // the act surely had none
+	Sealed   bool // Vault says that it is sealed
 }
 
 // Lasting is how long a problem lasts.

@@ -8,23 +8,27 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/domain/observe"
-	"custom-vault/internal/platform/display"
 )
 
-// family is the pursuit of a goal that takes access away: the token or entity, and all that was made with it.
+// family is the pursuit of a goal that takes access away: the compromised part of the credential graph.
 type family struct {
-	root    *credential
-	members []*credential // the root first, and a maker before what it has made
-	byID    map[string]*credential
-	stored  map[string]Thing // by name: what the store had when the pursuit began, or at the goal's end
+	root      *credential   // the token of the evidence, or the entity
+	members   []*credential // a maker before what it has made
+	byID      map[string]*credential
+	witnesses []*credential    // tokens that may end with a member, and whose end needs a decision of its own
+	stored    map[string]Thing // by name: what the store had when the pursuit began, or at the goal's end
 
-	listing, listed bool
-	listedAt        time.Time
-	listProblem     string
+	tracing, traced bool
+	tracedAt        time.Time
+	traceProblem    string
 	truncated       bool
-	outdated        bool   // something has ended since the last listing began, and may have made more before
-	blocked         string // why no token of the family may end
+	outdated        bool // something has ended since the last trace began, and may have made more before
+	radius          lineage.Radius
+
+	log   logCheck
+	sweep sweep
 
 	progressed bool // since it was saved
 	saved      time.Time
@@ -34,64 +38,65 @@ type family struct {
 
 // credential is one member of a family.
 type credential struct {
-	Offspring // of the root only Child
+	lineage.Member
 	Thing
-	parent   *credential
-	accessor string // raw
+	id       string
+	parent   *credential // nil: it is a top of the family
+	accessor string      // raw
 	stage    stage
-	suspect  bool // the thief has made it, as far as the log shows
-	ours     bool
-	spared   bool
-	unsure   bool // a request to revoke it may yet arrive
-	busy     bool // a task is under way
-	owed     bool // the goal must not end before it was looked at
-	seen     time.Time
-	problem  string
+	reason   string // why it is left alive
+
+	protected bool // the log shows that it must not end
+	spared    bool // Vault shows that
+	inspected bool // Vault has said once that it is alive
+	orphan    bool // by Vault's word
+	swept     bool // a sweep has found it, and the log may never show it
+
+	unsure  bool // a request to end it may yet arrive
+	busy    bool // a task is under way
+	owed    bool // the goal must not end before it was looked at
+	seen    time.Time
+	problem string
 
 	// As of the last call of inherit.
-	exempt bool // it, or one of its makers, is not the thief's to lose
-	ready  bool // its makers are dealt with, so that it may have ended with them
-	peeked bool // it was looked at before that, which shows only whether it is gone
+	exempt  bool // it, or one of its makers, is not the attacker's to lose
+	cleared bool // none of its makers can still turn out to be spared
+	waits   bool // a token with which it would end is still to be revoked
+	covered bool // such a token has ended
 }
 
 type stage int
 
 // From stageLeft on nothing more is done about a credential.
 const (
-	stageUnseen    stage = iota
-	stageAlive           // and to be revoked
-	stageBystander       // alive, and perhaps somebody else's
-	stageLeft            // alive, and named
+	stageUnseen stage = iota
+	stageAlive        // and to be ended
+	stageLeft         // alive, and listed
 	stageGone
-	stageRefused // Vault refuses it as long as the entity is disabled
-	stageExempt  // not the thief's, and neither is what it has made
+	stageRefused // Vault refuses it as long as an entity is disabled
+	stageExempt  // not the attacker's, and neither is what it has made
 )
-
-// How things are named.
-const (
-	aToken   = "token "
-	aLease   = "lease "
-	anEntity = "entity "
-	maxName  = 60 // bytes of a stranger's name
-)
-
-// attackWindow is how long before the evidence the thief may have had the token.
-const attackWindow = time.Hour
 
 // prepareAccess makes the family of a goal from what is stored of it.
 func (s *State) prepareAccess(g *Goal) {
 	if g.Work.Acted == nil {
 		g.Work.Acted = &Progress{}
 	}
-	whom, things := g.Work.Trigger.Whom, g.Work.Acted.Things
-	for i := range things { // the budget may be another one now
-		things[i].Charged = things[i].Charged && things[i].Tried
-	}
-	g.root = &credential{Offspring: Offspring{Child: whom.Token()}, Thing: Thing{Name: aToken + whom.Token()}, suspect: true, owed: g.running()}
-	g.members, g.byID = []*credential{g.root}, map[string]*credential{whom.Token(): g.root}
-	if g.remember(); g.Action == escalation.Disable {
+	t := &g.Work.Trigger
+	whom, things := t.Whom, g.Work.Acted.Things
+	g.root = &credential{id: cmp.Or(whom.Token(), whom.Batch), owed: g.running()}
+	g.root.Standing, g.root.Kind, g.root.Name = lineage.Stolen, lineage.Token, aToken+whom.Token()
+	switch {
+	case g.Action == escalation.Disable:
 		g.root.Name = anEntity + whom.Entity
+	case whom.Token() == "" && whom.Batch != "":
+		g.root.Kind, g.root.Name, g.root.owed = lineage.Batch, aBatchToken, false
 	}
+	g.members, g.byID = []*credential{g.root}, map[string]*credential{g.root.id: g.root}
+	if whom.AccessorHash != "" {
+		g.byID[whom.AccessorHash] = g.root
+	}
+	g.remember()
 	if len(things) > 0 {
 		g.root.Thing = things[0]
 	}
@@ -99,13 +104,14 @@ func (s *State) prepareAccess(g *Goal) {
 	case !g.root.Proved.IsZero():
 		g.root.stage, g.root.owed = stageGone, false
 	case !g.running():
-	case g.Action == escalation.Revoke && whom.Token() == "":
-		s.giveUp(g, g.root, "no token is named")
+		g.root.stage = stageLeft
+	case g.Action == escalation.Revoke && g.root.id == "":
+		s.abandon(g, "no token is named")
 	case g.Action == escalation.Revoke:
 	case whom.Entity == "":
-		s.giveUp(g, g.root, "the token has no entity that could be disabled: revoke the token")
-	case g.Work.Trigger.Again != "": // it is only about orphans, and must not undo what a person has done to the entity
-		g.root.stage, g.root.owed, g.root.Proved, g.root.Detail = stageGone, false, s.now, "by plan "+g.Work.Trigger.Again
+		s.abandon(g, "the token has no entity that could be disabled: revoke the token")
+	case t.Again != "": // it is only about orphans, and must not undo what a person has done to the entity
+		g.root.stage, g.root.owed, g.root.Proved, g.root.Thing.Detail = stageGone, false, s.now, "by plan "+t.Again
 	default:
 		s.entity(g.Cluster, whom.Entity)
 	}
@@ -118,30 +124,155 @@ func (g *Goal) remember() {
 	}
 }
 
-// adopt adds a member; nil: the family has it already.
-func (s *State) adopt(g *Goal, made Offspring) *credential {
-	t := &g.Work.Trigger
-	if g.byID[made.Child] != nil || made.Child == t.Whom.AccessorHash {
-		return nil
+// inheritThings lets a goal start with what the goal that it repeats has proved. repeated may be nil.
+func (g *Goal) inheritThings(repeated *Goal) {
+	if repeated == nil || repeated.Work.Acted == nil || g.root == nil {
+		return
 	}
-	c := &credential{Offspring: made, parent: cmp.Or(g.byID[made.Parent], g.root)}
-	seen, direct := t.Evidence.Time(), c.parent == g.root || made.Entity != "" && made.Entity == t.Whom.Entity
-	anywhere := t.From == "" && (!g.byHand() || t.Decision.For == 0) // a person's timed disable is a precaution, and ends no old token
-	sameAddress := t.From != "" && (made.Address == t.From || direct && made.Address == "") || direct && anywhere
-	c.suspect = c.parent != g.root && c.parent.suspect || direct && !made.At.Before(seen) || sameAddress && seen.Sub(made.At) < attackWindow
-	if made.Entity != "" && made.Entity == t.Whom.Entity && !t.Disabled.IsZero() && made.At.After(s.shutUntil(g)) {
-		c.stage = stageExempt // the entity was enabled again, and this needs evidence of its own
+	for _, thing := range repeated.Work.Acted.Things {
+		if !thing.Proved.IsZero() {
+			g.stored[thing.Name] = Thing{Name: thing.Name, Proved: thing.Proved, Detail: thing.Detail}
+		}
 	}
+}
+
+// Suspicion is where the trace for a response to a trigger starts. The driver adds the site's networks.
+func (t *Trigger) Suspicion(cluster string, action escalation.Action) lineage.Suspicion {
+	s := lineage.Suspicion{Cluster: cluster, Found: t.Found, Address: t.From, At: t.Evidence.Time(), Certain: t.Certain}
 	switch {
-	case made.Lease:
-		g.name(c, aLease+made.Child)
-	case !made.Expires.IsZero():
-		g.name(c, "batch token of request "+made.Child)
-	default:
-		g.name(c, aToken+made.Child)
+	case action == escalation.Disable:
+		s.Entity = t.Whom.Entity
+		if t.Command != nil && t.Decision.For > 0 {
+			s.Scope = lineage.Precaution
+		}
+		return s
+	case t.Command != nil:
+		s.Scope = lineage.Everything
 	}
-	g.members, g.byID[made.Child] = append(g.members, c), c
+	s.Token = slices.DeleteFunc([]string{t.Whom.Accessor, t.Whom.AccessorHash, t.Whom.Batch}, func(id string) bool { return id == "" })
+	return s
+}
+
+// trace asks for the compromised part: at first, again after the last act, and while the goal is watched.
+func (s *State) trace(g *Goal) {
+	if g.Work.Trigger.PartOf != "" { // that goal traces
+		g.traced, g.tracedAt, g.outdated = true, s.now, false
+		return
+	}
+	acting := slices.ContainsFunc(g.members, func(c *credential) bool { return c.busy || c.stage == stageAlive })
+	due := g.tracedAt.IsZero() || s.since(g.tracedAt) >= s.accessPace(g) || (g.outdated && g.traced && !acting)
+	if g.tracing || !due {
+		return
+	}
+	g.tracing, g.tracedAt, g.outdated = true, s.now, false
+	task := Trace{Ref: g.ref(""), Suspicion: g.Work.Trigger.Suspicion(g.Cluster, g.Action)}
+	if raw := g.root.accessor; raw != "" && g.Action == escalation.Revoke && !slices.Contains(task.Suspicion.Token, raw) {
+		task.Suspicion.Token = append(task.Suspicion.Token, raw)
+	}
+	if !g.running() && !g.byHand() {
+		task.Incident = g.Work.Trigger.Incident
+	}
+	s.do(task)
+}
+
+func (f Traced) apply(s *State) {
+	g := s.Goal(f.Plan)
+	if g == nil || !g.tracing {
+		return
+	}
+	g.tracing, g.traceProblem = false, f.Problem.Text
+	switch {
+	case f.Problem.Text != "":
+		g.traced, g.outdated = false, true
+		if g.byHand() && g.root.stage >= stageLeft && g.running() {
+			g.stop(Withdrawn, f.Problem.Text)
+		}
+		return
+	case f.Dismissed:
+		g.Work.Overruled = true
+		s.save(g)
+		return
+	}
+	t := &g.Work.Trigger
+	g.traced, g.truncated = true, f.Part.Truncated || t.Whom.Unhashed
+	g.radius = f.Part.Radius([]string{t.Whom.Accessor, t.Whom.AccessorHash})
+	s.adoptAll(g, f)
+}
+
+// adoptAll brings the members up to date with a trace.
+func (s *State) adoptAll(g *Goal, f Traced) {
+	former := g.members
+	g.members, g.witnesses = make([]*credential, 0, len(f.Part.Members)+1), nil
+	current := make(map[*credential]bool, len(f.Part.Members))
+	if g.Action == escalation.Disable {
+		g.members, current[g.root] = append(g.members, g.root), true
+	}
+	grown := false
+	for _, m := range f.Part.Members {
+		_, known := g.byID[m.Child]
+		c := s.adopt(g, m)
+		if current[c] {
+			continue
+		}
+		c.parent = g.byID[m.Parent]
+		if !current[c.parent] || (c.parent == g.root && g.Action == escalation.Disable) { // that root is no token
+			c.parent = nil
+		}
+		c.protected = slices.Contains(f.Protected, m.Child)
+		if g.isWitness(c) {
+			g.witnesses = append(g.witnesses, c)
+		}
+		g.members, current[c] = append(g.members, c), true
+		grown = grown || (!known && g.outruns(c))
+	}
+	for _, c := range former {
+		if current[c] {
+			continue
+		}
+		if c == g.root || c.swept || c.Tried || c.busy {
+			c.parent = nil
+			g.members = append(g.members, c)
+		} else {
+			delete(g.byID, c.id)
+		}
+	}
+	if grown {
+		g.sweep.outrun++
+	}
+	s.reopenLogins(g)
+}
+
+// adopt adds a member, or updates it.
+func (s *State) adopt(g *Goal, m lineage.Member) *credential {
+	c := g.byID[m.Child]
+	switch {
+	case c == g.root && g.Action == escalation.Disable:
+		return c
+	case c == g.root && m.Parent == "" && c.Parent != "": // the log knows it under its other name
+		return c
+	case c == nil:
+		c = &credential{id: m.Child, Member: m}
+		g.byID[c.id] = c
+		g.name(c, nameOf(m))
+		if s.followsEnabling(g, m) {
+			c.stage = stageExempt
+		}
+	case c.swept:
+		m.Standing = max(m.Standing, c.Standing)
+	}
+	promoted := m.Standing.Compromised() && !c.Standing.Compromised()
+	loggedIn := m.Kind.LogsIn() && m.Entity != "" && c.Entity == ""
+	if c.stage == stageLeft && (promoted || loggedIn) {
+		c.stage, c.Watched, c.Command = stageUnseen, false, ""
+	}
+	c.Member = m
 	return c
+}
+
+// followsEnabling reports whether a goal's entity made a credential after it was enabled again. That needs evidence of its own.
+func (s *State) followsEnabling(g *Goal, m lineage.Member) bool {
+	t := &g.Work.Trigger
+	return g.Action == escalation.Disable && m.ParentEntity == t.Whom.Entity && !t.Disabled.IsZero() && m.At.After(s.shutUntil(g))
 }
 
 // requestTime is Vault's default max_request_duration.
@@ -171,94 +302,42 @@ func (s *State) recordEnabled(g *Goal) {
 // name names a credential, and takes up what was stored under that name.
 func (g *Goal) name(c *credential, name string) {
 	c.Name = name
-	if was, ok := g.stored[name]; ok && c != g.root {
-		if c.Tried, c.Charged, c.Proved = was.Tried, was.Charged, was.Proved; !was.Proved.IsZero() {
-			c.stage = stageGone
-		}
+	was, stored := g.stored[name]
+	if !stored || c == g.root {
+		return
 	}
-}
-
-// identify enters what Vault calls a token.
-func (g *Goal) identify(c *credential, seen CredentialSeen) {
-	if seen.Accessor != "" && c.accessor == "" {
-		if c.accessor = seen.Accessor; c.Name != aToken+seen.Accessor {
-			g.name(c, aToken+seen.Accessor)
-		}
-	}
-	switch {
-	case c != g.root || c.Detail != "":
-	case seen.Gone:
-		c.Detail = "Vault does not know it any more"
-	case seen.Name != "" && seen.Name != seen.Accessor:
-		c.Detail = "of " + display.Word(seen.Name, maxName)
+	c.Tried, c.Proved = was.Tried, was.Proved
+	if !was.Proved.IsZero() {
+		c.stage, c.Thing.Detail = stageGone, was.Detail
 	}
 }
 
 // inherit works out what follows for a credential from its maker, whose turn comes first.
-func (c *credential) inherit() {
+func (g *Goal) inherit(c *credential) {
 	p := c.parent
-	c.exempt = c.stage == stageExempt || p != nil && (p.exempt || p.spared)
-	c.ready = p == nil || c.ours || c.owed || !c.exempt && p.ready && (p.stage >= stageLeft || p.stage == stageBystander && !c.Lease)
-}
-
-func (f *family) inheritAll() {
-	for _, c := range f.members {
-		c.inherit()
-	}
-}
-
-// told reports whether a goal has named a credential, or a maker of it that lives on: what that goes on making is no news.
-func (g *Goal) told(c *credential) bool {
-	for m := c; m != nil; m = m.parent {
-		if _, named := g.stored[m.Name]; named && (m == c || m.stage <= stageLeft) {
-			return true
-		}
-	}
-	return false
-}
-
-func (c *credential) inspection(g *Goal) Task {
-	if c.Lease {
-		return InspectLease{g.ref(c.Child)}
-	}
-	return InspectToken{g.ref(c.Child), c.accessor}
-}
-
-// listThings writes down what was acted on, and what still works. At the end that includes all that was not looked at.
-func (g *Goal) listThings(end bool) {
-	if g.root == nil {
+	c.exempt, c.cleared, c.waits, c.covered = c.stage == stageExempt, true, false, false
+	if p == nil {
 		return
 	}
-	all := (end || g.Work.StuckPublished) && (g.Work.Ordered || g.Work.Ending != Withdrawn || g.root.stage == stageGone)
-	var things []Thing
+	protectedByMaker := p.spared && c.Standing != lineage.Attackers
+	c.exempt = c.exempt || (c != g.root && (p.exempt || protectedByMaker))
+	settled := p.stage >= stageLeft || p.inspected || !p.hasAccessor()
+	c.cleared = c == g.root || (p.cleared && settled)
+	if c.Bond == lineage.BondOrphan || c.orphan || c.exempt {
+		return
+	}
+	c.covered = p.covered || p.stage == stageGone
+	c.waits = !c.covered && c != g.root && (p.waits || (p.Standing.Compromised() && p.stage < stageLeft))
+}
+
+func (g *Goal) inheritAll() {
 	for _, c := range g.members {
-		c.inherit()
-		_, was := g.stored[c.Name]
-		thing, live := c.Thing, c.stage <= stageLeft && !c.exempt
-		if live && c.stage < stageLeft {
-			thing.Detail = cmp.Or(c.problem, c.Detail)
-		}
-		if c == g.root || c.stage == stageGone && (c.Tried || was) || live && (all || c.Tried || c.Charged || c.stage == stageLeft) {
-			things = append(things, thing)
-		}
-	}
-	if !g.listed && len(g.members) == 1 && g.Work.Acted != nil && len(g.Work.Acted.Things) > 1 { // a restart has not met them again yet
-		things = append(things, slices.DeleteFunc(slices.Clone(g.Work.Acted.Things[1:]), func(t Thing) bool { return t.Name == further })...)
-	}
-	switch {
-	case g.truncated && g.Work.Trigger.Whom.Unhashed:
-		things = append(things, Thing{Name: further, Detail: "Vault did not hash the accessor, so what was made with it is not known"})
-	case g.truncated:
-		things = append(things, Thing{Name: further, Detail: "there are too many descendants to follow them all, and orphans among them live on"})
-	case end && all && (!g.listed || g.outdated) || end && g.root.stage == stageGone && g.listing:
-		things = append(things, Thing{Name: further, Detail: cmp.Or(g.listProblem, "it was not checked what else was made with it")})
-	}
-	if g.Work.Acted = (&Progress{Things: things}); end {
-		g.remember()
+		g.inherit(c)
 	}
 }
 
-const further = "further tokens"
+// hasAccessor reports whether Vault can be asked about a credential as about a token.
+func (c *credential) hasAccessor() bool { return c.Kind == lineage.Token || c.Kind == lineage.Wrapping }
 
 // maxRevoked bounds the accessors of a Revocation: each alert is compared with all of them.
 const maxRevoked = 200
@@ -276,7 +355,8 @@ func (g *Goal) Revocation(at time.Time) (r observe.Revocation, ok bool) {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(g.byID)) { // as the audit log has them
-		if c := g.byID[id]; !c.Lease && c.stage == stageGone && len(r.Accessors) < maxRevoked && !slices.Contains(r.Accessors, id) {
+		c := g.byID[id]
+		if c.Kind == lineage.Token && c.stage == stageGone && len(r.Accessors) < maxRevoked && !slices.Contains(r.Accessors, id) {
 			r.Accessors = append(r.Accessors, id)
 		}
 	}

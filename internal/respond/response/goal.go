@@ -37,6 +37,8 @@ type Work struct {
 	StuckPublished bool      `json:"trouble,omitempty"`   // people know that it does not go as it should
 	Scale          Scale     `json:"scale,omitzero"`
 	Acted          *Progress `json:"acted,omitempty"` // nil: the goal is about nodes
+	Charges        []Charge  `json:"charges,omitempty"`
+	Paused         time.Time `json:"paused,omitzero"` // up to when Deadline allows for Vault being sealed; zero: it is not
 }
 
 const workVersion = 1
@@ -81,7 +83,8 @@ func (f Requested) apply(s *State) {
 		s.drop(g, err.Error())
 		return
 	}
-	g.ID, g.Commanded, g.Work = cmp.Or(trigger.Plan, planIDOf(n)), trigger.settled(), Work{V: workVersion, Trigger: trigger.since(n.Created)}
+	g.ID, g.Work = cmp.Or(trigger.Plan, planIDOf(n)), Work{V: workVersion, Trigger: trigger.since(n.Created)}
+	g.Commanded = trigger.settled() && trigger.PartOf == ""
 }
 
 const noCluster = "the cluster is no longer in the configuration"
@@ -118,6 +121,7 @@ func (s *State) admit(g *Goal) {
 	g.Deadline, g.reviewed = s.expiry(g), s.now
 	s.prepare(g, target)
 	g.inheritNodes(repeated)
+	g.inheritThings(repeated)
 	s.note(NoteBegan, g)
 }
 
@@ -141,7 +145,7 @@ func (s *State) expiry(g *Goal) time.Time {
 		return g.Started.Add(drillTime)
 	case g.Action == escalation.Follow:
 		return g.Started.Add(followTime)
-	case t.Again != "":
+	case t.Again != "", t.PartOf != "":
 		return g.intent.Created.Add(max(handTime, s.site.StaleAfter))
 	case g.byHand():
 		return g.Started.Add(handTime)
@@ -179,7 +183,7 @@ func (g *Goal) stop(how Ending, why string) {
 
 // end ends a goal with what is known now.
 func (s *State) end(g *Goal) {
-	g.outdated = g.outdated || s.since(g.listedAt) > listLasts
+	g.outdated = g.outdated || s.since(g.tracedAt) > traceLasts
 	g.listThings(true)
 	g.State, g.Ended = g.outcome(), s.now
 	if g.State == PlanClosed {
@@ -239,6 +243,7 @@ func decode(kept Plan) (*Goal, error) {
 		return g, fmt.Errorf("plan %s cannot be read: %w", g.ID, err)
 	}
 	g.Work.Reached = g.Work.Reached || g.Work.V == 0 && g.Work.Ordered // which 0.1.0 said of removed nodes
+	g.Work.readOldCharges()
 	g.Work.Ordered = g.Work.Ordered || slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return !n.OrderedAt.IsZero() })
 	return g, nil
 }

@@ -58,6 +58,7 @@ func (s *State) readGuards(g *Goal) bool {
 // review stops a goal that has expired, that people have undone, or that a guard holds back. What is being obeyed gets
 // its time first.
 func (s *State) review(g *Goal) {
+	s.extendByPause(g)
 	if !s.now.Before(g.Deadline) || g.Started.Sub(s.now) > observe.Ahead { // or the clock was set back
 		g.stop(Expired, timeOver)
 		return
@@ -111,7 +112,8 @@ func (s *State) held(g *Goal) (how Ending, reason string) {
 	case g.Action == escalation.Follow: // which does nothing
 		return "", ""
 	case t.settled():
-		return Withdrawn, cmp.Or(s.site.heldFromPeople(state, g.Action), t.unarmed(state, g.Action))
+		spent, _ := s.budgetFor(g)
+		return Withdrawn, cmp.Or(s.site.heldFromPeople(state, g.Action), t.unarmed(state, g.Action), spent)
 	case s.site.NoCarrier && !takesAccess(g.Action):
 		return Withdrawn, noCarrier
 	}

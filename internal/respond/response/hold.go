@@ -24,6 +24,7 @@ type Hold struct {
 	UndoneBy  string    `json:"undone_by,omitempty"` // the person who wants it enabled
 	Lifted    time.Time `json:"lifted,omitzero"`     // when a person has ended it: older evidence disables the entity no more
 	Enabled   time.Time `json:"enabled,omitzero"`    // the entity's last_update_time, if it was enabled when the hold ended
+	Rogue     bool      `json:"rogue,omitempty"`     // the attacker has created the login, so an undo of the incident leaves it
 	Ended     time.Time `json:"ended,omitzero"`
 	How       string    `json:"how,omitempty"` // it has ended
 }
@@ -70,4 +71,10 @@ func (h *Hold) EndText() (said, do string) {
 		return fmt.Sprintf("%s was to be disabled, and never was.", who), "nothing"
 	}
 	return fmt.Sprintf("Somebody else has enabled or deleted %s.", who), "nothing"
+}
+
+// RogueText says why an undo of the incident has left the entity disabled.
+func (h *Hold) RogueText() string {
+	return fmt.Sprintf("%s (entity %s) stays disabled, because the attacker has created this login. To enable it: %s",
+		display.Word(h.Name, maxName), h.Entity, display.Command("enrich", "undo", h.Entity))
 }

@@ -37,6 +37,8 @@ type NodeStanding struct {
 	State  NodeState `json:"state"`
 	Detail string    `json:"detail,omitempty"`
 
+	Command string `json:"command,omitempty"` // with which a person ends a credential
+
 	Proved  time.Time     `json:"proved,omitzero"`     // when it was last known to be sealed or stopped
 	By      wazuh.AgentID `json:"proved_by,omitempty"` // the agent that says so; empty: the witness, or the node itself
 	Witness Witness       `json:"witness,omitempty"`
@@ -46,6 +48,9 @@ type NodeStanding struct {
 func (n NodeStanding) String() string {
 	if n.Detail == "" {
 		return fmt.Sprintf("%s: %s", n.Name, n.State)
+	}
+	if n.Command != "" && n.State == thingUnproved {
+		return fmt.Sprintf("%s: %s, %s: %s", n.Name, n.State, n.Detail, n.Command)
 	}
 	return fmt.Sprintf("%s: %s, %s", n.Name, n.State, n.Detail)
 }

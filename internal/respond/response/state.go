@@ -129,6 +129,11 @@ func (f Restored) apply(s *State) {
 		s.resume(g)
 	}
 	s.goals = append(restored, s.goals...)
+	for _, g := range restored {
+		if repeated := s.Goal(g.Work.Trigger.Again); repeated != nil && takesAccess(g.Action) {
+			repeated.repeated = true
+		}
+	}
 	for _, hold := range f.Holds {
 		if e := s.entity(hold.Cluster, hold.Entity); e.hold(hold.Plan) == nil {
 			e.holds = append(e.holds, &hold)
@@ -146,7 +151,9 @@ const (
 
 func (f Tick) apply(s *State) {
 	s.guards, s.out.Within = f.Guards, idlePace
-	s.goals = slices.DeleteFunc(s.goals, s.forgotten)
+	if slices.ContainsFunc(s.goals, s.forgotten) {
+		s.goals = slices.DeleteFunc(slices.Clone(s.goals), s.forgotten) // which reads s.goals
+	}
 	for _, g := range s.goals {
 		if g.guards = nil; g.State == StandingWaiting {
 			s.admit(g)
@@ -173,7 +180,11 @@ func (f Tick) apply(s *State) {
 
 // forgotten reports whether a goal has ended, and neither a watch nor a budget needs it.
 func (s *State) forgotten(g *Goal) bool {
-	return !g.open() && s.now.Sub(g.Ended) > watchFor && (g.Effect.IsZero() || s.now.Sub(g.Effect) > Remembered)
+	counts := !g.Effect.IsZero() && s.now.Sub(g.Effect) <= Remembered
+	if whole := g.Work.Trigger.PartOf; whole != "" && s.runningGoal(whole) != nil {
+		return false
+	}
+	return !g.open() && s.now.Sub(g.Ended) > watchFor && !counts && !s.watched(g)
 }
 
 // since is how long ago a time was. A clock that is set back must stop no pace, so the future counts like the past.

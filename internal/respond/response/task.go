@@ -3,6 +3,7 @@ package response
 import (
 	"time"
 
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/order"
 )
 
@@ -31,16 +32,37 @@ type (
 	Survey struct{ Ref }
 	// InspectPods asks Kubernetes about a cluster's StatefulSet, and the pods of its nodes.
 	InspectPods struct{ Ref }
-	// ListOffspring asks the store what was made with some tokens or those of an entity, and what with that, and so on.
-	ListOffspring struct {
+	// Trace asks the store for the compromised part of the credential graph.
+	Trace struct {
 		Ref
-		Accessors []string
-		Entity    string
+		Suspicion lineage.Suspicion
+		Incident  string // whose verdict is asked for, too; empty: none
+	}
+	// CheckLog asks whether the audit record of any of some requests is stored.
+	CheckLog struct {
+		Ref
+		Round   int // comes back in the answer
+		Markers []string
+		Send    bool // another marker is to be sent
+	}
+	// Sweep asks Vault for the live tokens that other tokens have made since a time, and that the log has not shown.
+	Sweep struct {
+		Ref
+		Namespace  string
+		Since      time.Time
+		Policies   []string  // only tokens with exactly these; nil: all
+		PeersSince time.Time // since when the logged tokens with these policies are wanted, too
+	}
+	// InspectSecretID asks Vault whether a secret id exists.
+	InspectSecretID struct {
+		Ref
+		SecretID  SecretID
+		FirstSeen time.Time
 	}
 	// InspectToken asks Vault whose a token is.
 	InspectToken struct {
 		Ref
-		Accessor string // raw; empty: it is not known yet
+		Accessor string // empty: Ref.ID is all that is known
 	}
 	// InspectLease asks Vault whether a lease has ended.
 	InspectLease struct{ Ref }
@@ -81,6 +103,27 @@ func (r RevokeToken) Accessor() string { return r.accessor }
 // Unsent implements Act.
 func (r RevokeToken) Unsent(why string) Fact {
 	return Revoked{r.ref, Problem{Text: why, NoEffect: true}}
+}
+
+// SecretID is a secret id of an AppRole.
+type SecretID struct {
+	Namespace string
+	Role      string // path, such as auth/approle/role/web
+	Accessor  string // raw or hashed; empty: the log has not shown its making
+}
+
+// DestroySecretID ends a secret id. Revoked answers it.
+type DestroySecretID struct {
+	act
+	secretID SecretID
+}
+
+// SecretID has the raw accessor.
+func (d DestroySecretID) SecretID() SecretID { return d.secretID }
+
+// Unsent implements Act.
+func (d DestroySecretID) Unsent(why string) Fact {
+	return Revoked{d.ref, Problem{Text: why, NoEffect: true}}
 }
 
 // SetEntity disables or enables an entity.

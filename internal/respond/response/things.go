@@ -22,8 +22,14 @@ type Thing struct {
 	Name    string    `json:"name"`
 	Proved  time.Time `json:"proved,omitzero"`   // when Vault was asked last, and said that it is done
 	Tried   bool      `json:"tried,omitempty"`   // something was asked of Vault that may have had its effect
-	Charged bool      `json:"charged,omitempty"` // it may be somebody else's, and costs a unit of the budget
+	Charged bool      `json:"charged,omitempty"` // only in what 0.2.0 has written; see Charge
 	Detail  string    `json:"detail,omitempty"`
+	Command string    `json:"command,omitempty"` // with which a person ends it for good
+
+	// Of one that is listed.
+	Watched bool `json:"watched,omitempty"` // its use can call for another goal
+	Doubted bool `json:"doubted,omitempty"` // it may not be the attacker's
+	Unused  bool `json:"unused,omitempty"`  // it is a password without an entity
 }
 
 func (p Progress) done() bool {
@@ -36,11 +42,14 @@ const (
 	thingUnproved NodeState = "not proved"
 )
 
+// Ended reports whether Vault has confirmed that a credential works no more.
+func (n NodeStanding) Ended() bool { return n.State == thingDone }
+
 // things says how far each thing is: the goal's own one, and then what still works, since events and sentences are cut.
 func (p *Progress) things() []NodeStanding {
 	all := make([]NodeStanding, len(p.Things))
 	for i, t := range p.Things {
-		all[i] = NodeStanding{Name: t.Name, State: thingDone, Detail: t.Detail}
+		all[i] = NodeStanding{Name: t.Name, State: thingDone, Detail: t.Detail, Command: t.Command}
 		if t.Proved.IsZero() {
 			all[i].State = thingUnproved
 		}
@@ -100,8 +109,12 @@ func actSentence(plan *Goal, state, reason string) (said, do string) {
 		}
 		return fmt.Sprintf("Done, and Vault confirms it: custom-vault was to %s, %s (%s).", act, cause, by), isolate + do
 	case stateStuck:
+		until := plan.Deadline.UTC().Format("15:04:05 UTC")
+		if !plan.Work.Paused.IsZero() {
+			until = "Vault is unsealed"
+		}
 		return fmt.Sprintf("custom-vault could NOT %s yet, or not all of it, and goes on trying until %s. The attacker may still have access: %s.",
-			act, plan.Deadline.UTC().Format("15:04:05 UTC"), plan.Work.Acted.left()), isolate + show
+			act, until, plan.Work.Acted.left()), isolate + show
 	case statePartly, stateFailed:
 		said = "could NOT " + act
 		if acted := plan.Work.Acted; acted != nil && len(acted.Things) > 0 && !acted.Things[0].Proved.IsZero() {

@@ -16,15 +16,33 @@ const watchFor = 10 * time.Minute
 
 // watched reports whether a goal has ended lately, and what it has reached is still looked after.
 func (s *State) watched(g *Goal) bool {
-	if g.open() || s.since(g.Ended) > watchFor || g.Released || g.Work.OrderedBy == "" {
+	if g.open() || g.Released || g.Work.OrderedBy == "" {
 		return false
 	}
 	if takesAccess(g.Action) {
-		return g.Work.Acted != nil && g.root.stage == stageGone && !g.repeated && !g.Work.Held && !g.Work.Overruled
+		return s.watchesAccess(g)
+	}
+	if s.since(g.Ended) > watchFor {
+		return false
 	}
 	return g.Action == escalation.Seal && (g.State == PlanClosed || g.State == PlanFound) && !s.youngerSeal(g, func(other *Goal) bool {
 		return other.running() || other.State == PlanClosed || other.State == PlanPartly
 	})
+}
+
+// WatchListed is how long a goal watches the credentials that it has listed. Vault's default max_lease_ttl is two days longer.
+const WatchListed = 30 * 24 * time.Hour
+
+func (s *State) watchesAccess(g *Goal) bool {
+	ceded := g.repeated || g.Work.Held || g.Work.Overruled
+	if g.Work.Acted == nil || ceded || g.Work.Trigger.PartOf != "" {
+		return false
+	}
+	if s.since(g.Ended) <= watchFor && g.root.stage == stageGone {
+		return true
+	}
+	watchable := slices.ContainsFunc(g.Work.Acted.Things, func(t Thing) bool { return t.Watched })
+	return watchable && !g.byHand() && s.since(g.Work.Trigger.Evidence.Time()) <= WatchListed
 }
 
 // A node that serves again is always told. The cluster is sealed again, once, only if a key service has unsealed the node

@@ -6,6 +6,7 @@ import "cmp"
 type Whom struct {
 	Accessor     string `json:"accessor,omitempty"`      // raw
 	AccessorHash string `json:"accessor_hash,omitempty"` // as the audit device wrote it
+	Batch        string `json:"batch,omitempty"`         // id of a batch token in the credential graph
 	Unhashed     bool   `json:"unhashed,omitempty"`      // a device hashes, and Vault has not told the hash
 	Entity       string `json:"entity,omitempty"`        // id
 	Namespace    string `json:"namespace,omitempty"`     // of the entity, as the audit log has it: team1/; empty: the root one

@@ -1,14 +1,16 @@
-// Package revoke asks Vault about tokens, leases and entities for the core of package response, and has them revoked,
-// disabled and enabled. It remembers nothing, and must never act but on a task of that core.
+// Package revoke asks Vault about credentials and entities for the core of package response, and has them revoked, destroyed,
+// disabled and enabled. It remembers no state of a credential, and must never act but on a task of that core.
 package revoke
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
@@ -16,14 +18,20 @@ import (
 
 // Store has what the audit log says of who made what.
 type Store interface {
-	// OffspringOf gives the newest that were made with any of the tokens, or with a token of the entity; the oldest first.
-	OffspringOf(ctx context.Context, cluster, entity string, accessors []string, limit int) ([]response.Offspring, error)
+	lineage.Source
+	// TokensSince gives the newest edges to tokens since a time, the oldest first.
+	TokensSince(ctx context.Context, cluster string, since time.Time, limit int) ([]lineage.Edge, error)
+	// Dismissed reports whether a person has closed an incident as no attack.
+	Dismissed(ctx context.Context, incident string) (bool, error)
 }
 
 // Vault is a cluster that is asked with one token.
 type Vault interface {
 	ReadIn(ctx context.Context, namespace, path string) (vaultcluster.Fields, vaultclient.Failure)
 	Write(ctx context.Context, path string, body map[string]any) (vaultcluster.Fields, vaultclient.Failure)
+	WriteIn(ctx context.Context, namespace, path string, body map[string]any) (vaultcluster.Fields, vaultclient.Failure)
+	ListIn(ctx context.Context, namespace, path string) (vaultcluster.Fields, vaultclient.Failure)
+	Call(ctx context.Context, op vaultcluster.Operation, path string, body map[string]any) (vaultcluster.Answer, vaultclient.Failure)
 	Submit(ctx context.Context, namespace, path string, body map[string]any) (failure vaultclient.Failure, unheard bool)
 }
 
@@ -41,6 +49,8 @@ type Cluster struct {
 	Changed func(entity string)
 	// Hashes gives an accessor as each audit device that hashes writes it.
 	Hashes func(ctx context.Context, accessor string) ([]string, error)
+	// DataHashes gives a value of a request or an answer as each audit device writes it. Its error may be ErrNoDevice.
+	DataHashes func(ctx context.Context, value string) ([]string, error)
 	// Seeks reports whether an index still looks for the accessor of a hash, and whether it has found that no live one has it.
 	Seeks func(hash string) (seeking, unlisted bool)
 	// Ready says why nothing can be asked with the responder's token now; nil: it can. It is ErrNotYet where that may
@@ -58,23 +68,35 @@ var (
 type Driver struct {
 	Store    Store
 	Clusters map[string]Cluster // those that have a token for it, or may get one
+	Networks lineage.Networks
+	// Logged reports whether the audit record of a request to look our token up is stored, with all records before it.
+	Logged func(requestID string) bool
+
+	memories sync.Map // by cluster
 }
+
+var noWay = response.Problem{Text: ErrNoToken.Error(), Lasts: response.ForGood}
 
 // taskTime bounds one task.
 const taskTime = 10 * time.Second
 
-// Do answers a task about a token, a lease or an entity.
+// Do answers a task about a credential or an entity.
 func (d *Driver) Do(ctx context.Context, task response.Task) response.Fact {
 	ctx, cancel := context.WithTimeout(vaultcluster.Urgent(ctx), taskTime)
 	defer cancel()
 	ref := task.About()
 	c, known := d.Clusters[ref.Cluster]
-	noWay := response.Problem{Text: ErrNoToken.Error(), Lasts: response.ForGood}
 	switch task := task.(type) {
-	case response.ListOffspring:
-		list, err := d.listOffspring(ctx, task)
-		list.Problem = problemOf(err)
-		return list
+	case response.Trace:
+		return d.trace(ctx, task)
+	case response.CheckLog:
+		return d.checkLog(ctx, task)
+	case response.Sweep:
+		return d.sweep(ctx, task)
+	case response.InspectSecretID:
+		return d.inspectSecretID(ctx, task)
+	case response.DestroySecretID:
+		return response.Revoked{Ref: ref, Problem: d.destroySecretID(ctx, task)}
 	case response.InspectToken:
 		if !known {
 			return response.CredentialSeen{Ref: ref, Problem: noWay}
@@ -98,24 +120,22 @@ func (d *Driver) Do(ctx context.Context, task response.Task) response.Fact {
 		path, body := vaultcluster.EntityByID+"/"+ref.ID, map[string]any{"disabled": task.Disabled}
 		return response.EntitySet{Ref: ref, Problem: d.submit(ctx, ref.Cluster, task.Namespace, path, body)}
 	}
-	panic(fmt.Sprintf("revoke: %T is no task about a token, a lease or an entity", task))
+	panic(fmt.Sprintf("revoke: %T is no task about a credential or an entity", task))
 }
 
-func problemOf(err error) (p response.Problem) {
-	if err != nil {
-		p.Text = err.Error()
+// notReady is the problem where nothing can be asked with the responder's token.
+func notReady(err error) response.Problem {
+	if errors.Is(err, ErrNotYet) {
+		return response.Problem{Text: err.Error(), NoEffect: true}
 	}
-	return p
+	return response.Problem{Text: err.Error(), NoEffect: true, Lasts: response.UntilMended}
 }
 
 // submit sends an act with the responder's token.
 func (d *Driver) submit(ctx context.Context, cluster, namespace, path string, body map[string]any) response.Problem {
 	c, err := d.cluster(cluster)
-	if errors.Is(err, ErrNotYet) {
-		return response.Problem{Text: err.Error(), NoEffect: true}
-	}
 	if err != nil {
-		return response.Problem{Text: err.Error(), NoEffect: true, Lasts: response.UntilMended}
+		return notReady(err)
 	}
 	switch failure, unheard := c.Responder.Submit(ctx, namespace, path, body); failure {
 	case vaultclient.None:
@@ -124,7 +144,7 @@ func (d *Driver) submit(ctx context.Context, cluster, namespace, path string, bo
 		return response.Problem{Lasts: response.UntilMended, NoEffect: unheard,
 			Text: fmt.Sprintf("Vault refuses the request with the responder's token (%s): compare its policy with wazuh-respond.hcl", failure)}
 	default:
-		return response.Problem{Text: vaultcluster.ErrorOf(failure).Error(), NoEffect: unheard}
+		return response.Problem{Text: vaultcluster.ErrorOf(failure).Error(), NoEffect: unheard, Sealed: failure == vaultclient.Sealed}
 	}
 }
 

@@ -25,7 +25,7 @@ func (c Cluster) inspectEntity(ctx context.Context, task response.InspectEntity)
 	case failure == vaultclient.NotFound:
 		return response.EntitySeen{Ref: task.Ref, Gone: true, TokenWorks: task.Accessor != "" && c.accepts(ctx, task.Accessor)}
 	case failure != vaultclient.None:
-		seen.Problem.Text = vaultcluster.ErrorOf(failure).Error()
+		seen.Problem = problemOf(vaultcluster.ErrorOf(failure))
 	default:
 		seen.Namespace, seen.Disabled, seen.Stamp = namespace, data.Yes("disabled"), data.Text("last_update_time")
 		seen.Changed, _ = time.Parse(time.RFC3339Nano, seen.Stamp)

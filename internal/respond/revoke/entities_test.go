@@ -83,7 +83,7 @@ func TestOrphansDoNotOutliveADisableUnnamed(t *testing.T) {
 		}
 		w.fake.Child("bobs", "child", map[string]any{"entity_id": bobsEntity})
 		w.log(made{Child: "child"})
-		w.orphan(made{Parent: "his-other-token", Entity: bobsEntity, Child: "orphan"})
+		w.orphan(made{Parent: "his-other-token", ParentEntity: bobsEntity, Child: "orphan"})
 		w.orphan(made{Child: "older", At: time.Now().Add(-48 * time.Hour)})
 		s := w.await(w.decide(escalation.Disable, bobs("bobs", time.Hour)))
 		if s.State != response.PlanPartly || !slices.Equal(names(s, false), left) || w.alive("orphan") == armed || !w.alive("child") {

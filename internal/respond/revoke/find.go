@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vault/vaultcluster"
 )
@@ -19,7 +20,7 @@ var ErrSpared = errors.New("custom-vault does not touch this one")
 type Found struct {
 	Action escalation.Action // revoke for a token, disable for an entity
 	Who    identity.Identity
-	Made   int // tokens and leases that are known to have been made with the token, or by the entity
+	Made   int // credentials that are known to have been made with the token, or by the entity
 
 	hash     string // of the accessor, as the audit log has it
 	unhashed bool   // Vault did not tell that
@@ -54,17 +55,20 @@ func (d *Driver) Find(ctx context.Context, cluster, key string) (Found, error) {
 
 // countMade asks the log under each name that it may have for the token, and keeps the hash under which it has most.
 func (d *Driver) countMade(ctx context.Context, cluster string, found *Found) {
-	task, hashes := response.ListOffspring{Ref: response.Ref{Cluster: cluster}}, []string{found.Who.AccessorHash}
+	s := lineage.Suspicion{Cluster: cluster, Scope: lineage.Everything}
+	hashes := []string{found.Who.AccessorHash}
 	if found.Action == escalation.Disable {
-		task.Entity = found.Whom().Entity
+		s.Entity = found.Whom().Entity
 	} else if found.Who.AccessorHash == "" {
 		more, err := d.Clusters[cluster].Hashes(ctx, found.Who.Accessor)
 		hashes, found.unhashed = append(hashes, more...), err != nil
 	}
 	for _, hash := range hashes {
-		task.Accessors = slices.DeleteFunc([]string{found.Who.Accessor, hash}, func(a string) bool { return a == "" })
-		if made, _ := d.listOffspring(ctx, task); len(made.All) > found.Made || found.hash == "" {
-			found.Made, found.hash = len(made.All), hash
+		s.Token = slices.DeleteFunc([]string{found.Who.Accessor, hash}, func(a string) bool { return a == "" })
+		part, _ := d.Trace(ctx, s) // a person needs no store
+		made := slices.DeleteFunc(part.Members, func(m lineage.Member) bool { return slices.Contains(s.Token, m.Child) })
+		if len(made) > found.Made || found.hash == "" {
+			found.Made, found.hash = len(made), hash
 		}
 	}
 }

@@ -9,50 +9,16 @@ import (
 	"strings"
 
 	"custom-vault/internal/domain/alert"
-	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 )
 
-// maxOffspring bounds what one revocation follows. Beyond it the newest are taken, and the rest is named as left.
-const maxOffspring = 20_000
-
-// listOffspring follows the audit log from some tokens, and those of an entity, through all generations.
-func (d *Driver) listOffspring(ctx context.Context, task response.ListOffspring) (list response.OffspringListed, err error) {
-	list.Ref = task.Ref
-	known := make(map[string]bool)
-	for next, entity := task.Accessors, task.Entity; len(next) > 0 || entity != ""; entity = "" {
-		made, err := d.Store.OffspringOf(ctx, task.Cluster, entity, next, maxOffspring+1)
-		if err != nil {
-			return list, err
-		}
-		if room := maxOffspring - len(list.All); len(made) > room {
-			made, list.Truncated = made[len(made)-room:], true
-		}
-		next = nil
-		for _, child := range made {
-			if known[child.Child] {
-				continue
-			}
-			if known[child.Child], list.All = true, append(list.All, child); !child.Lease {
-				next = append(next, child.Child)
-			}
-		}
-	}
-	if c, ok := d.Clusters[task.Cluster]; ok {
-		for _, made := range list.All {
-			token := identity.Identity{Accessor: made.Child}
-			if alert.Hashed(made.Child) {
-				token = identity.Identity{AccessorHash: made.Child}
-			}
-			if !made.Lease && c.Spares(token) != "" {
-				list.Ours = append(list.Ours, made.Child)
-			}
-		}
-	}
-	return list, nil
-}
+// What Vault shows of a token that a token has made, and of a wrapping token.
+const (
+	createToken    = "auth/token/create"
+	wrappingPolicy = "response-wrapping"
+)
 
 func (c Cluster) inspectToken(ctx context.Context, task response.InspectToken) response.CredentialSeen {
 	key := cmp.Or(task.Accessor, task.ID)
@@ -74,10 +40,10 @@ func (c Cluster) inspectToken(ctx context.Context, task response.InspectToken) r
 	case errors.Is(err, vaultcluster.ErrNamespace):
 		seen.Problem = response.Problem{Text: vaultcluster.ErrNamespace.Error(), Lasts: response.ForGood}
 	case err != nil:
-		seen.Problem.Text = "Vault does not say whose the token is: " + err.Error()
+		seen.Problem = problemOf(fmt.Errorf("Vault does not say whose the token is: %w", err)) //nolint:staticcheck // a name
 	default:
 		seen.Name, seen.Entity, seen.Orphan, seen.Spared = who.Name(), WhomOf(who).Entity, who.Token.Orphan, c.Spares(who)
-		seen.Login = !strings.HasPrefix(who.Token.Path, "auth/token/create") && !slices.Contains(who.Policies.All, "response-wrapping")
+		seen.Login = !strings.HasPrefix(who.Token.Path, createToken) && !slices.Contains(who.Policies.All, wrappingPolicy)
 	}
 	return seen
 }

@@ -10,12 +10,13 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/response"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )
 
-type made = response.Offspring
+type made = lineage.Edge
 
 var denied = vaultfake.Status(http.StatusForbidden, "1 error occurred:\n\t* permission denied\n\n")
 
@@ -26,7 +27,7 @@ func TestATokenEndsWithAllThatWasMadeWithIt(t *testing.T) {
 	w.fake.Child("bobs", "child", map[string]any{})
 	w.fake.Token("carols", map[string]any{"path": "auth/userpass/login/carol"}) // a forged line says that bob has made it
 	w.fake.Lease("database/creds/app/1", "bobs")
-	w.log(made{Child: "child"}, made{Child: "carols"}, made{Parent: "child", Child: "bobs"}, made{Child: "database/creds/app/1", Lease: true})
+	w.log(made{Child: "child"}, made{Child: "carols"}, made{Parent: "orphans-orphan", Child: "child"}, made{Child: "database/creds/app/1", Kind: lineage.Lease})
 	w.orphan(made{Parent: "child", Child: "orphan"})
 	w.orphan(made{Parent: "orphan", Child: "orphans-orphan"})
 	w.orphan(made{Parent: "carols", Child: "carols-orphan"})
@@ -57,27 +58,20 @@ func TestHundredsOfOrphansAreOneUnitOfTheBudget(t *testing.T) {
 	}
 }
 
-// The budget is three: the broker, and two of its customers.
-func TestOrphansThatABrokerMadeForOthersCostBudgetOrAreNamed(t *testing.T) {
+func TestOrphansThatABrokerMadeForOthersEndOnlyByAPersonsOrder(t *testing.T) {
 	t.Parallel()
-	for customers, left := range map[int]int{2: 0, 3: 3} {
-		w := newWorld(t)
-		w.orphan(made{Child: "thiefs"})
-		for i := range customers {
-			w.orphan(made{Child: fmt.Sprint("customer-", i), At: time.Now().Add(-time.Duration(i) * 24 * time.Hour).Add(-time.Minute), Address: "10.0.0.5"})
-		}
-		s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0)))
-		if len(names(s, false)) != left || (s.Ending == response.Met) != (left == 0) || w.alive("thiefs") || w.alive("customer-0") != (left > 0) {
-			t.Errorf("%d customers: %+v", customers, s)
-		}
-		next := bobs("eves", 0)
-		next.Subject = "entity:eve"
-		if s := w.await(w.decide(escalation.Revoke, next)); (s.State == response.StandingHeld) != (left == 0) {
-			t.Errorf("%d customers, and the next theft: %+v", customers, s)
-		}
-		if s := w.order(escalation.Revoke, bobs("bobs", 0)); s.Ending != response.Met || w.alive("customer-0") {
-			t.Errorf("%d customers, by hand: %+v", customers, s)
-		}
+	const broker = "10.0.0.5"
+	w := newWorld(t)
+	w.use("bobs", broker, -72*time.Hour)
+	w.orphan(made{Child: "thiefs"})
+	for i := range 3 {
+		w.orphan(made{Child: fmt.Sprint("customer-", i), At: time.Now().Add(-time.Duration(i)*24*time.Hour - time.Minute), Address: broker})
+	}
+	if s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0))); s.Ending != response.Met || w.alive("thiefs") || w.revocations() != 2 {
+		t.Errorf("%d revocations: %+v", w.revocations(), s)
+	}
+	if s := w.order(escalation.Revoke, bobs("bobs", 0)); s.Ending != response.Met || w.alive("customer-0") {
+		t.Errorf("by hand: %+v", s)
 	}
 }
 
@@ -86,7 +80,10 @@ func TestWhatStillWorksIsNamed(t *testing.T) {
 	w := newWorld(t)
 	w.orphan(made{Child: "spared"})
 	w.spares["spared"] = "it is protected"
-	w.log(made{Child: "r1", Expires: time.Now().Add(time.Hour)}, made{Child: "r2", Expires: time.Now().Add(-time.Second)}, made{Child: "hmac-sha256:00"})
+	batch := func(request string, lasts time.Duration) made {
+		return made{Child: "batch:" + request, Kind: lineage.Batch, Expires: time.Now().Add(lasts), Detail: lineage.Detail{Request: request}}
+	}
+	w.log(batch("r1", time.Hour), batch("r2", -time.Second), made{Child: "hmac-sha256:00"})
 	s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0)))
 	if want := []string{"batch token of request r1", "token hmac-sha256:00", "token spared"}; s.State != response.PlanPartly || !slices.Equal(names(s, false), want) {
 		t.Errorf("%+v", s)
@@ -98,7 +95,7 @@ func TestAnAnswerIsNoProof(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.fake.Lease("database/creds/app/1", "")
-	w.log(made{Child: "database/creds/app/1", Lease: true})
+	w.log(made{Child: "database/creds/app/1", Kind: lineage.Lease})
 	w.fake.Always("auth/token/revoke-accessor", vaultfake.Raw(200, `{"request_id":"x","data":null,"warnings":["No token found with this accessor"]}`))
 	plan := w.decide(escalation.Revoke, bobs("bobs", 0))
 	testbed.Until(t, "the pipeline learns that the token has survived", func() bool { return len(w.took.All()) == 1 && w.took.All()[0].Failed })

@@ -1,11 +1,13 @@
 package revoke_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/respond/responder"
 	"custom-vault/internal/respond/response"
@@ -37,6 +40,7 @@ const (
 
 // world is a simulated Vault in which bob has a token and an entity, and a responder with this driver and a store.
 type world struct {
+	logLags          atomic.Bool
 	responder.Prober // no node is asked
 
 	t         *testing.T
@@ -80,7 +84,7 @@ func newWorld(t *testing.T, namespaces ...string) *world {
 	w.store, err = sqlite.Open(t.Context(), dir)
 	w.must(err)
 	t.Cleanup(func() { w.who.Close(); looks.Close(); acts.Close(); w.store.Close() })
-	w.driver = &revoke.Driver{Store: w.store, Clusters: map[string]revoke.Cluster{"prod": {
+	w.driver = &revoke.Driver{Store: w.store, Logged: func(string) bool { return !w.logLags.Load() }, Clusters: map[string]revoke.Cluster{"prod": {
 		Namespaces: namespaces, Lookups: looks, Responder: acts, Who: w.who.Lookup, Changed: w.who.ForgetEntity,
 		Hashes: func(context.Context, string) ([]string, error) { return nil, nil },
 		Seeks:  func(string) (bool, bool) { return false, false },
@@ -159,23 +163,32 @@ func (w *world) await(plan string) (s response.Standing) {
 }
 
 // log has the audit log tell of credentials. By default bob's token has just made them, from the thief's address.
-func (w *world) log(made ...response.Offspring) {
+func (w *world) log(made ...lineage.Edge) {
 	w.t.Helper()
 	for i := range made {
 		m := &made[i]
 		if m.Cluster = "prod"; m.Parent == "" {
-			m.Parent, m.Entity = "bobs", bobsEntity
+			m.Parent, m.ParentEntity = "bobs", bobsEntity
 		}
+		m.Kind = cmp.Or(m.Kind, lineage.Token)
 		if m.At.IsZero() {
 			m.At, m.Address = time.Now().Add(-time.Minute), thief
 		}
 	}
-	w.must(w.store.Commit(w.t.Context(), store.Commit{At: time.Now(), Offspring: made}))
+	w.must(w.store.Commit(w.t.Context(), store.Commit{At: time.Now(), Edges: made}))
 }
 
-func (w *world) orphan(made response.Offspring) {
+// use has the audit log show that a credential was presented, some time from now.
+func (w *world) use(credential, address string, after time.Duration) {
+	w.t.Helper()
+	use := lineage.Use{Cluster: "prod", Credential: credential, Address: address, At: time.Now().Add(after)}
+	w.must(w.store.Commit(w.t.Context(), store.Commit{At: time.Now(), Uses: []lineage.Use{use}}))
+}
+
+func (w *world) orphan(made lineage.Edge) {
 	w.t.Helper()
 	w.fake.Token(made.Child, map[string]any{"path": "auth/token/create-orphan", "orphan": true})
+	made.Bond = lineage.BondOrphan
 	w.log(made)
 }
 

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -141,7 +142,8 @@ func TestPostgresTakesTheQueriesOfCommandsAndResponses(t *testing.T) {
 		errOf(r.LedgerStrays(ctx)), errOf(r.LedgerOf(ctx, "inc")), r.Ledger(ctx, 0, func(ledger.Row) bool { return true }),
 		r.EachIdentity(ctx, "prod", `a_%!\`, 5, func(string, time.Time) bool { return false }),
 		errOf(db.Uncertified(ctx, now)), errOf(db.Questions(ctx, "prod", now)), errOf(db.WaitingApprovals(ctx)),
-		errOf(db.TokensMade(ctx, "prod", "a", "e")), errOf(db.OffspringOf(ctx, "prod", "e", []string{"a"}, 5)),
+		errOf(db.EdgesFrom(ctx, lineage.Query{Cluster: "prod", Parents: []string{"a"}, Entity: "e", Limit: 5})),
+		errOf(db.TokensSince(ctx, "prod", time.Now(), 5)), errOf(db.Dismissed(ctx, "inc-1")),
 		errOf(db.GraveIncident(ctx, "prod", now)), errOf(db.Issued(ctx, "plan")), errOfBoth(db.Ordered(ctx, "plan")),
 		errOfBoth(db.SealingPlan(ctx, "prod", now, now)), errOfBoth(db.LastDrill(ctx, "prod")), db.Reopened(ctx, "plan", now),
 		errOf(db.ManagerNode(ctx)), db.KeepMembers(ctx, "prod", nil, now), errOf(db.Members(ctx, "prod")),

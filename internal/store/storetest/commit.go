@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -48,9 +49,10 @@ func CommitOf(id string) store.Commit {
 			ID: "apr-" + id, Proposal: response.Proposal{Cluster: "cluster-" + id, Action: escalation.Seal, AlertKey: keyOf(id).String()},
 			State: approval.Denied, Asked: now, Deadline: now, Ended: now,
 		}},
-		Suspects:  []store.Suspect{{Key: keyOf("suspect-" + id), Until: now, Alert: "{}"}},
-		Memories:  []store.Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
-		Offspring: []response.Offspring{{Cluster: "prod", Parent: id, Child: "child-of-" + id, At: now}},
+		Suspects: []store.Suspect{{Key: keyOf("suspect-" + id), Until: now, Alert: "{}"}},
+		Memories: []store.Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
+		Edges:    []lineage.Edge{{Cluster: "prod", Parent: id, Child: "child-of-" + id, Kind: lineage.Token, At: now}},
+		Uses:     []lineage.Use{{Cluster: "prod", Credential: id, Address: "10.0.0.7", At: now}},
 	}
 }
 

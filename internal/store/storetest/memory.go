@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
@@ -25,7 +26,7 @@ type Memory struct {
 	incidents map[string]incident.Incident
 	intents   []response.Intent
 	approvals []approval.Approval
-	offspring []response.Offspring
+	graph     lineage.Graph
 }
 
 // Commit keeps what the other methods return.
@@ -39,7 +40,8 @@ func (m *Memory) Commit(ctx context.Context, c store.Commit) error {
 		m.cursors, m.alerts, m.incidents = make(map[string]string), make(map[alert.Key]bool), make(map[string]incident.Incident)
 	}
 	maps.Copy(m.cursors, c.Bookmarks)
-	m.offspring = append(m.offspring, c.Offspring...)
+	m.graph.Add(c.Edges...)
+	m.graph.AddUses(c.Uses...)
 	before := make(map[alert.Key]bool)
 	for i := range c.Alerts {
 		key := c.Alerts[i].Key
@@ -164,20 +166,25 @@ func (*Memory) SealingPlan(context.Context, string, time.Time, time.Time) (respo
 	return response.Plan{}, false, nil
 }
 
-// TokensMade lists the descendants of a token or an entity.
-func (m *Memory) TokensMade(_ context.Context, cluster, accessor, entity string) (made []string, _ error) {
+// EdgesFrom implements lineage.Source.
+func (m *Memory) EdgesFrom(ctx context.Context, q lineage.Query) ([]lineage.Edge, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for range m.offspring { // no line of descent is longer
-		for _, o := range m.offspring {
-			descends := o.Parent != "" && o.Parent == accessor || o.Entity != "" && o.Entity == entity || slices.Contains(made, o.Parent)
-			if descends && o.Cluster == cluster && !o.Lease && o.Expires.IsZero() && !slices.Contains(made, o.Child) {
-				made = append(made, o.Child)
-			}
-		}
-	}
-	slices.Sort(made)
-	return made, nil
+	return m.graph.EdgesFrom(ctx, q)
+}
+
+// EdgesTo implements lineage.Source.
+func (m *Memory) EdgesTo(ctx context.Context, cluster string, children []string) ([]lineage.Edge, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.graph.EdgesTo(ctx, cluster, children)
+}
+
+// UsesOf implements lineage.Source.
+func (m *Memory) UsesOf(ctx context.Context, cluster string, credentials []string) ([]lineage.Use, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.graph.UsesOf(ctx, cluster, credentials)
 }
 
 // Silences finds none.

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
@@ -26,7 +28,7 @@ type PipelineStore interface {
 	SealingPlan(ctx context.Context, cluster string, from, to time.Time) (plan response.Plan, ok bool, err error)
 	Fates(ctx context.Context, intents []string) (map[string]observe.Fate, error)
 	Issued(ctx context.Context, plan string) (bool, error)
-	TokensMade(ctx context.Context, cluster, accessor, entity string) ([]string, error)
+	lineage.Source
 	Questions(ctx context.Context, cluster string, since time.Time) ([]escalation.Question, error)
 	Silences(ctx context.Context, now time.Time) ([]escalation.Silence, error)
 	Commit(ctx context.Context, c store.Commit) error
@@ -42,7 +44,7 @@ func RunPipeline(t *testing.T, open func(*testing.T) PipelineStore) {
 		testTheNextBatchSeesWhatACommitLedTo,
 		testTheFirstCommitOfAnAlertWins,
 		testEachSubjectHasItsLatestIncident,
-		testTokensAreListedWithTheirDescendants,
+		testTheCredentialGraphIsKept,
 		testTheGraveIncidentIsTheLatestThatPeopleWereToldOf,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {
@@ -211,17 +213,48 @@ func testBookmarksAreOnePerSource(t *testing.T, s PipelineStore) {
 	}
 }
 
-func testTokensAreListedWithTheirDescendants(t *testing.T, s PipelineStore) {
-	commit(t, s, store.Commit{At: now, Offspring: []response.Offspring{
-		{Cluster: "prod", Parent: "b", Child: "c", At: now}, {Cluster: "prod", Parent: "a", Entity: "bob", Child: "b", At: now},
-		{Cluster: "prod", Parent: "c", Child: "b", At: now}, // forged
-		{Cluster: "prod", Entity: "bob", Child: "d", At: now}, {Cluster: "staging", Parent: "a", Entity: "bob", Child: "e", At: now},
-		{Cluster: "prod", Parent: "b", Child: "lease", Lease: true, At: now},
-		{Cluster: "prod", Parent: "a", Child: "batch", At: now, Expires: now},
-	}})
-	for _, c := range []struct{ accessor, entity, want string }{{"a", "", "[b c]"}, {"", "bob", "[b c d]"}, {"", "", "[]"}} {
-		if got, err := s.TokensMade(t.Context(), "prod", c.accessor, c.entity); fmt.Sprint(got) != c.want || err != nil {
-			t.Errorf("%+v: %v, %v", c, got, err)
+func testTheCredentialGraphIsKept(t *testing.T, s PipelineStore) {
+	made := []lineage.Edge{
+		{
+			Cluster: "prod", Parent: "a", ParentEntity: "bob", Child: "b", Kind: lineage.Batch, Address: "10.0.0.7", At: now,
+			Expires: now.Add(time.Hour), Detail: lineage.Detail{Bond: lineage.BondOrphan, Policies: []string{"p"}, Request: "r"},
+		},
+		{Cluster: "prod", Parent: "b", Child: "c", Kind: lineage.Token, At: now.Add(time.Second)},
+		{Cluster: "prod", Parent: "b", Child: "database/creds/x/1", Kind: lineage.Lease, At: now.Add(2 * time.Second)},
+	}
+	elsewhere := lineage.Edge{Cluster: "staging", Parent: "a", Child: "c", Kind: lineage.Token, At: now}
+	use := func(address string, after time.Duration) lineage.Use {
+		return lineage.Use{Cluster: "prod", Credential: "a", Address: address, At: now.Add(after)}
+	}
+	for _, after := range []time.Duration{time.Minute, 0, time.Hour} { // lines come twice, and out of order
+		commit(t, s, store.Commit{At: now, Edges: append(made, elsewhere), Uses: []lineage.Use{use("y", after+time.Second), use("x", after)}})
+	}
+	both := []string{"b", "a"}
+	for _, c := range []struct {
+		query lineage.Query
+		want  []lineage.Edge
+	}{
+		{lineage.Query{Limit: 9}, nil},
+		{lineage.Query{Parents: []string{"z"}, Limit: 9}, nil},
+		{lineage.Query{Parents: []string{"a"}, Limit: 9}, made[:1]},
+		{lineage.Query{Parents: both, Limit: 9}, made},
+		{lineage.Query{Parents: both, Limit: 2}, made[1:]},
+		{lineage.Query{Parents: both, Since: now.Add(2 * time.Second), Limit: 9}, made[2:]},
+		{lineage.Query{Entity: "bob", Limit: 9}, made[:1]},
+		{lineage.Query{Entity: "bob", Parents: both, Limit: 9}, made},
+	} {
+		c.query.Cluster = "prod"
+		got, err := s.EdgesFrom(t.Context(), c.query)
+		if diff := cmp.Diff(c.want, got, cmpopts.EquateEmpty()); err != nil || diff != "" {
+			t.Errorf("%+v: %v, -want +got:\n%s", c.query, err, diff)
 		}
+	}
+	makers, err := s.EdgesTo(t.Context(), "prod", []string{"c", "b", "z"})
+	if diff := cmp.Diff(made[:2], makers); err != nil || diff != "" {
+		t.Errorf("makers: %v, -want +got:\n%s", err, diff)
+	}
+	uses, err := s.UsesOf(t.Context(), "prod", both)
+	if diff := cmp.Diff([]lineage.Use{use("x", 0), use("y", time.Second)}, uses); err != nil || diff != "" {
+		t.Errorf("uses: %v, -want +got:\n%s", err, diff)
 	}
 }

@@ -49,7 +49,6 @@ func Run(t *testing.T, open Open) {
 		testAnIncidentIsUpdatedAndTheLatestOneReturned,
 		testSuspectsWaitUntilTheyAreSettled,
 		testWhatIsDoneIsInTheLedger,
-		testWhatWasMadeWithATokenIsFound,
 		testEventsAreDueInTheOrderInWhichTheyWereKept,
 		testTheOrderHoldsAcrossAReopening,
 		testASentEventWaitsForItsEchoAndIsDueAgain,

@@ -14,7 +14,7 @@ type permit func(*http.Request) error
 var (
 	errSeals   = errors.New("this client may not ask a node to seal itself")
 	errStops   = errors.New("this client may not take anybody's access away")
-	errNotThis = errors.New("this client may revoke tokens, disable entities and enable them again, and nothing else")
+	errNotThis = errors.New("this client may revoke tokens, destroy secret ids, disable entities and enable them again, and nothing else")
 	errNotOurs = errors.New("this client may set up what custom-vault needs in Vault, and nothing else")
 )
 
@@ -34,16 +34,19 @@ func looking(request *http.Request) error {
 func anything(*http.Request) error { return nil }
 
 // stops are the paths by which tokens, leases and entities are ended, in whatever namespace.
-var stops = regexp.MustCompile(`/(auth/token/revoke|sys/(leases/)?revoke|identity/)`)
+var stops = regexp.MustCompile(`/(auth/token/revoke|sys/(leases/)?revoke|identity/|secret-id(-accessor)?/destroy)`)
 
 // stopping are the requests of a client that NewResponder has made, by their paths, in whatever namespace.
 var stopping = map[*regexp.Regexp]string{
-	regexp.MustCompile(`^/v1/(.+/)?auth/token/revoke-accessor$`): http.MethodPut,
-	regexp.MustCompile(`^/v1/(.+/)?identity/entity/id/[^/]+$`):   http.MethodPut,
-	regexp.MustCompile(`^/v1/(.+/)?sys/leases/lookup$`):          http.MethodPut,
-	regexp.MustCompile(`^/v1/auth/token/renew-self$`):            http.MethodPut,
-	regexp.MustCompile(`^/v1/auth/token/lookup-self$`):           http.MethodGet,
-	regexp.MustCompile(`^/v1/sys/(seal-status|leader)$`):         http.MethodGet,
+	regexp.MustCompile(`^/v1/(.+/)?auth/token/revoke-accessor$`):                             http.MethodPut,
+	regexp.MustCompile(`^/v1/(.+/)?identity/entity/id/[^/]+$`):                               http.MethodPut,
+	regexp.MustCompile(`^/v1/(.+/)?sys/leases/lookup$`):                                      http.MethodPut,
+	regexp.MustCompile(`^/v1/(.+/)?auth/token/accessors$`):                                   http.MethodGet,
+	regexp.MustCompile(`^/v1/(.+/)?auth/.+/role/[^/]+/secret-id$`):                           http.MethodGet,
+	regexp.MustCompile(`^/v1/(.+/)?auth/.+/role/[^/]+/secret-id-accessor/(lookup|destroy)$`): http.MethodPut,
+	regexp.MustCompile(`^/v1/auth/token/renew-self$`):                                        http.MethodPut,
+	regexp.MustCompile(`^/v1/auth/token/lookup-self$`):                                       http.MethodGet,
+	regexp.MustCompile(`^/v1/sys/(seal-status|leader)$`):                                     http.MethodGet,
 }
 
 func onlyStopping(request *http.Request) error {
@@ -61,8 +64,8 @@ func pathOf(request *http.Request) string { return strings.TrimRight(request.URL
 // seals reports whether a path asks a node to seal itself, in whatever namespace.
 func seals(path string) bool { return strings.HasSuffix(path, "/sys/seal") }
 
-// NewResponder makes a client that can revoke tokens, disable entities and enable them again, and can ask for nothing
-// but that, whether the leases of a token are gone, and what its own token is. The linter lets only package vaults call
+// NewResponder makes a client that can revoke tokens, destroy secret ids, disable entities and enable them again. Besides it
+// can only list accessors, and ask whether a lease is gone and what its own token is. The linter lets only package vaults call
 // it: package revoke uses these clients.
 func NewResponder(cfg Config) (*Client, error) { return newClient(cfg, onlyStopping) }
 

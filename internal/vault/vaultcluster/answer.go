@@ -80,6 +80,17 @@ func (f Fields) List(key string) []string {
 	return out
 }
 
+// Keys gives the names in the answer to a list, at most limit. all is false if there are more.
+func (f Fields) Keys(limit int) (keys []string, all bool) {
+	items, _ := f["keys"].([]any)
+	for _, item := range items[:min(len(items), limit)] {
+		if key, ok := item.(string); ok && key != "" && len(key) <= MaxText {
+			keys = append(keys, key)
+		}
+	}
+	return keys, len(items) <= limit
+}
+
 // Pairs gives the pairs of an object, at most MaxPairs. A value that is an object or a list stands there as JSON, and
 // marked.
 func (f Fields) Pairs(key string) map[string]string {

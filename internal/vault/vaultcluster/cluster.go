@@ -142,6 +142,11 @@ func (c *Cluster) Write(ctx context.Context, path string, body map[string]any) (
 	return c.ask(ctx, question{operation: Update, path: path, body: body})
 }
 
+// WriteIn sends a body to a path of a namespace, likewise.
+func (c *Cluster) WriteIn(ctx context.Context, namespace, path string, body map[string]any) (Fields, vaultclient.Failure) {
+	return c.ask(ctx, question{operation: Update, namespace: namespace, path: path, body: body})
+}
+
 // ListIn lists a path of a namespace, likewise.
 func (c *Cluster) ListIn(ctx context.Context, namespace, path string) (Fields, vaultclient.Failure) {
 	return c.ask(ctx, question{operation: List, namespace: namespace, path: path})

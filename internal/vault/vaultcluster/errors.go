@@ -13,6 +13,7 @@ var (
 	ErrUnknown      = errors.New("not known")
 	ErrNamespace    = errors.New("the token belongs to a namespace that clusters[].namespaces does not name")
 	ErrUnreachable  = errors.New("vault does not answer")
+	ErrSealed       = errors.New(string(vaultclient.Sealed)) // always beside ErrUnreachable
 	ErrNotPermitted = errors.New("the daemon's token may not ask")
 )
 
@@ -36,6 +37,8 @@ func ErrorOf(failure vaultclient.Failure) error {
 		return fmt.Errorf("%w: %w", ErrUnknown, ErrNamespace)
 	case vaultclient.NotFound, vaultclient.Rejected:
 		return fmt.Errorf("%w: %s", ErrUnknown, failure)
+	case vaultclient.Sealed:
+		return fmt.Errorf("%w: %w: %s", ErrUnreachable, ErrSealed, failure.Hint())
 	default:
 		return fmt.Errorf("%w: %s: %s", ErrUnreachable, failure, failure.Hint())
 	}

@@ -36,8 +36,12 @@ const (
 	GroupByID      = "identity/group/id" // with an id behind it
 	AuditHash      = "sys/audit-hash"    // with a device behind it
 
-	RevokeAccessor = "auth/token/revoke-accessor" // these two with the responder's token alone
+	RevokeAccessor = "auth/token/revoke-accessor" // from here on with the responder's token alone
 	LookupLease    = "sys/leases/lookup"
+
+	SecretIDs       = "secret-id" // these three below the path of a role
+	LookupSecretID  = "secret-id-accessor/lookup"
+	DestroySecretID = "secret-id-accessor/destroy"
 )
 
 // Paths lists them, for metrics that start at zero.
@@ -55,11 +59,16 @@ func kindOf(path string) string {
 	if account.MatchString(path) {
 		return "auth/+/role"
 	}
+	if below := belowRole.FindStringSubmatch(path); below != nil {
+		return "auth/+/role/+/" + below[1]
+	}
 	return path
 }
 
 // account is a role or a user of an auth method.
 var account = regexp.MustCompile(`^auth/.+/(role|certs|users)/[^/]+$`)
+
+var belowRole = regexp.MustCompile(`^auth/.+/role/[^/]+/(secret-id.*)$`)
 
 // Members gives the address that each unsealed node advertises, at most MaxList. It gives none if Vault does not
 // answer.

@@ -11,7 +11,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/respond/response"
+	"custom-vault/internal/domain/lineage"
 )
 
 // alertAbout is an alert of level 3 about an audit record.
@@ -19,9 +19,10 @@ func alertAbout(name, record string) string {
 	return strings.Replace(lineOf(name, "100611", 3, "x"), quoted(recordOf(name, "x", "response")), quoted(strings.TrimSpace(record)), 1)
 }
 
-func (w *world) offspringOf(t *testing.T, name, record string) []response.Offspring {
+func (w *world) edgesOf(t *testing.T, name, record string) []lineage.Edge {
 	t.Helper()
-	return w.handle(t, alertAbout(name, record)).Decided[0].offspring()
+	edges, _ := lineage.Read("prod", w.handle(t, alertAbout(name, record)).Decided[0].Alert)
+	return edges
 }
 
 // Vault 2.0.1 wrote the records, for batch tokens of two hours: by a maker with an entity and by one without, in each of
@@ -41,11 +42,11 @@ func TestABatchTokenIsNotedUnlessItSurelyDiesWithItsMaker(t *testing.T) {
 	w, records := newWorld(t), strings.Split(strings.TrimSpace(string(text)), "\n")
 	for i, want := range lives {
 		var got time.Duration
-		for _, made := range w.offspringOf(t, fmt.Sprint(i), records[i]) {
-			if made.Parent == "" || made.Child == "" || made.Address != "127.0.0.1" || (made.Entity != "") != (i < len(lives)/2) {
+		for _, made := range w.edgesOf(t, fmt.Sprint(i), records[i]) {
+			if made.Parent == "" || made.Child == "" || made.Address != "127.0.0.1" || (made.ParentEntity != "") != (i < len(lives)/2) {
 				t.Errorf("record %d: %+v", i, made)
 			}
-			if !made.Expires.IsZero() {
+			if made.Kind == lineage.Batch && made.Bond != lineage.BondChild {
 				got = made.Expires.Sub(made.At)
 			}
 		}
@@ -56,7 +57,8 @@ func TestABatchTokenIsNotedUnlessItSurelyDiesWithItsMaker(t *testing.T) {
 	for name, data := range map[string]string{
 		"a flag as text": `"no_parent":"hmac-sha256:01"`, "an alias": `"entity_alias":"hmac-sha256:01"`,
 	} {
-		if made := w.offspringOf(t, name, strings.Replace(records[8], `"data":{`, `"data":{`+data+",", 1)); len(made) != 1 {
+		made := w.edgesOf(t, name, strings.Replace(records[8], `"data":{`, `"data":{`+data+",", 1))
+		if len(made) != 1 || made[0].Bond == lineage.BondChild {
 			t.Errorf("%s: %+v", name, made)
 		}
 	}
@@ -64,10 +66,10 @@ func TestABatchTokenIsNotedUnlessItSurelyDiesWithItsMaker(t *testing.T) {
 
 func TestWhatABatchTokenGetsIsNotedUnderItsEntity(t *testing.T) {
 	t.Parallel()
-	made := newWorld(t).offspringOf(t, "1", `{"auth":{"entity_id":"bob","policies":["p"],"token_type":"batch"},"type":"response",`+
+	made := newWorld(t).edgesOf(t, "1", `{"auth":{"entity_id":"bob","policies":["p"],"token_type":"batch"},"type":"response",`+
 		`"request":{"id":"r","operation":"read","path":"db/creds/x"},"response":{"secret":{"lease_id":"db/creds/x/1"}},`+
 		`"time":"2026-11-24T14:39:39Z"}`)
-	if len(made) != 1 || made[0].Entity != "bob" || made[0].Parent != "" || !made[0].Lease {
+	if len(made) != 1 || made[0].ParentEntity != "bob" || made[0].Parent != "" || made[0].Kind != lineage.Lease {
 		t.Errorf("%+v", made)
 	}
 }
@@ -112,7 +114,7 @@ func TestOnlyARenewalHandsOutATokenThatIsNotNew(t *testing.T) {
 	for path, want := range map[string]int{"auth/token/renew-accessor": 0, "auth/token/create/renewable-ci": 1} {
 		record := fmt.Sprintf(`{"type":"response","time":%q,"auth":{"accessor":"maker"},"request":{"id":"r","operation":"update","path":%q},`+
 			`"response":{"auth":{"accessor":"other"}}}`, w.clock.now().Format(time.RFC3339), path)
-		if made := w.offspringOf(t, fmt.Sprint(want), record); len(made) != want {
+		if made := w.edgesOf(t, fmt.Sprint(want), record); len(made) != want {
 			t.Errorf("%s: %+v", path, made)
 		}
 	}
