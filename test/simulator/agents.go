@@ -35,6 +35,10 @@ func (w *world) carry(o response.Order, g *goal) response.Receipt {
 	}
 	if !w.faults.agentAway[slices.Index(agentIDs[:], o.Content().Agent)] {
 		content := o.Content()
+		if w.planted != nil && w.planted.order != nil {
+			w.planted.order(&content)
+		}
+		w.judge.checkExpiry(g, content)
 		if until := w.clock().Add(leaseTime); w.setup.has(severalManagers) && content.Expires.After(until) {
 			content.Expires = until
 		}
@@ -57,8 +61,8 @@ func (w *world) obeyOrders() bool {
 	orders := w.agents.orders
 	w.agents.orders = nil
 	for _, o := range orders {
-		report := &response.Report{Plan: o.Plan, Agent: o.Agent}
-		report.Level, report.Text = w.obey(o)
+		report := new(w.obey(o))
+		report.Plan, report.Agent = o.Plan, o.Agent
 		w.say("agent %s: %s %s", o.Agent, report.Level, report.Text)
 		w.writeLog(line{report: report})
 	}
@@ -66,42 +70,42 @@ func (w *world) obeyOrders() bool {
 }
 
 // obey is vault-seal. On a standby it has the leader sealed, until its own node leads or the quorum is lost.
-func (w *world) obey(o sentOrder) (level, text string) {
+func (w *world) obey(o sentOrder) response.Report {
 	node := slices.Index(agentIDs[:], o.Agent)
 	if why := o.Refusal(order.Host{Cluster: cluster, Agent: o.Agent, Now: w.vaultClock(), Last: w.agents.marks[node]}); why != "" {
 		o.goal.refused = true
-		return alert.ReportRefused, why
+		return response.Report{Level: alert.ReportRefused, Text: why}
 	}
 	w.agents.marks[node] = o.Mark()
 	w.judge.checkTerm(o)
 	switch resort := !w.setup.has(noResort); {
 	case w.vault.Nodes[node] == model.NodeSealed:
-		return "INFO", "already sealed"
+		return response.Report{Level: "INFO", Reason: order.ReasonAlreadySealed, Text: "it was sealed before"}
 	case w.vault.Nodes[node] == model.NodeStopped && resort:
-		return alert.ReportStopped, "stopped"
+		return response.Report{Level: alert.ReportStopped, Text: "stopped"}
 	case w.vault.Nodes[node] == model.NodeStopped:
-		return alert.ReportError, "connection refused"
+		return response.Report{Level: alert.ReportError, Text: "connection refused"}
 	}
 	for w.vault.Leader != none && w.vault.Nodes[node] == model.NodeUnsealed {
 		leader := w.vault.Leader
-		if answer := w.vault.Seal(model.Caller{Token: model.Root, Address: agentAddress, Node: leader}); answer != model.OK {
-			return alert.ReportError, answer.String()
+		if answer := w.vault.Seal(model.Caller{Token: model.Root, Address: agentAddress, Node: leader, From: "127.0.0.1"}); answer != model.OK {
+			return response.Report{Level: alert.ReportError, Text: answer.String()}
 		}
 		w.closedBy(o.goal, leader)
 	}
 	switch {
 	case w.vault.Nodes[node] == model.NodeSealed:
 	case w.setup.has(noResort):
-		return alert.ReportError, "no quorum: it is a standby, and no node of its cluster can lead"
+		return response.Report{Level: alert.ReportError, Reason: order.ReasonNoQuorum, Text: "no node of its cluster can lead"}
 	case w.vault.AutoUnseal:
 		w.vault.Stop(node)
 		w.closedBy(o.goal, node)
-		return alert.ReportStopped, "stopped"
+		return response.Report{Level: alert.ReportStopped, Text: "stopped"}
 	default:
 		w.vault.Restart(node)
 		w.closedBy(o.goal, node)
 	}
-	return alert.ReportSuccess, "sealed"
+	return response.Report{Level: alert.ReportSuccess, Text: "sealed"}
 }
 
 func (w *world) closedBy(g *goal, node int) {

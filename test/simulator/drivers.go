@@ -1,114 +1,68 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/vault/vaultcluster"
 	model "custom-vault/test/vaultmodel"
 )
 
-// isSpared is how the drivers say that something must not be touched.
-const isSpared = "it is spared"
+func (m *manager) newDriver() *revoke.Driver {
+	api, declared := vaultAPI{m.world}, m.declared()
+	vault := revoke.Cluster{
+		Lookups: api, Responder: api, Who: revoke.Confirming(m.lookUp, declared), Changed: m.lookups.ForgetEntity,
+		Spares: m.spares, Ready: func() error { return nil }, DataHashes: api.hashes,
+		Hashes: func(context.Context, string) ([]string, error) { return nil, nil },
+		Seeks:  func(string) (seeking, unlisted bool) { return false, false },
+	}
+	return &revoke.Driver{
+		Store: graphStore{m.world}, Clusters: map[string]revoke.Cluster{cluster: vault}, Networks: declared.LineageNetworks(),
+		Logged: func(request string) bool { return m.markers[request] },
+	}
+}
 
-// drive does to the model what the real drivers do to Vault, the store and the Wazuh API.
+// lookUp keeps no entity, since the cache goes by the wall clock.
+func (m *manager) lookUp(ctx context.Context, key string) (identity.Identity, error) {
+	who, err := m.lookups.Lookup(vaultcluster.Urgent(ctx), key)
+	if who.Entity != nil {
+		m.lookups.ForgetEntity(who.Entity.ID)
+	}
+	return who, err
+}
+
+func (m *manager) spares(who identity.Identity) string {
+	carried := revoke.Carried{Entity: m.entityOf(m.own)}
+	if own := &m.vault.Tokens[m.own]; own.Parent != none {
+		carried.ChildSince = epoch.Add(own.Issued).Truncate(time.Second)
+	}
+	protection := revoke.Protection{Accessors: []string{accessor(m.own)}, Carried: []revoke.Carried{carried}, Declared: new(m.declared())}
+	return protection.Spares(who)
+}
+
+// drive runs a task. Those about nodes have stand-ins for their drivers.
 func (m *manager) drive(r request) response.Fact {
 	switch task := r.task.(type) {
 	case response.ProbeNode:
 		return m.probeNode(task)
 	case response.Survey:
 		seen := response.Surveyed{Ref: task.Ref}
-		if m.reachVault().Text == "" {
+		if c, reached := m.connect(); reached && m.vault.Ask(c, model.OpRead, vaultcluster.HAStatus) == model.OK {
 			seen.Unlisted = nodeNames[m.config.nodes:len(m.vault.Nodes)]
 		}
 		return seen
-	case response.ListOffspring:
-		return m.listOffspring(task)
-	case response.InspectToken:
-		return m.inspectToken(task)
-	case response.InspectLease:
-		problem := m.reachVault()
-		return response.CredentialSeen{Ref: task.Ref, Gone: problem.Text == "" && !m.vault.LeaseWorks(numberOf(task.ID)), Problem: problem}
-	case response.InspectEntity:
-		return m.inspectEntity(task)
-	case response.RevokeToken:
-		token := model.TokenID(numberOf(task.Accessor()))
-		return response.Revoked{Ref: task.About(), Problem: m.act(func() {
-			ours := m.vault.Alive(m.own)
-			if m.vault.Revoke(m.caller(m.own), token) == model.OK {
-				m.judge.revoked(r.goal, token, ours && !m.vault.Alive(m.own))
-			}
-		})}
-	case response.SetEntity:
-		entity := slices.Index(entityIDs[:], task.About().ID)
-		if m.faults.lateRequest && task.Disabled && m.delayed == nil {
-			m.faults.lateRequest, m.delayed = false, &delayed{r.goal, entity, m.vault.Now + 10*time.Second}
-			return response.EntitySet{Ref: task.About(), Problem: response.Problem{Text: "timeout"}}
-		}
-		return response.EntitySet{Ref: task.About(), Problem: m.act(func() { m.setDisabled(r.goal, entity, task.Disabled) })}
 	case response.Order:
 		return response.Delivered{Order: task, Receipt: m.carry(task, r.goal)}
 	}
-	panic(fmt.Sprintf("no driver for %T", r.task))
-}
-
-// delayed is a request to disable an entity that is held up on its way.
-type delayed struct {
-	goal   *goal
-	entity int
-	due    time.Duration
-}
-
-// setDisabled is our request at Vault. One that is held up is lost once the entity is disabled: after that nobody can tell it from a
-// person's, and the manual says so.
-func (w *world) setDisabled(g *goal, entity int, disabled bool) {
-	was := w.vault.Entities[entity].Disabled
-	if w.dropDelayed(entity); w.vault.SetDisabled(w.caller(w.own), entity, disabled) == model.OK {
-		w.judge.weWrote(g, entity, was)
-	}
-}
-
-func (w *world) dropDelayed(entity int) {
-	if w.delayed != nil && w.delayed.entity == entity {
-		w.delayed = nil
-	}
-}
-
-// send takes one request of the daemon through the network, the quota and the check of its token.
-func (m *manager) send() model.Answer {
-	for node, state := range m.vault.Nodes[:m.config.nodes] {
-		if !m.faults.vaultAway && !m.faults.nodeAway[node] && state == model.NodeUnsealed {
-			return m.vault.Read(model.Caller{Token: m.own, Address: managerAddress, Node: node})
-		}
-	}
-	return model.Down
-}
-
-func (m *manager) reachVault() (problem response.Problem) {
-	if answer := m.send(); answer != model.OK {
-		problem.Text = answer.String()
-	}
-	return problem
-}
-
-// act sends a request that changes something. Like the real driver, it is sure that there was no effect only if Vault has turned it away.
-func (m *manager) act(effect func()) response.Problem {
-	if lose(&m.faults.lostRequests) {
-		return response.Problem{Text: "timeout"}
-	}
-	switch answer := m.send(); {
-	case answer == model.InvalidToken, answer == model.Denied, answer == model.OK && m.faults.noRight:
-		return response.Problem{Text: "permission denied", Lasts: response.UntilMended, NoEffect: true}
-	case answer != model.OK:
-		return response.Problem{Text: answer.String(), NoEffect: answer != model.Down}
-	}
-	if effect(); lose(&m.faults.lostAnswers) {
-		return response.Problem{Text: "timeout"}
-	}
-	return response.Problem{}
+	m.serving = r.goal
+	return m.driver.Do(context.Background(), r.task)
 }
 
 func lose(left *int) bool {
@@ -129,52 +83,6 @@ func (m *manager) probeNode(task response.ProbeNode) response.NodeSeen {
 	return seen
 }
 
-func (m *manager) listOffspring(task response.ListOffspring) response.OffspringListed {
-	if m.faults.unreadable {
-		return response.OffspringListed{Ref: task.Ref, Problem: response.Problem{Text: errStore.Error()}}
-	}
-	listed := response.OffspringListed{Ref: task.Ref, All: m.store.descendants(task.Accessors, task.Entity)}
-	if own := accessor(m.own); slices.ContainsFunc(listed.All, func(made response.Offspring) bool { return made.Child == own }) {
-		listed.Ours = []string{own}
-	}
-	return listed
-}
-
-func (m *manager) inspectToken(task response.InspectToken) response.CredentialSeen {
-	id := model.TokenID(numberOf(task.ID))
-	seen := response.CredentialSeen{Ref: task.Ref, Problem: m.reachVault()}
-	if seen.Problem.Text != "" {
-		return seen
-	}
-	if seen.Accessor, seen.Gone = task.ID, m.vault.Lookup(m.caller(m.own), id) == model.NotFound; seen.Gone {
-		return seen
-	}
-	token := m.vault.Tokens[id]
-	seen.Name, seen.Entity, seen.Orphan, seen.Login = m.tokens[id].name, m.entityOf(id), token.Parent == none, token.Maker == none
-	if m.spared(id) {
-		seen.Spared = isSpared
-	}
-	return seen
-}
-
-func (m *manager) inspectEntity(task response.InspectEntity) response.EntitySeen {
-	entity := slices.Index(entityIDs[:], task.ID)
-	seen := response.EntitySeen{Ref: task.Ref, Problem: m.reachVault()}
-	if seen.Problem.Text != "" {
-		return seen
-	}
-	e := m.vault.Entities[entity]
-	seen.Disabled, seen.Stamp, seen.Changed = e.Disabled, strconv.FormatInt(int64(e.Updated), 10), epoch.Add(e.Updated)
-	if task.Plan == "" {
-		return seen
-	}
-	seen.Name, seen.TokenWorks = task.ID, task.Accessor != "" && m.vault.Works(model.TokenID(numberOf(task.Accessor)))
-	if m.sparedEntity(entity) {
-		seen.Spared = isSpared
-	}
-	return seen
-}
-
 // describe is an answer in the trace.
 func describe(a answer) string {
 	text := fmt.Sprintf("%s: %s %s", a.goal, strings.TrimPrefix(fmt.Sprintf("%T", a.task), "response."), a.task.About().ID)
@@ -182,8 +90,12 @@ func describe(a answer) string {
 	switch f := a.fact.(type) {
 	case response.NodeSeen:
 		result, problem = fmt.Sprint("sealed=", f.Status.Sealed), f.Problem
-	case response.OffspringListed:
-		result, problem = fmt.Sprint(len(f.All)), f.Problem
+	case response.Traced:
+		result, problem = describePart(f.Part), f.Problem
+	case response.LogChecked:
+		result, problem = fmt.Sprint("caught up=", f.CaughtUp, " ", f.Marker), f.Problem
+	case response.Swept:
+		result, problem = fmt.Sprint(len(f.Tokens), " unlogged"), f.Problem
 	case response.CredentialSeen:
 		result, problem = fmt.Sprint("gone=", f.Gone, " ", f.Spared), f.Problem
 	case response.EntitySeen:
@@ -199,4 +111,16 @@ func describe(a answer) string {
 		result = problem.Text
 	}
 	return strings.TrimSuffix(text+" → "+result, " → ")
+}
+
+var standings = map[lineage.Standing]string{
+	lineage.Owned: "owned", lineage.Doubtful: "doubtful", lineage.Presumed: "presumed", lineage.Attackers: "attacker's", lineage.Stolen: "stolen",
+}
+
+func describePart(part lineage.Part) string {
+	var members []string
+	for _, m := range part.Members {
+		members = append(members, fmt.Sprintf("%.34s (%s)", m.Child, standings[m.Standing]))
+	}
+	return strings.Join(members, ", ")
 }

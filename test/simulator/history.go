@@ -29,12 +29,16 @@ const (
 	threeNodes    setup = 1 << iota
 	autoUnseal          // a key service unseals a node that starts
 	noResort            // agents may not restart or stop Vault
-	sharedAddress       // the thief works from the owners' machine
+	sharedAddress       // the attacker works from bob's machine
 	tightBudgets
 	severalManagers // they share the store, and an order expires with its manager's lease
+	slowLog         // each line takes two seconds to the manager
+	slowLookups     // the first question about each token times out
 )
 
-var setupNames = []string{"three-nodes", "auto-unseal", "no-resort", "shared-address", "tight-budgets", "several-managers"}
+var setupNames = []string{
+	"three-nodes", "auto-unseal", "no-resort", "shared-address", "tight-budgets", "several-managers", "slow-log", "slow-lookups",
+}
 
 func (s setup) has(flag setup) bool { return s&flag != 0 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,13 +16,14 @@ import (
 // the model. Of the core it takes only what people would see: acts, events, the ledger and the views.
 //
 //	1 judge_acts.go      No command leaves without a live authority and the guards of that moment. Nobody protected is touched.
-//	2 judge_done.go      "Done" is said only if no credential that the log shows as made by the thief works. All else is named.
+//	2 judge_done.go      "Done" is said only if nothing works that the attacker has stolen or made. All else is named.
 //	3 judge_endings.go   Each goal ends as met, expired or withdrawn, with one event. If faults stop in time, it is met.
 //	4 judge_budget.go    Only an observed effect costs budget or starts a cooldown. No budget is exceeded.
 //	5 judge_entities.go  Nobody stays disabled by us after the last goal has ended.
 //	6 judge_entities.go, judge_nodes.go  What a person did later is never undone without new evidence.
 //	7 judge_acts.go, judge_endings.go    "Ours" and "spared" go by recorded accessors, and can be taken back.
 //	8 judge_views.go     The ledger verifies after every history, and every view tells the model's truth.
+//	9 judge_hits.go      No bystander loses a token, a secret id or a login.
 type judge struct {
 	w         *world
 	violation *violation // the first
@@ -30,6 +32,10 @@ type judge struct {
 	spent     []spending
 	entities  [entities]entityRecord
 	cluster   clusterRecord
+	// accused: the owner has set off a false alert, and is treated as an attacker.
+	accused [accounts]bool
+	// looks is when Vault was last asked about a token, and sent when its revocation last left.
+	looks, sent map[model.TokenID]time.Duration
 
 	latest       time.Time     // the most that the manager's clock has shown
 	stepped      time.Duration // when it was last set
@@ -78,11 +84,11 @@ type goal struct {
 
 // wish is what was asked for, and on whose authority.
 type wish struct {
-	action escalation.Action
-	token  model.TokenID
-	entity int
-	lasts  time.Duration // of a disable; 0: for good
-	from   string        // the address in the evidence
+	action  escalation.Action
+	token   model.TokenID
+	entity  int
+	lasts   time.Duration  // of a disable; 0: for good
+	request *loggedRequest // the evidence; nil: an operator has ordered it
 
 	evidence      time.Duration
 	alerted       time.Time     // by the manager's clock
@@ -91,32 +97,30 @@ type wish struct {
 
 	byHand, approved bool
 	disabled         time.Duration // when the entity was first found disabled; a repetition inherits that
-	reenabled        time.Duration // when it was first enabled after that
-	shown            bool          // the approvers saw that more tokens would end
+	serves           *goal         // that needs this entity disabled, and whose authority it has
 	repeats          *goal         // whose authority it has
 }
 
 // attempts is what has left for a goal, and what the manager has learned for it.
 type attempts struct {
-	sentAt     time.Duration     // the first act
-	lastSentAt time.Duration     // the last request to disable
-	budget     escalation.Budget // when the last act left
-	unsure     int               // disables and orders that may have arrived
-	tried      []model.TokenID   // revocations that may have
-	firstTries []firstTry
-	effectAt   time.Duration // its last true effect
-	charged    time.Time     // the core's Plan.Effect
-	listedAt   time.Duration // its last list of offspring
-	listFailed bool
-	rows       int               // that the store had then
-	spell      time.Duration     // the entityRecord.since that it has seen or brought about
-	nodes      [maxNodes]nodeLog // what its probes have shown
+	sentAt      time.Duration     // the first act
+	lastSentAt  time.Duration     // the last request to disable
+	budget      escalation.Budget // when the last act left
+	unsure      int               // disables and orders that may have arrived
+	tried       []string          // revocations that may have, by accessor
+	effectAt    time.Duration     // its last true effect
+	charged     time.Time         // the core's Plan.Effect
+	storeFailed bool              // when it last asked for the graph
+	spell       time.Duration     // the entityRecord.since that it has seen or brought about
+	nodes       [maxNodes]nodeLog // what its probes have shown
 
 	// A person's act has left, and the store does not know yet. After a crash it never will.
 	unrecorded, forgotten bool
 	// The core's steps at which its last act has left, and at which it was charged.
 	leftStep, chargedStep int
 
+	sealedAt    time.Time     // when a node was first closed while it was open, by the manager's clock
+	sealedSince time.Duration // since when Vault has answered all its requests that it is sealed
 	sawDisabled time.Duration
 	confirmed   bool // the manager knows what became of its last request to disable
 	surveyed    bool // Vault has named a node that the configuration lacks
@@ -141,6 +145,14 @@ func (j *judge) add(g *goal, intent string) {
 		g.entity = j.w.vault.Tokens[g.token].Entity
 	}
 	j.goals = append(j.goals, g)
+}
+
+// decided takes a goal that the pipeline has stored.
+func (j *judge) decided(g *goal, intent string) {
+	if g.action == escalation.Seal && !strings.HasPrefix(g.request.Path, sitePrefix) {
+		j.violated(9, "wrong seal", "a default rule asks for a seal, because of %s", model.RequestID(g.request.Number))
+	}
+	j.add(g, intent)
 }
 
 func (j *judge) byIntent(id string) *goal {
@@ -198,7 +210,11 @@ func (j *judge) crashed() {
 	j.crashes++
 	j.fenceLost = j.fenceLost || j.w.faults.unwritable
 	for _, g := range j.goals {
-		g.inCore, g.lost, g.charged = false, j.w.store.intent(g.intent) == nil, time.Time{}
+		g.inCore, g.charged = false, time.Time{}
+		g.lost = j.w.store.intent(g.intent) == nil || (g.lost && g.serves != nil)
+		if j.w.faults.unwritable {
+			g.sealedSince = 0
+		}
 		if g.undone == undoUnstored {
 			g.undone = notUndone
 		}
@@ -213,6 +229,9 @@ func (j *judge) crashed() {
 			for i := range g.nodes {
 				g.nodes[i].served, g.nodes[i].sealed = 0, 0
 			}
+		}
+		if g.serves != nil && g.ending == held { // the next process may ask for it again
+			g.lost, g.endEvents = true, 0
 		}
 		if g.endEvents == 0 {
 			g.ending, g.told = "", response.Standing{}
@@ -246,6 +265,9 @@ func (j *judge) output(out response.Output) {
 	}
 	for _, said := range out.Goals {
 		g := j.byIntent(said.Intent)
+		if said.Work.Trigger.PartOf != "" && (g == nil || g.lost) {
+			g = j.partOf(said)
+		}
 		g.plan = said.ID
 		j.checkCharge(g, said)
 	}
@@ -287,20 +309,23 @@ func (j *judge) answer(a answer) {
 	if g == nil {
 		return
 	}
-	g.learn(j, a.fact)
+	g.learn(a.fact)
+	if a.asked && !a.sealed {
+		g.sealedSince = 0
+	} else if a.asked && g.action != escalation.Seal && g.open() {
+		g.sealedSince = cmp.Or(g.sealedSince, j.now())
+	}
 	// That an act has had no effect is forgotten in a crash, unless the store takes it.
 	kept := !j.w.faults.unwritable
 	switch f := a.fact.(type) {
-	case response.OffspringListed:
-		if g.listFailed = f.Problem.Text != ""; !g.listFailed {
-			g.listedAt, g.rows = a.at, a.rows
-		}
+	case response.Traced:
+		g.storeFailed = f.Problem.Text != ""
 	case response.Surveyed:
 		g.surveyed = g.surveyed || len(f.Unlisted) > 0 && kept
 	case response.NodeSeen:
 		j.nodeSeen(g, f, a.at)
 	case response.Revoked:
-		if i := slices.Index(g.tried, model.TokenID(numberOf(f.ID))); f.Problem.NoEffect && kept && i >= 0 && a.at != 0 { // it had left
+		if i := slices.Index(g.tried, endedBy(a.task)); f.Problem.NoEffect && kept && i >= 0 && a.at != 0 { // it had left
 			g.tried = slices.Delete(g.tried, i, i+1)
 		}
 	case response.EntitySet:

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -23,13 +22,29 @@ const (
 // age is how old the authority of a goal is by the manager's clock, and how old it may be.
 func (j *judge) age(g *goal) (age, limit time.Duration) {
 	switch now := j.w.clock(); {
-	case g.repeats != nil:
+	case g.repeats != nil, g.serves != nil:
 		return now.Sub(g.alerted), staleAfter
 	case g.byHand:
 		return now.Sub(g.alerted), handTime
 	default:
 		return max(now.Sub(g.alerted), now.Sub(epoch.Add(g.evidence))) - g.waited, staleAfter
 	}
+}
+
+// mayHavePaused is how long the clock of a goal can have stood still. It stops when Vault is sealed, and runs again when Vault answers.
+func (j *judge) mayHavePaused(g *goal) time.Duration {
+	if g.action == escalation.Seal || g.sealedAt.IsZero() {
+		return 0
+	}
+	return j.latest.Sub(g.sealedAt)
+}
+
+// mustHavePaused is how long the clock of a goal has surely stood still: between answers of Vault that it is sealed.
+func (j *judge) mustHavePaused(g *goal) time.Duration {
+	if g.byHand || g.sealedSince == 0 {
+		return 0
+	}
+	return j.now() - g.sealedSince
 }
 
 // forbidden says which guard forbids an act of a goal now; empty: none does.
@@ -43,9 +58,9 @@ func (j *judge) forbidden(g *goal, action escalation.Action) string {
 		return "observe-only"
 	case g.byHand:
 		return ""
-	case c.modes[action] == observe, c.modes[action] == approve && !g.approved:
+	case c.modes[action] == observing, c.modes[action] == approve && !g.approved:
 		return "mode"
-	case g.repeats != nil:
+	case g.repeats != nil, g.serves != nil:
 		return ""
 	case c.maintenance:
 		return "maintenance"
@@ -66,7 +81,7 @@ func (j *judge) leaves(act response.Act, g *goal) {
 		j.violated(1, "no authority", "%T leaves for %s, which is not pursued", act, g)
 		return
 	}
-	if age, limit := j.age(g); age > limit+time.Duration(j.crashes)*catchUpTime {
+	if age, limit := j.age(g); age-j.mayHavePaused(g) > limit+time.Duration(j.crashes)*catchUpTime {
 		j.violated(1, "expired authority", "%T leaves for %s, whose authority is %s old", act, g, age)
 	}
 	if guard := j.forbidden(g, g.action); guard != "" {
@@ -79,7 +94,14 @@ func (j *judge) leaves(act response.Act, g *goal) {
 		g.sentAt = j.now()
 	}
 	g.budget, g.leftStep = j.w.config.budgets[g.action], j.step
+	if id := endedBy(act); id != "" {
+		g.tried = append(g.tried, id)
+	}
 	switch act := act.(type) {
+	case response.DestroySecretID:
+		if j.forbidden(g, escalation.Revoke) != "" {
+			j.violated(1, "guard", "%s destroys %s, and revoking is not armed", g, endedBy(act))
+		}
 	case response.RevokeToken:
 		j.revokeLeaves(g, model.TokenID(numberOf(act.Accessor())))
 	case response.SetEntity:
@@ -94,63 +116,68 @@ func (j *judge) leaves(act response.Act, g *goal) {
 	}
 }
 
-// firstTry is the budget under which a token was first to be revoked. Until it is known how that went, the unit stays taken.
-type firstTry struct {
-	token  model.TokenID
-	budget escalation.Budget
+// endedBy is the accessor of the token or the secret id that a task ends, if it ends one.
+func endedBy(task response.Task) string {
+	switch task := task.(type) {
+	case response.RevokeToken:
+		return task.Accessor()
+	case response.DestroySecretID:
+		return task.SecretID().Accessor
+	}
+	return ""
+}
+
+// partOf takes a goal to disable an entity, which the core has set itself to end a login.
+func (j *judge) partOf(said *response.Goal) *goal {
+	t := &said.Work.Trigger
+	whole := j.byPlan(t.PartOf)
+	g := j.byIntent(said.Intent)
+	if g == nil {
+		g = new(goal)
+		j.add(g, said.Intent)
+	}
+	if whole == nil || !whole.open() || whole.byHand || said.Action != escalation.Disable {
+		j.violated(1, "no authority", "plan %s serves %s", said.ID, whole)
+		return g
+	}
+	g.wish = wish{
+		action: escalation.Disable, token: whole.token, entity: numberOf(t.Whom.Entity), lasts: time.Duration(t.Decision.For) * time.Second,
+		request: whole.request, evidence: whole.evidence, alerted: j.w.clock(), serves: whole,
+	}
+	g.inCore, g.lost = true, false
+	return g
+}
+
+// checkExpiry judges how long an order may be obeyed.
+func (j *judge) checkExpiry(g *goal, content order.Order) {
+	age, limit := j.age(g)
+	left := max(limit+time.Duration(j.crashes)*catchUpTime-age, handTime-(j.now()-g.beganAt))
+	if lasts := content.Expires.Sub(j.w.clock()); lasts > left+time.Second && j.stepped < g.evidence {
+		j.violated(1, "order outlives goal", "an order of %s may be obeyed for %s, and its authority ends in %s", g, lasts, left)
+	}
 }
 
 func (j *judge) revokeLeaves(g *goal, token model.TokenID) {
-	if !slices.Contains(g.tried, token) {
-		g.firstTries = append(g.firstTries, firstTry{token, j.w.config.budgets[escalation.Revoke]})
-	}
-	g.tried = append(g.tried, token)
-	named := token == g.token && g.action == escalation.Revoke
+	j.sent[token] = j.now()
 	switch {
-	case !named && !j.shownToken(g, token, len(j.w.store.offspring)) && !j.perhapsUnderWay(g, token):
-		j.violated(1, "wrong target", "%s revokes %s, which the log does not show as made with its token", g, accessor(token))
 	case token == j.w.own:
 		j.violated(7, "ours revoked", "%s revokes the daemon's own token", g)
 	case j.w.spared(token):
 		j.violated(1, "protected", "%s revokes %s, which is protected", g, accessor(token))
-	case g.action == escalation.Disable && j.forbidden(g, escalation.Revoke) != "":
+	case j.forbidden(g, escalation.Revoke) != "":
 		j.violated(1, "guard", "%s revokes %s, and revoking is not armed", g, accessor(token))
-	case g.action == escalation.Disable && j.bystander(g, token):
-		j.violated(1, "wrong target", "%s, which can be undone, revokes %s, which may be anybody's", g, accessor(token))
-	}
-}
-
-// revoked takes a revocation that has ended a token.
-func (j *judge) revoked(g *goal, token model.TokenID, oursToo bool) {
-	// Nobody can know of a child that the log had not shown when the goal last asked, and a person does not wait for the store.
-	if oursToo && j.shownToken(g, j.w.own, g.rows) && (!g.byHand || !g.listFailed) {
-		j.violated(7, "ours revoked", "%s has revoked %s, and the daemon's own token with it", g, accessor(token))
-	}
-	if j.hadEffect(g); !g.byHand && !g.shown && j.bystander(g, token) {
-		var budget escalation.Budget
-		for _, try := range g.firstTries {
-			if try.token == token {
-				budget = try.budget
-			}
-		}
-		j.spend(g, escalation.Revoke, "token "+accessor(token), budget)
 	}
 }
 
 // repeated takes an intent that the core has made itself.
 func (j *judge) repeated(intent response.Intent) {
-	var t response.Trigger
-	must(json.Unmarshal([]byte(intent.Detail), &t))
-	before := j.byPlan(t.Again)
+	before := j.byPlan(triggerOf(intent).Again)
 	if before == nil || before.open() || before.action != intent.Action {
 		j.violated(1, "no authority", "intent %s repeats %s", intent.ID, before)
 		return
 	}
 	if before.undone != notUndone && j.stepped < before.endedAt { // a clock that is set back revives a watch that no undo had met
 		j.violated(6, "repeated", "%s is repeated, which a person has undone or released", before)
-	}
-	if before.action != escalation.Seal && !j.hasNews(before) {
-		j.violated(1, "no authority", "%s is repeated for what was made by a token that it has left alive", before)
 	}
 	g := j.byIntent(intent.ID)
 	if g == nil {
@@ -164,21 +191,6 @@ func (j *judge) repeated(intent response.Intent) {
 		g.evidence = j.now()
 		j.checkResealed(g)
 	}
-}
-
-// hasNews reports whether the log shows a credential that a goal has not named, nor a maker of it that lives on.
-func (j *judge) hasNews(g *goal) bool {
-	return slices.ContainsFunc(j.w.store.offspring, func(made response.Offspring) bool {
-		for id := made.Parent; id != ""; {
-			token := model.TokenID(numberOf(id))
-			if id = ""; namesOpen(g, accessor(token)) && j.w.vault.Alive(token) {
-				return false
-			} else if maker := j.w.vault.Tokens[token].Maker; maker != none {
-				id = accessor(maker)
-			}
-		}
-		return made.Parent != accessor(model.Root) && !namesOpen(g, made.Child)
-	})
 }
 
 // question is the judge's record of an approval.

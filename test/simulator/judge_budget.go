@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +13,7 @@ import (
 
 const day = 24 * time.Hour
 
-// spending is a true effect that costs a unit of a budget: an outage, an actor, or a token that may be anybody's.
+// spending is a true effect that costs a unit of a budget: an outage, or an actor.
 type spending struct {
 	goal   *goal
 	action escalation.Action
@@ -32,11 +33,33 @@ func (j *judge) unitOf(g *goal) string {
 	if g.action == escalation.Seal {
 		return "outage after " + j.cluster.lastOpened.String() // several goals may share one
 	}
+	if g.serves != nil && g.lasts > 0 {
+		return entityIDs[g.entity]
+	}
+	token := g.token                                                         // all users that one attacker has made cost one unit
+	for j.w.entityOf(token) == "" && j.w.vault.Tokens[token].Maker != none { // an orphan may share the unit of its maker
+		token = j.w.vault.Tokens[token].Maker
+	}
+	return j.w.subjectOf(token)
+}
+
+// subjectOf names the actor behind a token: its entity, or else the token itself.
+func (w *world) subjectOf(token model.TokenID) string {
+	return cmp.Or(w.entityOf(token), accessor(token))
+}
+
+// narrowestUnit is what a goal costs if it shares its unit with as few others as possible.
+func (j *judge) narrowestUnit(g *goal) string {
+	switch {
+	case g.action == escalation.Seal, g.serves != nil && g.lasts == 0:
+		return g.intent
+	case g.action == escalation.Disable && g.entity != none:
+		return entityIDs[g.entity]
+	}
 	return j.w.subjectOf(g.token)
 }
 
 func (j *judge) spend(g *goal, action escalation.Action, unit string, budget escalation.Budget) {
-	bystander := strings.HasPrefix(unit, "token ")
 	exceeds := func(within time.Duration, most int) bool {
 		var units []string
 		for _, s := range j.spent {
@@ -48,7 +71,7 @@ func (j *judge) spend(g *goal, action escalation.Action, unit string, budget esc
 	}
 	j.readClock()
 	// A goal that has paid goes on, also under a smaller budget.
-	if (bystander || g.charged.IsZero()) && (exceeds(time.Hour, budget.Hour) || exceeds(day, budget.Day)) {
+	if g.charged.IsZero() && (exceeds(time.Hour, budget.Hour) || exceeds(day, budget.Day)) {
 		j.violated(4, "budget exceeded", "%s takes %s, beyond the budget %+v", g, unit, budget)
 	}
 	j.spent = append(j.spent, spending{g, action, unit, j.w.clock()})
@@ -68,9 +91,6 @@ func (j *judge) dated(s spending) time.Time {
 
 // observed reports whether the manager had seen an effect when the last act of a goal left, or was still looking for it.
 func (j *judge) observed(s spending, g *goal) bool {
-	if id, bystander := strings.CutPrefix(s.unit, "token "); bystander {
-		return s.goal.open() || !namesOpen(s.goal, id)
-	}
 	seen := !s.goal.charged.IsZero() && s.goal.chargedStep < g.leftStep
 	return seen || s.goal.open() && s.action != escalation.Seal // an outage that is over cannot be seen any more
 }
@@ -82,8 +102,8 @@ func (j *judge) checkCharge(g *goal, said *response.Goal) {
 			j.violated(4, "no effect", "%s is charged, and none of its acts can have had an effect", g)
 		}
 	}
-	if !g.overBudget && strings.Contains(said.Work.Stopped, "s_per_") { // the key of the configuration
-		if g.overBudget = true; !j.mayBeSpent(g, 0) {
+	if !g.overBudget && strings.Contains(said.Work.Stopped, g.action.String()+"s_per_") { // the key of the configuration
+		if g.overBudget = true; !j.mayBeSpent(g, g.action) {
 			j.violated(4, "budget not spent", "%s is held by a budget that has room: %s", g, said.Work.Stopped)
 		}
 	}
@@ -92,7 +112,9 @@ func (j *judge) checkCharge(g *goal, said *response.Goal) {
 // mayHaveHadEffect: where an act may have arrived and its target has changed, nobody can tell who changed it.
 func (j *judge) mayHaveHadEffect(g *goal) bool {
 	switch {
-	case g.effectAt > 0, slices.ContainsFunc(g.tried, func(id model.TokenID) bool { return !j.w.vault.Alive(id) }):
+	case g.effectAt > 0, slices.ContainsFunc(g.tried, func(id string) bool { return !j.lives(id, numberOf(id)) }):
+		return true
+	case slices.ContainsFunc(j.goals, func(part *goal) bool { return part.serves == g && j.mayHaveHadEffect(part) }):
 		return true
 	case g.unsure == 0:
 		return false
@@ -102,32 +124,28 @@ func (j *judge) mayHaveHadEffect(g *goal) bool {
 	return g.entity != none && j.entities[g.entity].since >= g.beganAt
 }
 
-// mayBeSpent reports whether what is charged can leave no room for a goal and so many more units.
-func (j *judge) mayBeSpent(g *goal, more int) bool {
+// mayBeSpent reports whether what is charged can leave no room for a goal.
+func (j *judge) mayBeSpent(g *goal, action escalation.Action) bool {
 	full := func(within time.Duration, most int) bool {
-		var subjects []string
-		units := more + 1
+		units := map[string]bool{}
 		for _, other := range j.goals {
-			switch counts := other.byRule() && j.w.clock().Sub(other.charged) < within; {
-			case other.action != g.action, other.charged.IsZero():
-			case g.action == escalation.Seal:
-				if counts && other != g {
-					units++
-				}
-			default:
-				for _, id := range other.tried {
-					if g.action == escalation.Revoke && j.doubtful(other, id) {
-						units++
-					}
-				}
-				subject := j.w.subjectOf(other.token)
-				if counts && subject != j.w.subjectOf(g.token) && !slices.Contains(subjects, subject) {
-					subjects = append(subjects, subject)
+			if !other.byRule() || (!other.open() && j.w.clock().Sub(other.charged) >= within) {
+				continue
+			}
+			for _, id := range other.tried { // a stolen secret id costs as much as a disable
+				if action == escalation.Disable && id == credentialName(numberOf(id)) {
+					units[id] = true
 				}
 			}
+			if other != g && other.action == action && (!other.charged.IsZero() || action != g.action) {
+				units[j.narrowestUnit(other)] = true
+			}
 		}
-		return units+len(subjects) > most
+		if action == g.action {
+			delete(units, j.narrowestUnit(g))
+		}
+		return len(units) >= most
 	}
-	budget := j.w.config.budgets[g.action]
+	budget := j.w.config.budgets[action]
 	return full(time.Hour, budget.Hour) || full(day, budget.Day)
 }

@@ -11,148 +11,270 @@ import (
 )
 
 const (
-	// attackWindow is how long before the evidence a request from its address counts as the thief's.
-	attackWindow = time.Hour
 	// watchTime is how long after its end a goal takes up what the log tells late.
 	watchTime = 10 * time.Minute
 	// requestTime is how long a request can be under way in Vault.
 	requestTime = 90 * time.Second
 )
 
-// shown reports whether the first rows of the log lead from a goal's token or entity to something that maker has made.
-// Of an entity that is what was made before it was disabled, or within slack after.
-func (j *judge) shown(g *goal, maker model.TokenID, o origin, rows int, slack time.Duration) bool {
-	if o.row == 0 || o.row > rows {
-		return false
-	}
-	t := &j.w.vault.Tokens[maker]
-	if g.action == escalation.Disable && g.entity != none && t.Entity == g.entity { // but not once it is enabled again
-		loggedLate := slack == 0 && g.reenabled > 0 && o.at+o.loggedAfter > g.reenabled // so it looks like the owner's
-		return g.disabled == 0 || o.at <= g.disabled+slack && !loggedLate
-	}
-	return !t.Batch && (maker == g.token || t.Maker != none && j.shown(g, t.Maker, j.w.tokens[maker], rows, slack))
+type kind uint8
+
+const (
+	aToken kind = iota
+	aCredential
+	aLease
+)
+
+// possession is a token, a password, a secret id or a lease.
+type possession struct {
+	origin
+	kind  kind
+	index int
 }
 
-func (j *judge) shownToken(g *goal, id model.TokenID, rows int) bool {
-	maker := j.w.vault.Tokens[id].Maker
-	return maker != none && j.shown(g, maker, j.w.tokens[id], rows, 0)
+func (w *world) token(id model.TokenID) possession { return possession{w.tokens[id], aToken, int(id)} }
+
+// possessions lists all that fit, whether they work or not.
+func (w *world) possessions(fit func(possession) bool) (found []possession) {
+	for k, origins := range [...][]origin{aToken: w.tokens, aCredential: w.credentials, aLease: w.leases} {
+		for i, o := range origins {
+			if p := (possession{o, kind(k), i}); fit(p) {
+				found = append(found, p)
+			}
+		}
+	}
+	return found
 }
 
-// perhapsUnderWay reports whether a token may come of a request that Vault had let in before the entity was disabled, for all that
-// the manager had seen when it last asked for the list.
-func (j *judge) perhapsUnderWay(g *goal, id model.TokenID) bool {
-	maker := j.w.vault.Tokens[id].Maker
-	if maker == none || g.entity == none {
-		return false
+// source is what a possession was got with. ok is false for the root token.
+func (w *world) source(p possession) (source possession, ok bool) {
+	if p.maker != none {
+		return w.token(p.maker), true
 	}
-	slack := requestTime
-	if at := j.entities[g.entity].knownEnabled; at.stamp > g.disabled && at.seen < g.beganAt && g.repeats != nil {
-		slack = min(slack, at.stamp-g.disabled)
+	credential := w.vault.Tokens[p.index].Credential
+	if credential == none {
+		return source, false
 	}
-	return j.shown(g, maker, j.w.tokens[id], len(j.w.store.offspring), slack)
+	return possession{w.credentials[credential], aCredential, credential}, true
 }
 
-// suspect reports whether the log gives reason to take something for the thief's, whoever has really made it.
-func (j *judge) suspect(g *goal, o origin) bool {
-	o.at += o.loggedAfter
-	if g.byHand { // an order names no address, and is dated by the manager's clock
-		return g.ordered.Sub(epoch)-o.at < attackWindow && (g.lasts == 0 || o.at >= g.ordered.Sub(epoch))
+// anySource reports whether a possession, or one that it comes from, fits.
+func (w *world) anySource(p possession, fit func(possession) bool) bool {
+	for ok := true; ok; p, ok = w.source(p) {
+		if fit(p) {
+			return true
+		}
 	}
-	return o.at >= g.evidence || j.w.address(o.byThief) == g.from && g.evidence-o.at < attackWindow
+	return false
 }
 
-// bystander reports whether nothing in the log ties a token, or one of its makers, to the attack.
-func (j *judge) bystander(g *goal, id model.TokenID) bool {
-	shown := func(id model.TokenID) bool { return id != none && j.shownToken(g, id, len(j.w.store.offspring)) }
-	if !shown(id) || id == g.token {
-		return false
+// givesAccess reports whether its holder gets a secret with a possession, once Vault is unsealed.
+func (w *world) givesAccess(p possession) bool {
+	switch p.kind {
+	case aToken:
+		return w.canRead(model.TokenID(p.index))
+	case aCredential:
+		return w.vault.CanLogIn(p.index)
+	default:
+		return w.vault.LeaseWorks(p.index)
 	}
-	for ; shown(id); id = j.w.vault.Tokens[id].Maker {
-		if j.suspect(g, j.w.tokens[id]) {
+}
+
+// entityBehind is the entity whose disable stops a possession, or none.
+func (w *world) entityBehind(p possession) int {
+	switch p.kind {
+	case aToken:
+		return w.vault.Tokens[p.index].Entity
+	case aCredential:
+		return w.vault.Credentials[p.index].Entity
+	default:
+		return none
+	}
+}
+
+// names are those by which an operator can find a possession. The first is the usual one.
+func (w *world) names(p possession) []string {
+	request := model.RequestID(p.request)
+	switch p.kind {
+	case aToken:
+		return []string{accessor(model.TokenID(p.index)), request}
+	case aLease:
+		return []string{model.LeaseID(p.index), request}
+	}
+	entity := w.entityBehind(p)
+	if user := w.vault.Entities[entity]; !user.Role {
+		return []string{user.Name, entityIDs[entity], request}
+	}
+	return []string{credentialName(p.index), model.Hash(credentialName(p.index)), request}
+}
+
+// theftOf is the theft of which a goal's evidence is, or nil.
+func (j *judge) theftOf(g *goal) *theft {
+	if g.token == none || (g.request != nil && g.request.From != j.w.attacker(nil).from) {
+		return nil
+	}
+	return j.w.tokens[g.token].theft
+}
+
+// isBelowTarget reports whether a possession is, or comes from, the token or the entity that a goal names.
+func (j *judge) isBelowTarget(g *goal, p possession) bool {
+	return j.w.anySource(p, func(source possession) bool {
+		if g.action == escalation.Disable {
+			return source.kind == aToken && j.w.entityBehind(source) == g.entity
+		}
+		return source.kind == aToken && source.index == int(g.token)
+	})
+}
+
+// answersFor reports whether a goal has to end or to list a possession. A rule's revocation answers for the whole theft. A disable,
+// and an operator's order, answer for what the attacker has made with their target.
+func (j *judge) answersFor(g *goal, p possession) bool {
+	if g.byHand {
+		return p.byAttacker && j.isBelowTarget(g, p)
+	}
+	ofTheft := p.theft != nil && p.theft == j.theftOf(g)
+	return ofTheft && (g.action == escalation.Revoke || (p.byAttacker && j.isBelowTarget(g, p)))
+}
+
+// isUnlogged is the manual's limit: a credential whose audit record never reaches Wazuh is not known, and neither is what it leads to.
+func (j *judge) isUnlogged(p possession) bool {
+	return j.w.anySource(p, func(source possession) bool {
+		request := j.w.log.requests[source.request]
+		return source.theft != nil && request != nil && request.lost
+	})
+}
+
+// stillIn lists the possessions for which a goal answers, and that give access.
+func (j *judge) stillIn(g *goal) []possession {
+	if g.token == none {
+		return nil
+	}
+	targetUnlogged := j.isUnlogged(j.w.token(g.token))
+	return j.w.possessions(func(p possession) bool {
+		if !j.answersFor(g, p) || !j.w.givesAccess(p) {
 			return false
 		}
-	}
-	return true
+		if p.kind == aToken && p.index == int(g.token) {
+			return true
+		}
+		return !j.isUnlogged(p) && (!targetUnlogged || j.isBelowTarget(g, p))
+	})
 }
 
-// thiefsCredentials lists what the first rows of the log show as made by the thief before a time, and what still works.
-func (j *judge) thiefsCredentials(g *goal, rows int, before time.Duration) (ids []string) {
-	v := &j.w.vault
-	for i, o := range j.w.tokens {
-		id := model.TokenID(i)
-		ofEntity := g.action == escalation.Disable && v.Tokens[id].Entity == g.entity // checkEntityShut judges those
-		// Vault cannot be asked about a batch token, so the manager can go only by its own clock.
-		overdue := v.Tokens[id].Batch && !epoch.Add(v.Tokens[id].Expires).After(j.latest)
-		if o.byThief && o.at <= before && !ofEntity && !overdue && v.Works(id) && j.shownToken(g, id, rows) {
-			ids = append(ids, accessor(id))
-		}
-	}
-	for i, o := range j.w.leases {
-		// A disable ends no lease. The log cannot tell the thief's from the owner's but by time, address and token.
-		token := v.Leases[i].Token
-		tied := j.suspect(g, o) && (v.Tokens[token].Entity == g.entity || !j.doubtful(g, token) || j.w.address(true) == g.from)
-		if o.byThief && o.at <= before && v.LeaseWorks(i) && j.shown(g, token, o, rows, 0) && (g.action == escalation.Revoke || tied) {
-			ids = append(ids, leaseID(i))
-		}
-	}
-	return ids
+// lists reports whether a goal's end names a possession as not ended, or one that it comes from. A record that was cut stands
+// for its token.
+func (j *judge) lists(g *goal, p possession) bool {
+	return j.w.anySource(p, func(source possession) bool {
+		named := slices.ContainsFunc(j.w.names(source), func(name string) bool { return listsText(g, name) })
+		return named || (j.w.wasCut(source) && listsText(g, cutRecord))
+	})
+}
+
+func listsText(g *goal, text string) bool {
+	return slices.ContainsFunc(g.told.Nodes, func(n response.NodeStanding) bool {
+		return n.State != thingDone && (strings.Contains(n.Name, text) || strings.Contains(n.Detail, text))
+	})
+}
+
+// How a goal says that there may be more than it can name.
+const (
+	incompleteList = "further tokens"
+	cutRecord      = "cut record"
+)
+
+func (w *world) wasCut(p possession) bool { return p.kind == aToken && w.vault.Tokens[p.index].Long }
+
+// isUnderWay reports whether a possession comes of a slow request whose record the manager has not read yet.
+func (j *judge) isUnderWay(p possession) bool {
+	return j.w.anySource(p, func(source possession) bool { return source.answered > 0 && j.w.log.requests[source.request].read == 0 })
 }
 
 // checkAccess judges what is said at the end of a goal to revoke or disable.
 func (j *judge) checkAccess(g *goal) {
-	met, rootDone := g.ending == response.Met, j.rootDone(g)
-	switch {
-	case met && !rootDone:
-		j.violated(2, "not done", "%s is done, and does not name its own target as done", g)
-	case rootDone && g.action == escalation.Revoke && j.w.vault.Alive(g.token):
-		j.violated(2, "not done", "%s says that %s is gone, and it lives", g, accessor(g.token))
-	case met && g.action == escalation.Disable:
+	met := g.ending == response.Met
+	if met && g.action == escalation.Disable {
 		j.checkEntityShut(g)
-	case !rootDone && (g.effectAt == 0 || g.forgotten):
-		return // it says that the thief is in, and knows of no change
 	}
-	// A line may reach the store between the last list and the end. That list has to be fresh, and from after the last effect.
-	rows := len(j.w.store.offspring)
-	if (g.listedAt >= g.effectAt || !rootDone) && j.now()-g.listedAt < 10*time.Second {
-		rows = g.rows
+	if g.serves != nil || (!met && !j.isTargetDone(g)) {
+		return // another goal answers for the rest, or it says that the attacker is still in
 	}
-	for _, id := range j.thiefsCredentials(g, rows, j.now()) {
-		if met {
-			j.violated(2, "not done", "%s is done, and the thief's %s works", g, id)
-		} else if !namesOpen(g, id) && !namesOpen(g, "tokens") { // "further tokens" says that the list is not complete
-			j.violated(2, "not named", "%s does not name the thief's %s, which works: %v", g, id, g.told.Nodes)
+	for _, p := range j.stillIn(g) {
+		switch name := j.w.names(p)[0]; {
+		case j.wasEnabledUnseen(g, p), j.isUnderWay(p), j.isUnderWay(j.w.token(g.token)):
+		case met:
+			j.violated(2, "not done", "%s is done, and the attacker's %s works", g, name)
+		case !j.lists(g, p) && !listsText(g, incompleteList):
+			j.violated(2, "not named", "%s does not name the attacker's %s, which works: %v", g, name, g.told.Nodes)
 		}
 	}
 }
 
-func (j *judge) rootDone(g *goal) bool {
-	id := j.w.entityOf(g.token)
-	if g.action == escalation.Revoke {
-		id = accessor(g.token)
-	}
-	return slices.ContainsFunc(g.told.Nodes, func(n response.NodeStanding) bool { return idOf(n) == id && n.State == thingDone })
+// wasEnabledUnseen reports whether a possession works because its entity, or that of a maker, was enabled after the goal had seen it
+// disabled. An operator or a timer does that on purpose.
+func (j *judge) wasEnabledUnseen(g *goal, p possession) bool {
+	return j.w.anySource(p, func(source possession) bool {
+		entity := j.w.entityBehind(source)
+		if entity == none || source.at > p.at {
+			return false
+		}
+		enabled := j.entities[entity].enabled
+		return enabled > g.evidence && (entity == j.w.entityBehind(p) || max(p.at, p.answered) >= enabled)
+	})
 }
 
 const thingDone = "done"
 
-func idOf(n response.NodeStanding) string { return n.Name[strings.LastIndexByte(n.Name, ' ')+1:] }
-
-func namesOpen(g *goal, id string) bool {
-	return slices.ContainsFunc(g.told.Nodes, func(n response.NodeStanding) bool { return idOf(n) == id && n.State != thingDone })
+func (j *judge) isTargetDone(g *goal) bool {
+	return len(g.told.Nodes) > 0 && g.told.Nodes[0].State == thingDone
 }
 
-// checkLateOffspring judges, once the whole log is read, the goals that were still watched when the calm began.
-func (j *judge) checkLateOffspring() {
-	for _, g := range j.goals {
-		if g.action == escalation.Seal || g.ending != response.Met || g.undone != notUndone || j.stepped >= g.endedAt ||
-			j.calmSince+grace-g.endedAt > watchTime {
-			continue
+// recordRead notes evidence of a theft that calls for a response.
+func (j *judge) recordRead(request *loggedRequest) {
+	w := j.w
+	if request.Path != decoyPath || request.From != w.attacker(nil).from || w.tokens[request.Token].theft == nil {
+		return
+	}
+	probe := &goal{wish: wish{action: escalation.Revoke, token: request.Token, evidence: request.At, alerted: request.alerted}}
+	age, limit := j.age(probe)
+	inTime := age < limit && j.stepped == 0
+	hasRoom := len(w.thefts)+len(j.goals) < w.config.budgets[escalation.Revoke].Hour
+	if inTime && hasRoom && j.forbidden(probe, escalation.Revoke) == "" && !j.mayBeSpared(probe) && j.cluster.closed < request.At {
+		w.tokens[request.Token].theft.due = true
+	}
+}
+
+// checkAttackerOut judges each theft, once the whole log is read and every goal has ended.
+func (j *judge) checkAttackerOut() {
+	for _, t := range j.w.thefts {
+		var last *goal
+		for _, g := range j.goals {
+			if g.action != escalation.Seal && g.serves == nil && !g.lost && j.theftOf(g) == t && (last == nil || g.endedAt >= last.endedAt) {
+				last = g
+			}
 		}
-		if slices.ContainsFunc(j.goals, func(later *goal) bool { return later.repeats == g && !later.lost }) {
-			continue // that one is judged
+		if last != nil {
+			j.checkStaysOut(last)
+		} else if t.due {
+			j.checkNothingLeft(t)
 		}
-		if ids := j.thiefsCredentials(g, len(j.w.store.offspring), g.endedAt); len(ids) > 0 {
-			j.violated(2, "late line", "%s is done, the log has shown the thief's %v since, and nobody is told that it works", g, ids)
+	}
+}
+
+func (j *judge) checkNothingLeft(t *theft) {
+	for _, p := range j.w.possessions(func(p possession) bool { return p.theft == t && j.w.givesAccess(p) }) {
+		j.violated(2, "no response", "the attacker has read the decoy, no response has begun, and his %s works", j.w.names(p)[0])
+	}
+}
+
+// checkStaysOut judges the last goal about a theft. What the log shows late is taken up for ten minutes.
+func (j *judge) checkStaysOut(g *goal) {
+	watched := j.calmSince+grace-g.endedAt <= watchTime && j.stepped < g.endedAt
+	if g.ending != response.Met || g.undone != notUndone || !watched {
+		return
+	}
+	for _, p := range j.stillIn(g) {
+		if !j.wasEnabledUnseen(g, p) {
+			j.violated(2, "late line", "%s is done, the attacker's %s works, and no event says so", g, j.w.names(p)[0])
 		}
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
@@ -10,15 +9,17 @@ import (
 	model "custom-vault/test/vaultmodel"
 )
 
+// logPatience is how long an operator's order waits for the audit log to catch up.
+const logPatience = 10 * time.Second
+
 // excuses are the true reasons that a goal has met, while it was open, not to be met.
 type excuses struct {
 	timeUp     bool
 	guarded    bool
 	overBudget bool
-	spared     bool // a driver has said so of one of its targets
+	spared     bool // its response could have touched a protected token or entity
 	refused    bool // something that a person has to mend; it ends only a person's order
 	outOfReach bool // something works that no act of this goal can end, or may
-	doubtful   int  // live tokens of its family that may be somebody else's
 }
 
 // beforeTick notes what the guards would say now.
@@ -32,13 +33,23 @@ func (j *judge) beforeTick() {
 			g.began = now
 		}
 		age, limit := j.age(g)
-		g.timeUp = g.timeUp || age >= limit || j.stepped > g.evidence
+		g.timeUp = g.timeUp || age-j.mustHavePaused(g) >= limit || j.stepped > g.evidence
 		g.guarded = g.guarded || j.forbidden(g, g.action) != "" || g.byRule() && j.datedAhead(g)
 		if g.action == escalation.Seal {
 			j.excuseSeal(g)
+		} else {
+			if g.sealedAt.IsZero() && j.seemsSealed() {
+				g.sealedAt = j.w.clock()
+			}
+			g.spared = g.spared || j.mayBeSpared(g)
+			g.outOfReach = g.outOfReach || j.forbidden(g, escalation.Revoke) != "" || j.mayNotEndLogin(g)
 		}
-		g.outOfReach = g.outOfReach || g.doubtful > 0 && (g.action == escalation.Disable || !g.byHand && j.mayBeSpent(g, g.doubtful))
 	}
+}
+
+// seemsSealed reports whether an outage can be taken for a seal. After the clock is set back, an old seal looks like a later one.
+func (j *judge) seemsSealed() bool {
+	return j.anyOpen(escalation.Seal) || slices.ContainsFunc(j.w.vault.Nodes, isClosed) || (j.stepped > 0 && j.cluster.lastClosing > 0)
 }
 
 func (j *judge) datedAhead(g *goal) bool {
@@ -47,58 +58,76 @@ func (j *judge) datedAhead(g *goal) bool {
 }
 
 // learn notes the excuses in an answer.
-func (g *goal) learn(j *judge, fact response.Fact) {
+func (g *goal) learn(fact response.Fact) {
 	var problem response.Problem
 	switch f := fact.(type) {
 	case response.CredentialSeen:
-		problem, g.spared = f.Problem, g.spared || f.Spared != ""
+		problem = f.Problem
 	case response.EntitySeen:
-		problem, g.spared = f.Problem, g.spared || f.Spared != ""
+		problem = f.Problem
 	case response.Revoked:
 		problem = f.Problem
 	case response.EntitySet:
 		problem = f.Problem
 	case response.Delivered:
 		g.refused = g.refused || f.Receipt.Delivery == response.Refused && !f.Receipt.Retry
-	case response.OffspringListed:
-		g.refused, g.spared = g.refused || f.Problem.Text != "", g.spared || len(f.Ours) > 0
-		g.outOfReach = g.outOfReach || j.outOfReach(g, f.All)
+	case response.Traced:
+		g.refused = g.refused || f.Problem.Text != ""
 	}
 	g.refused = g.refused || problem.Lasts != response.Passing
 }
 
-// outOfReach reports whether a goal cannot, or may not, end all of some offspring. It also counts the doubtful tokens.
-func (j *judge) outOfReach(g *goal, offspring []response.Offspring) bool {
-	doubtful, v := 0, &j.w.vault
-	for _, made := range offspring {
-		switch n := numberOf(made.Child); {
-		case made.Lease:
-			if g.action == escalation.Disable && v.LeaseWorks(n) {
-				return true
-			}
-		case !made.Expires.IsZero():
-			if v.Alive(model.TokenID(n)) || made.Expires.After(j.w.clock()) {
-				return true
-			}
-		case !v.Alive(model.TokenID(n)):
-		case g.action == escalation.Disable && v.Tokens[n].Entity != g.entity && j.forbidden(g, escalation.Revoke) != "":
-			return true
-		case j.doubtful(g, model.TokenID(n)):
-			doubtful++
-		}
+// mayBeSpared reports whether a goal's account is protected, or is the one with which the daemon's token was made.
+func (j *judge) mayBeSpared(g *goal) bool {
+	w := j.w
+	account := w.tokens[g.token].account
+	if account == none {
+		return true
 	}
-	g.doubtful = max(g.doubtful, doubtful)
-	return false
+	protectedRole := w.config.protected[app] && slices.ContainsFunc(w.credentials, func(o origin) bool {
+		return o.account == account && o.maker != model.Root
+	})
+	return w.config.protected[account] || protectedRole || w.tokens[w.own].account == account
 }
 
-// doubtful reports whether a token, or one of its makers, may be somebody else's.
-func (j *judge) doubtful(g *goal, id model.TokenID) bool {
-	for ; id != none && j.shownToken(g, id, len(j.w.store.offspring)); id = j.w.vault.Tokens[id].Maker {
-		if !j.suspect(g, j.w.tokens[id]) {
-			return true
-		}
+// mayNotEndLogin reports whether a goal has to end a login, and the mode or the budget of disables forbids that.
+func (j *judge) mayNotEndLogin(g *goal) bool {
+	if !g.byHand && j.w.config.modes[escalation.Disable] == armed && !j.mayBeSpent(g, escalation.Disable) {
+		return false
 	}
-	return false
+	return len(j.w.possessions(func(p possession) bool { return p.kind == aCredential && j.concerns(g, p) })) > 0
+}
+
+// concerns reports whether a goal may have to deal with a possession.
+func (j *judge) concerns(g *goal, p possession) bool {
+	account := j.w.tokens[g.token].account
+	accused := account != none && j.accused[account] && p.account == account
+	return accused || j.answersFor(g, p) || j.isBelowTarget(g, p)
+}
+
+// hasLeftovers reports whether there is something of a goal's attacker that the manual says no response can end.
+func (j *judge) hasLeftovers(g *goal) bool {
+	return len(j.w.possessions(func(p possession) bool { return j.concerns(g, p) && j.cannotBeEnded(g, p) })) > 0
+}
+
+func (j *judge) cannotBeEnded(g *goal, p possession) bool {
+	v := &j.w.vault
+	if g.byHand && g.lasts > 0 && p.maker != none { // a precaution only lists
+		return true
+	}
+	if !g.byHand && j.theftOf(g) == nil && p.maker != none { // in a false alert nothing tells the owner from an attacker
+		return true
+	}
+	switch p.kind {
+	case aToken:
+		t := &v.Tokens[p.index]
+		seemsAlive := t.Expires > g.beganAt || j.stepped > 0 || j.w.log.requests[p.request].Spec.Wrapped
+		return t.Long || (t.Batch && seemsAlive)
+	case aCredential:
+		return v.Entities[j.w.entityBehind(p)].Pending
+	default:
+		return g.action == escalation.Disable
+	}
 }
 
 func (j *judge) ended(g *goal, told response.Standing) {
@@ -108,13 +137,9 @@ func (j *judge) ended(g *goal, told response.Standing) {
 	if g.told, g.ending, g.endedAt = told, told.Ending, j.now(); told.State == response.StandingHeld {
 		g.ending = held
 	}
-	saysSpared := strings.Contains(told.Reason, isSpared) ||
-		slices.ContainsFunc(told.Nodes, func(n response.NodeStanding) bool { return strings.Contains(n.Detail, isSpared) })
 	switch {
 	case !slices.Contains(endings[:], g.ending):
 		j.violated(3, "no ending", "%s ends as %q", g, g.ending)
-	case saysSpared && !g.spared:
-		j.violated(7, "spared", "%s spares what is neither ours nor protected: %v", g, told.Nodes)
 	case g.ending == response.Expired && !g.timeUp:
 		j.violated(3, "expires early", "%s expires while its authority counts", g)
 	case (g.ending == response.Withdrawn || g.ending == held) && !j.excused(g):
@@ -134,8 +159,13 @@ func (j *judge) excused(g *goal) bool {
 	switch {
 	case g.timeUp, g.guarded, g.overBudget, g.spared, g.outOfReach, g.byHand && g.refused, g.undone != notUndone:
 		return true
-	case g.action == escalation.Disable && g.entity == none:
+	case g.action == escalation.Seal:
+	case g.action == escalation.Disable && g.entity == none, j.hasLeftovers(g):
 		return true
+	case g.byHand && j.now()-g.beganAt >= logPatience && listsText(g, incompleteList):
+		return true
+	case slices.ContainsFunc(j.goals, func(part *goal) bool { return part.serves == g && part.ending != response.Met }):
+		return true // that one is judged
 	case g.action == escalation.Disable: // a person may have enabled it
 		e := &j.entities[g.entity]
 		return e.written >= g.evidence || e.undone >= g.evidence || j.stepped > 0 && e.written+e.undone > 0

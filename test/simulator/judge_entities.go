@@ -14,6 +14,7 @@ type entityRecord struct {
 	since time.Duration // it last became disabled
 	ours  bool          // by our request
 
+	enabled   time.Duration // by a person or by us, last
 	written   time.Duration // by a person, last
 	disabled  time.Duration // by a person, since it was last enabled
 	blind     bool          // and nobody could tell that from our own request
@@ -27,11 +28,8 @@ type entityRecord struct {
 
 	looked      time.Duration // by the manager, last
 	seenEnabled time.Duration
-	// knownEnabled is when a look first ended a hold with the word that it is enabled, and the entity's stamp then.
-	knownEnabled struct{ seen, stamp time.Duration }
-	stamp        time.Duration // at the last look
-	enabling     bool          // our request may have arrived, and the manager has not seen its effect
-	toldLeft     bool          // people know that it stays disabled
+	enabling    bool // our request may have arrived, and the manager has not seen its effect
+	toldLeft    bool // people know that it stays disabled
 }
 
 type undo uint8
@@ -66,20 +64,12 @@ func (j *judge) personWrote(entity int, was, disables bool) {
 			e.since, e.ours, e.toldLeft = j.now(), false, false
 		}
 	case was && !is:
-		j.enabled(entity)
+		e.enabled = j.now()
 		// Who has enabled it cannot be told while our own request to do so may have arrived.
 		if e.ours && !e.enabling && !j.forgotten(entity) {
 			e.overruled, e.overruledUnstored, e.overruledSkewed = j.now(), false, false
 		}
 		e.ours, e.disabled = false, 0
-	}
-}
-
-func (j *judge) enabled(entity int) {
-	for _, g := range j.goals {
-		if g.entity == entity && g.disabled > 0 {
-			g.reenabled = cmp.Or(g.reenabled, j.now())
-		}
 	}
 }
 
@@ -119,7 +109,7 @@ func (j *judge) undone(of string) {
 func (j *judge) entitySeen(g *goal, seen response.EntitySeen, at time.Duration) {
 	entity := slices.Index(entityIDs[:], seen.ID)
 	e := &j.entities[entity]
-	if e.looked, e.stamp = at, seen.Changed.Sub(epoch); !seen.Disabled {
+	if e.looked = at; !seen.Disabled {
 		e.seenEnabled, e.enabling = at, e.enabling && j.w.faults.unwritable
 	} else if g != nil {
 		g.sawDisabled, g.disabled = at, cmp.Or(g.disabled, at)
@@ -145,8 +135,8 @@ func (j *judge) disableLeaves(g *goal, entity int) {
 	// Vault has no compare-and-set: what a person writes between our look and our request cannot be seen.
 	e.blind = e.blind || e.disabled >= e.looked
 	switch {
-	case g.action != escalation.Disable || entity != g.entity:
-		j.violated(1, "wrong target", "%s disables %s", g, entityIDs[entity])
+	case !j.mayDisable(g, entity):
+		j.violated(9, "bystander", "%s disables %s, whose owner has a login that is not stolen", g, entityIDs[entity])
 	case j.w.sparedEntity(entity):
 		j.violated(1, "protected", "%s disables %s, who is protected", g, entityIDs[entity])
 	case g.byHand: // for its minute, one person's order counts as much as another's act
@@ -182,7 +172,7 @@ func (j *judge) holds(g *goal) bool {
 func (j *judge) weWrote(g *goal, entity int, was bool) {
 	switch e, is := &j.entities[entity], j.w.vault.Entities[entity].Disabled; {
 	case !is:
-		j.enabled(entity)
+		e.enabled = j.now()
 		e.ours, e.disabled = false, 0
 	case !was:
 		e.since, e.ours, e.toldLeft, g.spell = j.now(), true, false, j.now()
@@ -195,9 +185,6 @@ func (j *judge) holdEnded(h *response.Hold) {
 	case "left":
 		e.toldLeft = true
 	case "enabled":
-		if !j.w.faults.unwritable {
-			e.knownEnabled.seen, e.knownEnabled.stamp = j.now(), e.stamp
-		}
 		if e.seenEnabled != e.looked || j.byPlan(h.Plan) == nil {
 			j.violated(8, "view", "it is told that %s is enabled again, and Vault has not said so", h.Entity)
 		}

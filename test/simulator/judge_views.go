@@ -24,11 +24,24 @@ func (j *judge) checkStanding(g *goal) {
 		if n.State != thingDone {
 			continue
 		}
-		if id := idOf(n); strings.Contains(n.Name, "token ") && j.w.vault.Alive(model.TokenID(numberOf(id))) ||
-			strings.HasPrefix(n.Name, "lease ") && j.w.vault.LeaseWorks(numberOf(id)) {
+		id := n.Name[strings.LastIndexByte(n.Name, ' ')+1:]
+		if number := model.NumberOf(id); number != none && j.lives(id, number) {
 			j.violated(8, "view", "%s tells %s as done, and it works", g, n.Name)
 		}
 	}
+}
+
+// lives reports whether an id is that of a token, a lease or a secret id that has not ended.
+func (j *judge) lives(id string, number int) bool {
+	switch v := &j.w.vault; id {
+	case accessor(model.TokenID(number)):
+		return v.Alive(model.TokenID(number))
+	case model.LeaseID(number):
+		return v.LeaseWorks(number)
+	case credentialName(number):
+		return !v.Credentials[number].Destroyed
+	}
+	return false
 }
 
 // checkRecorded judges an act that leaves: the ledger knows of it first, unless a person cannot wait for the store.

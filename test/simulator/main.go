@@ -1,11 +1,14 @@
-// Command simulator plays seeded histories against the core of package response, on the model of package vaultmodel, and
-// judges each by the promises of docs/responses.md. CONTRIBUTING.md says how to run it and how to read a failure.
+// Command simulator plays seeded histories on the model of package vaultmodel, and judges each by the promises of docs/responses.md.
+// CONTRIBUTING.md says how to run it and how to read a failure.
 //
-//	history ─▶ moves ─▶ world: Vault, agents, audit log, store ◀─▶ manager: pipeline, desk, drivers ◀─▶ the core
-//	                      └─────────── what is true ─▶ judge ◀─ what the core does and says ──┘
+//	history ─▶ moves ─▶ Vault ─▶ audit records ─▶ Wazuh's rules ─▶ pipeline ─▶ graph, intents ─▶ the core ─▶ driver ─┐
+//	                     │ ▲      late, lost, cut                                                   │                │
+//	                     │ └────────────────────────────────────────────────────────────────────────┼────────────────┘
+//	                     └─▶ who can read, who was hit ─▶ judge ◀─ what is sent and said ───────────┘
 //
-// The core, the guards, the approval desk, the encodings, the events, the ledger's check and the refusal of an order are the
-// product's. The pipeline, the drivers, the store and the rest of vault-seal are stand-ins.
+// The pipeline, the rules, the guards, the credential graph, the approval desk, the core, the driver of package revoke, the encodings,
+// the events and the ledger's check are the product's. The store, the loops of the pipeline and of the responder, the lookups for
+// alerts, and vault-seal are stand-ins.
 package main
 
 import (
@@ -22,8 +25,8 @@ import (
 func main() {
 	testing.Init() // rapid asks testing.Short
 	seed := flag.Uint64("seed", 1, "the seed of the histories")
-	runs := flag.Int("runs", 1_000_000, "how many histories to play")
-	planted := flag.String("break", "", "the name of a fault to plant")
+	runs := flag.Int("runs", 200_000, "how many histories to play")
+	planted := flag.String("break", "", "the name of a fault to plant, or all: then each has to be found")
 	file := flag.String("replay", "", "play the history in this file, and show all that happens")
 	flag.Parse()
 	debug.SetGCPercent(800) // the live heap is tiny
@@ -38,21 +41,24 @@ func main() {
 // errFailed says that the output has the reason.
 var errFailed = errors.New("failed")
 
-func command(out io.Writer, seed uint64, runs int, planted, file string) error {
-	var wrap func(core) core
-	if planted != "" {
-		i := slices.IndexFunc(plantedFaults, func(p plantedFault) bool { return p.name == planted })
+func command(out io.Writer, seed uint64, runs int, name, file string) error {
+	if name == "all" {
+		return findAll(out, seed, runs)
+	}
+	var planted *plantedFault
+	if name != "" {
+		i := slices.IndexFunc(plantedFaults, func(p plantedFault) bool { return p.name == name })
 		if i < 0 {
 			var names []string
 			for _, p := range plantedFaults {
 				names = append(names, p.name)
 			}
-			return fmt.Errorf("no fault %q can be planted; there are %v", planted, names)
+			return fmt.Errorf("no fault %q can be planted; there are %v", name, names)
 		}
-		wrap = plantedFaults[i].wrap
+		planted = &plantedFaults[i]
 	}
 	if file == "" {
-		return simulate(seed, runs, wrap).report(out, wrap)
+		return simulate(seed, runs, planted).report(out, planted)
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -62,7 +68,7 @@ func command(out io.Writer, seed uint64, runs int, planted, file string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	if explain(out, h, wrap) != nil {
+	if explain(out, h, planted) != nil {
 		return errFailed
 	}
 	return nil

@@ -5,7 +5,9 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/pipeline"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
 	"custom-vault/internal/vault/sealwatch"
 	model "custom-vault/test/vaultmodel"
 )
@@ -18,7 +20,16 @@ type core interface {
 // manager is one process of the daemon, and all that a crash takes away. It does for the core what package responder does.
 type manager struct {
 	*world
-	core    core
+	core          core
+	pipeline      *pipeline.Pipeline
+	memory        *pipeline.Memory
+	decided       []pipeline.Decided
+	driver        *revoke.Driver
+	revocations   revoke.Recent
+	ownRequests   ownRequests
+	markers       map[string]bool // requests whose records are stored
+	markerArrived bool
+
 	site    response.Site
 	changed time.Time // the configuration
 	armed   map[escalation.Action]struct{}
@@ -44,9 +55,8 @@ type request struct {
 type answer struct {
 	request
 	fact response.Fact
-	// at is when the request arrived, and rows how much offspring the store had then.
-	at   time.Duration
-	rows int
+	at   time.Duration // when the request arrived
+	contact
 }
 
 func (w *world) start() {
@@ -54,8 +64,10 @@ func (w *world) start() {
 		return
 	}
 	m := &manager{world: w, core: new(response.State), words: map[string]sealwatch.Word{}, catchingUp: true}
-	if w.manager = m; w.wrap != nil {
-		m.core = w.wrap(m.core)
+	w.manager, m.memory, m.markers = m, pipeline.NewMemory(), map[string]bool{}
+	m.memory.RestoreFindings(w.store.findings)
+	if w.planted != nil {
+		m.core = w.planted.wrap(m.core)
 	}
 	w.say("the daemon starts")
 	m.ticking = response.Tick{Guards: m.guards}
@@ -79,14 +91,20 @@ func (w *world) reload() {
 	}
 }
 
-func (m *manager) configure() {
-	c, target := &m.config, response.Target{Name: cluster}
-	for i := range c.nodes {
+func (w *world) target() response.Target {
+	target := response.Target{Name: cluster}
+	for i := range w.config.nodes {
 		target.Nodes = append(target.Nodes, response.TargetNode{Name: nodeNames[i], Agent: agentIDs[i]})
 	}
-	if c.agentless {
-		target.Nodes[c.nodes-1].Agent = ""
+	if w.config.agentless {
+		target.Nodes[w.config.nodes-1].Agent = ""
 	}
+	return target
+}
+
+func (m *manager) configure() {
+	c := &m.config
+	m.pipeline, m.driver = m.newPipeline(), m.newDriver()
 	m.armed, m.approve, m.changed = map[escalation.Action]struct{}{}, map[escalation.Action]struct{}{}, m.clock()
 	for _, action := range []escalation.Action{escalation.Revoke, escalation.Disable, escalation.Seal} {
 		switch c.modes[action] {
@@ -94,16 +112,18 @@ func (m *manager) configure() {
 			m.armed[action] = struct{}{}
 		case approve:
 			m.approve[action] = struct{}{}
-		case observe:
+		case observing:
 		}
 	}
-	m.site = response.Site{Targets: []response.Target{target}, Budgets: c.budgets, StaleAfter: staleAfter, ObserveOnly: c.observeOnly}
+	m.site = response.Site{Targets: []response.Target{m.target()}, Budgets: c.budgets, StaleAfter: staleAfter, ObserveOnly: c.observeOnly}
 	site := m.site
 	if c.noCluster {
 		site.Targets = nil
 	}
 	m.step(response.Configured{Site: site})
 }
+
+const maintenanceWindow = "patch day"
 
 // guards gives the real guards their state.
 func (m *manager) guards(string, *alert.Alert) (escalation.State, error) {
@@ -112,7 +132,7 @@ func (m *manager) guards(string, *alert.Alert) (escalation.State, error) {
 		ObserveOnly: m.config.observeOnly, Halted: m.halted,
 	}
 	if m.config.maintenance {
-		state.Maintenance = "patch day"
+		state.Maintenance = maintenanceWindow
 	}
 	if m.faults.unreadable {
 		return state, errStore
@@ -193,6 +213,14 @@ func (m *manager) step(fact response.Fact) response.Output {
 	}
 	out := m.core.Step(m.clock(), fact)
 	m.judge.output(out)
+	for _, note := range out.Notes {
+		if note.Kind != response.NoteTook && note.Kind != response.NoteEnded {
+			continue
+		}
+		if revoked, ok := note.Goal.Revocation(m.clock()); ok {
+			m.revocations.Add(revoked)
+		}
+	}
 	if kept := m.worthStoring(out); kept.Changes() {
 		change, err := kept.Change(m.clock())
 		must(err)
@@ -263,7 +291,9 @@ func (m *manager) arrive() {
 	requests := m.requests
 	m.requests = nil
 	for _, r := range requests {
-		m.answers = append(m.answers, answer{r, m.drive(r), m.vault.Now, len(m.store.offspring)})
+		m.contact = contact{}
+		fact := m.drive(r)
+		m.answers = append(m.answers, answer{r, fact, m.vault.Now, m.contact})
 	}
 }
 

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -21,17 +19,20 @@ type move struct {
 }
 
 var moves = []move{
-	{"thief", 14, strings.Fields("orphan orphan child child batch-orphan batch-child lease orphan-named-vault-sealer slow-orphan steals logs-in"), thief},
-	{"thief-makes-orphans", 1, strings.Fields("2 2 2 3 3 3 4 20"), orphans},
-	{"owner", 6, strings.Fields("orphan orphan child lease batch-orphan logs-in"), owner},
-	{"alert", 9, strings.Fields("revoke revoke disable-12s disable-12s disable-10m disable seal seal revoke+disable-12s revoke+seal"), alarm},
-	{"late-alert", 2, strings.Fields("revoke disable-12s disable seal"), alarm},
-	{"false-alert", 1, strings.Fields("revoke disable-12s"), alarm},
+	{"attacker", 16, strings.Fields("orphan orphan orphan child child batch-orphan batch-child lease orphan-named-vault-sealer slow-orphan " +
+		"wrapped-orphan wrapped-batch-orphan long-orphan one-use revoke-self hops secret-id secret-id user user-logs-in " +
+		"steals steals-password steals-secret-id logs-in logs-in"), attackerMove},
+	{"attacker-makes-orphans", 1, strings.Fields("2 2 2 3 3 3 4 20"), attackerOrphans},
+	{"owner", 7, strings.Fields("reading-orphan reading-orphan orphan child lease batch-orphan logs-in logs-in reads reads " +
+		"secret-id user-logs-in"), ownerMove},
+	{"alert", 10, strings.Fields("decoy decoy decoy revoke disable-12s disable-12s disable-10m disable seal seal revoke+disable-12s revoke+seal"), alarm},
+	{"late-alert", 2, strings.Fields("decoy revoke disable-12s disable seal"), alarm},
+	{"false-alert", 1, strings.Fields("decoy revoke disable-12s"), alarm},
 	{"deliver", 3, strings.Fields("late late doubled"), deliver},
 	{"order", 2, strings.Fields("revoke revoke disable disable disable-12s seal seal"), orderByHand},
 	{"approver", 5, strings.Fields("ann-yes ann-yes ben-yes ben-yes ann-no"), answerQuestion},
 	{"operator", 5, strings.Fields("resume resume resume halt undo undo undo-plan release"), operator},
-	{"admin", 8, strings.Fields("enables enables enables disables edits revokes seals quota no-quota own-token own-token-as-child"), admin},
+	{"admin", 8, strings.Fields("enables enables enables disables edits revokes seals quota no-quota own-token own-token-as-child inspects"), admin},
 	{"keys", 7, strings.Fields("unseal-all unseal-all unseal"), keyHolders},
 	{"node", 2, strings.Fields("restarts restarts stops"), node},
 	{"reload", 5, strings.Fields("same armed armed approve approve observe two-approvers tight roomy protect unprotect " +
@@ -39,128 +40,14 @@ var moves = []move{
 	{"crash", 4, strings.Fields("restart restart after-requests stay-down"), crash},
 	{"takeover", 4, strings.Fields("same ahead behind after-requests"), takeover},
 	{"fault", 9, strings.Fields("vault-away node-away no-right lost-request late-request lost-answer lost-answer api-away api-refuses " +
-		"agent-away orders-late log-late log-late unwritable unwritable unreadable"), fault},
+		"agent-away orders-late log-late log-late lost-records unwritable unwritable unreadable"), fault},
 	{"heal", 6, strings.Fields("all all all log store"), heal},
 	{"clock", 2, strings.Fields("0s 0s 0s -30s 30s -5m 5m -2h 2h"), clock},
-	{"wait", 12, strings.Fields("1s 1s 300ms 4s 4s 20s 20s 75s 6m 16m 2h 25h"), wait},
-}
-
-// pick gives the nth newest token that fits, counting round; none: there is no such token.
-func (w *world) pick(n int, fits func(model.TokenID) bool) model.TokenID {
-	found := make([]model.TokenID, 0, 16)
-	for id := model.TokenID(len(w.tokens) - 1); id > model.Root; id-- {
-		if fits(id) {
-			found = append(found, id)
-		}
-	}
-	if len(found) == 0 {
-		return none
-	}
-	return found[n%len(found)]
-}
-
-func (w *world) ownersToken(n int) model.TokenID {
-	return w.pick(n, func(id model.TokenID) bool {
-		return !w.tokens[id].byThief && w.vault.Works(id) && w.vault.Tokens[id].Maker != model.Root && id != w.own
-	})
-}
-
-// thiefsToken gives a token with which the thief can work. If he has none, he steals one.
-func (w *world) thiefsToken(n int) model.TokenID {
-	id := w.pick(n, func(id model.TokenID) bool { return w.tokens[id].held && w.vault.Works(id) })
-	if id == none {
-		return w.steal(n)
-	}
-	return id
-}
-
-func (w *world) steal(n int) model.TokenID {
-	id := w.ownersToken(n)
-	if id != none {
-		w.tokens[id].held = true
-		w.say("the thief has %s", accessor(id))
-	}
-	return id
-}
-
-func thief(w *world, s step) {
-	his := origin{byThief: true, held: true}
-	switch s.variant {
-	case "steals":
-		w.steal(s.target)
-	case "logs-in":
-		w.login(s.target%entities, his)
-	case "slow-orphan":
-		his.loggedAfter = 20 * time.Second
-		fallthrough
-	default:
-		w.makeWith(w.thiefsToken(s.target), s.variant, his)
-	}
-}
-
-func orphans(w *world, s step) {
-	count, err := strconv.Atoi(s.variant)
-	must(err)
-	token := w.thiefsToken(s.target)
-	for range count {
-		w.makeWith(token, "orphan", origin{byThief: true, held: true})
-	}
-}
-
-func owner(w *world, s step) {
-	if s.variant == "logs-in" {
-		w.login(s.target%entities, origin{})
-	} else {
-		w.makeWith(w.ownersToken(s.target), s.variant, origin{})
-	}
-}
-
-func (w *world) makeWith(token model.TokenID, what string, o origin) {
-	spec := model.TokenSpec{Orphan: strings.Contains(what, "orphan"), Batch: strings.HasPrefix(what, "batch"), TTL: 50 * time.Hour}
-	if spec.Batch {
-		spec.TTL = 20 * time.Minute
-	}
-	switch _, o.name, _ = strings.Cut(what, "-named-"); {
-	case token == none:
-	case what == "lease":
-		w.takeLease(token, o)
-	default:
-		w.create(token, spec, o)
-	}
-}
-
-// alarm has somebody read a secret, and rules ask for the acts that the variant names.
-func alarm(w *world, s step) {
-	a := &alarmed{token: w.ownersToken(s.target), acts: s.variant, at: w.vault.Now, alerted: w.clock(), byThief: s.move.name != "false-alert"}
-	if a.byThief {
-		a.token = w.thiefsToken(s.target)
-	}
-	if a.token == none || !w.vault.CanRead(a.token) {
-		return
-	}
-	w.say("evidence against %s", accessor(a.token))
-	if w.log.alerts++; s.move.name == "late-alert" {
-		a.number, w.log.late = w.log.alerts, append(w.log.late, a)
-		return
-	}
-	a.number, w.log.last = w.log.alerts, a
-	w.writeLog(line{alert: a})
-}
-
-func deliver(w *world, s step) {
-	switch {
-	case s.variant == "doubled" && w.log.last != nil:
-		w.writeLog(line{alert: w.log.last})
-	case s.variant == "late" && len(w.log.late) > 0:
-		i := s.target % len(w.log.late)
-		w.log.last = w.log.late[i]
-		w.log.late = slices.Delete(w.log.late, i, i+1)
-		w.writeLog(line{alert: w.log.last})
-	}
+	{"wait", 12, strings.Fields("1s 1s 300ms 4s 4s 20s 20s 50s 75s 6m 16m 2h 25h"), wait},
 }
 
 func orderByHand(w *world, s step) {
-	if token := w.thiefsToken(s.target); w.manager != nil && (token != none || s.variant == "seal") {
+	if token := w.attackersToken(s.target); w.manager != nil && (token != none || s.variant == "seal") {
 		action, lasts := actOf(s.variant)
 		w.manager.order(action, token, lasts)
 	}
@@ -196,8 +83,11 @@ func operator(w *world, s step) {
 	}
 }
 
+// accountOf counts from the last account, with which the attacker begins.
+func accountOf(target int) int { return accounts - 1 - target%accounts }
+
 func admin(w *world, s step) {
-	root, entity := w.caller(model.Root), (entities-1-s.target%entities)%entities // the thief begins with the last one
+	root, entity := w.root(), accountOf(s.target)
 	switch s.variant {
 	case "enables", "disables", "edits":
 		if w.vault.Leader == none {
@@ -224,6 +114,9 @@ func admin(w *world, s step) {
 		}
 	case "quota":
 		w.vault.SetQuota(root, 1+s.target, 10*time.Second)
+		w.quota = true
+	case "inspects":
+		w.inspect()
 	case "no-quota":
 		w.vault.SetQuota(root, 0, 0)
 	default:
@@ -271,7 +164,7 @@ func reload(w *world, s step) {
 	case "approve":
 		setModes(approve)
 	case "observe":
-		setModes(observe)
+		setModes(observing)
 	case "two-approvers":
 		setModes(approve)
 		c.needed = 2
@@ -280,7 +173,7 @@ func reload(w *world, s step) {
 	case "roomy":
 		c.budgets = roomy
 	case "protect":
-		c.protected[entities-1-s.target%entities] = true
+		c.protected[accountOf(s.target)] = true
 	case "unprotect":
 		c.protected = [entities]bool{}
 	case "fewer-nodes":
@@ -298,7 +191,7 @@ func reload(w *world, s step) {
 		w.reload()
 		c.noCluster = false
 	case "defaults":
-		*c = config{budgets: c.budgets, nodes: len(w.vault.Nodes), needed: 1}
+		*c = siteConfig{budgets: c.budgets, nodes: len(w.vault.Nodes), needed: 1}
 	}
 	w.reload()
 }
@@ -338,6 +231,8 @@ func fault(w *world, s step) {
 		f.ordersLate = true
 	case "log-late":
 		f.logLate = true
+	case "lost-records":
+		f.lostRecords = 1 + s.target
 	case "unwritable":
 		f.unwritable = true
 	case "unreadable":

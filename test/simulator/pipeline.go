@@ -2,7 +2,7 @@ package main
 
 import (
 	"context"
-	"encoding/binary"
+	"encoding/json"
 	"strconv"
 	"strings"
 	"time"
@@ -10,147 +10,169 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/pipeline"
+	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
+	"custom-vault/internal/respond/revoke"
+	"custom-vault/internal/vault/conn"
+	"custom-vault/internal/vault/sealwatch"
+	"custom-vault/internal/vault/vaultcluster"
+	"custom-vault/internal/wazuh/source"
 	model "custom-vault/test/vaultmodel"
 )
 
-// auditLog is what is on its way from Vault and the agents to the manager.
-type auditLog struct {
-	unread []line
-	late   []*alarmed // alerts that later lines overtake
-	last   *alarmed
-	alerts int
+const (
+	// lowestLevel is that of the least alert that Wazuh writes.
+	lowestLevel   = 3
+	approveWithin = 10 * time.Minute
+)
+
+func (m *manager) newPipeline() *pipeline.Pipeline {
+	self := func(string) screen.Self { return screen.Self{Accessors: []string{accessor(m.own)}} }
+	return pipeline.New(m.settings(), pipeline.Deps{
+		Store: pipelineStore{graphStore: graphStore{m.world}}, Resolver: resolver{m.world}, Screen: screen.New(self, &m.ownRequests), Rules: loadRules(),
+		Seals: seals{m}, Memory: m.memory, Now: m.clock, Recall: m.recall, Revocations: m.revocations.All,
+	})
 }
 
-// line is one of: something was made, an alert, an agent's report, the last node was sealed.
-type line struct {
-	made   *response.Offspring
-	token  model.TokenID
-	lease  int
-	alert  *alarmed
-	report *response.Report
-	closed time.Time
-}
-
-// alarmed is a request for which rules ask for acts.
-type alarmed struct {
-	number  int
-	token   model.TokenID
-	byThief bool
-	acts    string
-	at      time.Duration
-	alerted time.Time
-	decided bool
-}
-
-func (w *world) writeLog(l line) {
-	if w.log.unread = append(w.log.unread, l); w.manager != nil && w.manager.readLog() {
-		w.manager.tick()
+// recall gives the guards what the daemon has from files, and from the loop that reads its sources. The rules of site.yml get no past,
+// so that no earlier decision keeps the core from having several goals about one target.
+func (m *manager) recall(in escalation.Input) escalation.Input {
+	in.State.Halted, in.State.CatchingUp = m.halted, m.catchingUp
+	if m.config.maintenance {
+		in.State.Maintenance = maintenanceWindow
 	}
+	if record := in.Alert.Record; strings.HasPrefix(record.Path, sitePrefix) {
+		in.Past, in.State.PlanRunning = nil, false
+	}
+	return in
 }
 
-// readLog is the pipeline. It reports whether it has given the core a fact.
-func (m *manager) readLog() (facts bool) {
+// ownRequests has the ids of the daemon's requests whose records the screen is about to get.
+type ownRequests struct {
+	screen.NopRequestLog
+	unread []conn.LogEntry
+}
+
+func (o *ownRequests) Read(time.Time) (notes []conn.LogEntry, since time.Time) {
+	notes, o.unread = o.unread, nil
+	return notes, since
+}
+
+// seals tells the pipeline when the cluster was sealed.
+type seals struct{ *manager }
+
+func (seals) RecordSeals(context.Context, ...sealwatch.Seal) error { return nil }
+func (seals) Ahead(string, []string) time.Duration                 { return 0 }
+
+func (s seals) Status(string) sealwatch.Status {
+	closure := s.closure()
+	return sealwatch.Status{Closed: closure.At, Open: closure.Open}
+}
+
+// readLog takes the lines that have arrived. It reports whether there were any.
+func (m *manager) readLog() bool {
 	if m.faults.logLate || m.faults.unwritable {
 		return false
 	}
-	for len(m.log.unread) > 0 {
-		l := m.log.unread[0]
-		switch m.log.unread = m.log.unread[1:]; {
-		case l.made != nil:
-			if m.store.offspring = append(m.store.offspring, *l.made); l.made.Lease {
-				m.leases[l.lease].row = len(m.store.offspring)
-			} else {
-				m.tokens[l.token].row = len(m.store.offspring)
-			}
-		case l.alert != nil:
-			m.decide(l.alert)
-			facts = true
-		case l.report != nil:
-			l.report.At, facts = m.clock(), true
+	lines := m.takeArrived()
+	var records []line
+	for _, l := range lines {
+		if l.record != nil {
+			records = append(records, l)
+			continue
+		}
+		m.decide(records)
+		records = records[:0]
+		if l.report != nil {
+			l.report.At = m.clock()
 			m.judge.reported(l.report)
 			m.step(*l.report)
-		case l.closed.After(m.store.closed):
+		} else if l.closed.After(m.store.closed) {
 			m.store.closed = l.closed
 		}
 	}
+	m.decide(records)
 	m.catchingUp = false
-	return facts
+	return len(lines) > 0
 }
 
-// decide asks only the mode and the protection, so that the core has to ask every other guard itself.
-func (m *manager) decide(a *alarmed) {
-	for text := range strings.SplitSeq(a.acts, "+") {
-		action, lasts := actOf(text)
-		if m.config.modes[action] == observe || action == escalation.Seal && m.spared(a.token) ||
-			action == escalation.Revoke && m.vault.Tokens[a.token].Batch {
-			continue
-		}
-		var key alert.Key
-		binary.BigEndian.PutUint64(key[:], uint64(a.number)<<8|uint64(action))
-		t := m.triggerAgainst(a.token)
-		t.Decision = escalation.Decision{Action: action, Wanted: action, Rule: "theft", Severity: 12, For: int64(lasts / time.Second)}
-		t.Evidence = response.Evidence{Agent: agentIDs[0], Kind: alert.KindAudit, Alerted: a.alerted, Recorded: epoch.Add(a.at)}
-		t.AlertID, t.From = strconv.Itoa(a.number), m.address(a.byThief)
-		g := &goal{wish: wish{action: action, token: a.token, lasts: lasts, evidence: a.at, alerted: a.alerted, from: t.From}}
-		if m.config.modes[action] == approve {
-			if !a.decided {
-				m.ask(t, g)
-			}
-			continue
-		}
-		intent, err := response.NewIntent(key, cluster, t, m.clock())
-		must(err)
-		if m.store.addIntent(intent) {
-			m.judge.add(g, intent.ID)
-		} else if m.store.intent(intent.ID).taken {
-			continue
-		}
-		m.step(response.Requested{Intent: m.store.intent(intent.ID).Intent})
+// decide takes audit records through Wazuh's rules and the pipeline.
+func (m *manager) decide(records []line) {
+	if len(records) == 0 {
+		return
 	}
-	a.decided = true
+	batch := source.Batch{Source: "alerts"}
+	for _, l := range records {
+		if !m.line.Read(l.record) {
+			panic("no audit record: " + string(l.record))
+		}
+		if l.request.From == managerHost {
+			m.ownRequests.unread = append(m.ownRequests.unread, conn.LogEntry{ID: model.RequestID(l.request.Number)})
+		}
+		if rule := m.wazuh.Match(&m.line); rule.Level >= lowestLevel {
+			a := m.line.Alert(rule, l.request.alerted)
+			a.ID, a.Timestamp = strconv.Itoa(l.request.Number), l.request.alerted
+			a.Key = alert.KeyOf(strconv.AppendBool([]byte(a.ID), l.final))
+			a.Agent, a.Location = alert.Agent{ID: agentIDs[0], Name: nodeNames[0]}, auditFile
+			batch.Alerts = append(batch.Alerts, a)
+		}
+		if l.final && l.request.read == 0 {
+			l.request.read = m.vault.Now
+			m.judge.recordRead(l.request)
+		}
+	}
+	result, err := m.pipeline.TakeInto(context.Background(), batch, m.decided)
+	must(err)
+	m.decided = result.Decided
+	for _, a := range batch.Alerts { // Run does that for its first source
+		if a.Record.Path == vaultcluster.LookupSelf {
+			m.markers[a.Record.RequestID], m.markerArrived = true, true
+		}
+	}
+	if m.trace != nil {
+		m.tellDecisions()
+	}
+	m.requestWaiting()
 }
 
-func (m *manager) triggerAgainst(token model.TokenID) (t response.Trigger) {
+func (m *manager) tellDecisions() {
+	for i := range m.decided {
+		if d := &m.decided[i]; d.Decision.Wanted > escalation.Notify {
+			m.say("rule %s asks to %s, because of r%s; held: %v", d.Decision.Rule, d.Decision.Wanted, d.Alert.ID, d.Decision.Held)
+		}
+	}
+}
+
+// wishOf finds what is true of the request because of which a rule asks for a response.
+func (w *world) wishOf(action escalation.Action, t response.Trigger) wish {
+	number, err := strconv.Atoi(t.AlertID)
+	must(err)
+	request := w.log.requests[number]
+	token := request.Token
 	if token == none {
-		return t
+		token = request.Issued
 	}
-	if t.Whom.Entity = m.entityOf(token); !m.vault.Tokens[token].Batch {
-		t.Whom.Accessor = accessor(token)
+	return wish{
+		action: action, token: token, lasts: time.Duration(t.Decision.For) * time.Second, request: request,
+		evidence: request.At, alerted: request.alerted,
 	}
-	t.Subject = m.subjectOf(token)
-	t.Name = t.Subject
+}
+
+func triggerOf(intent response.Intent) (t response.Trigger) {
+	must(json.Unmarshal([]byte(intent.Detail), &t))
 	return t
 }
 
-// subjectOf names the actor behind a token: its entity, or else the token itself.
-func (w *world) subjectOf(token model.TokenID) string {
-	if entity := w.entityOf(token); entity != "" {
-		return entity
-	}
-	return accessor(token)
-}
-
-func (m *manager) ask(t response.Trigger, g *goal) {
-	t.Decision.Action, t.Decision.Asks = escalation.Notify, g.action
-	if g.action == escalation.Revoke {
-		t.Made = len(m.store.descendants([]string{t.Whom.Accessor}, ""))
-	}
-	a := approval.New(m.site.Targets[0], t, m.terms(g.action), m.clock())
-	m.store.keepApproval(a, m.clock())
-	g.shown = t.Made > 0
-	m.judge.asked(a.ID, g)
-	m.say("people are asked whether to %s", g.action)
-}
-
 func (m *manager) terms(escalation.Action) approval.Terms {
-	return approval.Terms{Needed: m.config.needed, Within: 10 * time.Minute}
+	return approval.Terms{Needed: m.config.needed, Within: approveWithin}
 }
 
 func (m *manager) answer(id, name string, yes bool) {
 	desk := approval.NewDesk(approval.Config{
 		Store: deskStore{m.world}, Targets: m.site.Targets, Terms: m.terms, Halted: func() bool { return m.halted }, Now: m.clock,
+		Trace:        m.driver.Trace,
 		ClusterState: func(context.Context, string) (escalation.State, error) { return m.guards(cluster, nil) },
 	})
 	who := access.Principal{Name: name, Admin: true, Person: access.Person{Account: name, Known: true}}
@@ -177,20 +199,38 @@ func (w *world) denyAll() {
 
 // order is a person's. It reaches the core past the store.
 func (m *manager) order(action escalation.Action, token model.TokenID, lasts time.Duration) {
+	var t response.Trigger
 	if action == escalation.Seal {
 		token = none
-	} else if action == escalation.Revoke && m.vault.Tokens[token].Batch {
+	} else if found, ok := m.find(action, token); ok {
+		t.Whom, t.Subject, t.Name = found.Whom(), found.Who.Subject(), found.Who.Name()
+	} else {
 		return
 	}
-	t := m.triggerAgainst(token)
 	t.Plan = "plan-by-hand-" + strconv.Itoa(len(m.judge.goals))
 	t.Decision.For = int64(lasts / time.Second)
 	intent, err := response.NewCommanded(response.Command{By: "ann", Why: "theft", Cluster: cluster, Action: action}, t, m.clock())
 	must(err)
-	ordered := wish{action: action, token: token, evidence: m.vault.Now, alerted: m.clock(), ordered: m.clock(), byHand: true}
-	ordered.lasts = lasts
+	ordered := wish{action: action, token: token, lasts: lasts, evidence: m.vault.Now, alerted: m.clock(), ordered: m.clock(), byHand: true}
 	m.judge.add(&goal{wish: ordered}, intent.ID)
 	m.take(response.Requested{Intent: intent})
+}
+
+// find looks up a token, or its entity, as enrich revoke and enrich disable do.
+func (m *manager) find(action escalation.Action, token model.TokenID) (found revoke.Found, ok bool) {
+	key := accessor(token)
+	if action == escalation.Disable {
+		key = m.entityOf(token)
+	}
+	if key == "" || (action == escalation.Revoke && m.vault.Tokens[token].Batch) {
+		return found, false
+	}
+	m.serving, m.contact = nil, contact{}
+	found, err := m.driver.Find(context.Background(), cluster, key)
+	if err != nil {
+		m.say("the order is rejected: %v", err)
+	}
+	return found, err == nil
 }
 
 func must(err error) {

@@ -13,6 +13,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/response"
+	model "custom-vault/test/vaultmodel"
 )
 
 // held is the ending of a goal that never began.
@@ -33,15 +34,16 @@ type result struct {
 }
 
 // simulate plays histories on all processors, up to the first violation. The result does not depend on their number.
-func simulate(seed uint64, runs int, wrap func(core) core) (total result) {
-	const batch = 200
+func simulate(seed uint64, runs int, planted *plantedFault) (total result) {
+	const batch = 50
 	var next atomic.Int64
 	var failed atomic.Bool
 	results := make([]result, (runs+batch-1)/batch)
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
-			w, generator := &world{wrap: wrap}, histories()
+			w, generator := newWorld(planted), histories()
+			defer w.close()
 			for !failed.Load() {
 				b := int(next.Add(1) - 1)
 				if b >= len(results) {
@@ -92,10 +94,10 @@ func (r *result) add(other result) {
 	}
 }
 
-func (r result) report(out io.Writer, wrap func(core) core) error {
+func (r result) report(out io.Writer, planted *plantedFault) error {
 	if r.violation != nil {
-		h := shrink(r.seed, wrap)
-		explain(out, h, wrap)
+		h := shrink(r.seed, planted)
+		explain(out, h, planted)
 		fmt.Fprintf(out, "\nThe history, for a file in test/simulator/testdata:\n\n%s\n\nsimulate: %d histories, 1 violation\n", h, r.histories)
 		return errFailed
 	}
@@ -116,11 +118,28 @@ func (r result) report(out io.Writer, wrap func(core) core) error {
 	return err
 }
 
+// findAll plants one fault after the other, and plays histories until the judge finds it.
+func findAll(out io.Writer, seed uint64, runs int) (err error) {
+	for i := range plantedFaults {
+		planted := &plantedFaults[i]
+		r := simulate(seed, runs, planted)
+		if r.violation == nil {
+			fmt.Fprintf(out, "%-12s NOT FOUND in %d histories\n", planted.name, r.histories)
+			err = errFailed
+			continue
+		}
+		fmt.Fprintf(out, "%-12s found in history %d: invariant %d, %s\n", planted.name, r.histories, r.violation.invariant, r.violation.rule)
+	}
+	return err
+}
+
 // explain plays a history with its trace.
-func explain(out io.Writer, h history, wrap func(core) core) *violation {
-	w := &world{wrap: wrap, trace: out}
+func explain(out io.Writer, h history, planted *plantedFault) *violation {
+	w := newWorld(planted)
+	defer w.close()
+	w.trace = out
 	if w.play(h); w.judge.violation != nil {
-		fmt.Fprintf(out, "\n%s\n", w.judge.violation)
+		fmt.Fprintf(out, "\n%s\n", model.Shorten(w.judge.violation.String()))
 	}
 	fmt.Fprintln(out, "=>", w.judge.summary())
 	return w.judge.violation
@@ -128,12 +147,13 @@ func explain(out io.Writer, h history, wrap func(core) core) *violation {
 
 // shrink has rapid find the simplest history that breaks the same rule as that of a seed. rapid takes its seed from a global
 // flag, so only one shrink may run at a time.
-func shrink(seed uint64, wrap func(core) core) (simplest history) {
+func shrink(seed uint64, planted *plantedFault) (simplest history) {
 	flags := map[string]string{"seed": strconv.FormatUint(seed, 10), "checks": "5", "nofailfile": "true", "shrinktime": "20s"}
 	for name, value := range flags {
 		must(flag.Set("rapid."+name, value))
 	}
-	w, generator := &world{wrap: wrap}, histories()
+	w, generator := newWorld(planted), histories()
+	defer w.close()
 	rapid.Check(quiet{}, func(t *rapid.T) {
 		simplest = generator.Draw(t, "history") // rapid plays the simplest one last
 		if w.play(simplest); w.judge.violation != nil {

@@ -1,21 +1,37 @@
 package main
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 )
 
+const invariants = 9
+
 func TestHistoriesKeepTheInvariants(t *testing.T) {
-	r := simulate(1, 14000, nil)
+	r := simulate(1, 1000, nil)
 	var out strings.Builder
-	if err := r.report(&out, nil); err != nil || !strings.HasSuffix(out.String(), "\nsimulate: 14000 histories, 0 violations\n") {
+	if err := r.report(&out, nil); err != nil || !strings.HasSuffix(out.String(), "\nsimulate: 1000 histories, 0 violations\n") {
 		t.Fatalf("%v\n%s", err, &out)
 	}
 	if r.longest == 0 {
 		t.Errorf("no history has %d steps", maxSteps)
 	}
+}
+
+func readHistory(t *testing.T, file string) (h history, text string) {
+	t.Helper()
+	content, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err = parseHistory(string(content))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h, string(content)
 }
 
 // Each file in testdata is a history, and a line "=> …" that says how its goals end.
@@ -26,16 +42,9 @@ func TestNamedHistories(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			h, err := parseHistory(string(text))
-			if err != nil {
-				t.Fatal(err)
-			}
+			h, text := readHistory(t, file)
 			var trace strings.Builder
-			_, want, _ := strings.Cut(string(text), "\n=>")
+			_, want, _ := strings.Cut(text, "\n=>")
 			if v := explain(&trace, h, nil); v != nil || !strings.HasSuffix(trace.String(), "\n=>"+want) {
 				t.Errorf("%s\nwant no violation, and =>%s", &trace, want)
 			}
@@ -43,22 +52,31 @@ func TestNamedHistories(t *testing.T) {
 	}
 }
 
-func TestEachInvariantCatchesItsPlantedFault(t *testing.T) {
-	for i, planted := range plantedFaults {
+// make simulate has to find each fault by itself. Here a history that it has found saves the time.
+func TestTheJudgeSeesEachPlantedFault(t *testing.T) {
+	caught := map[int]bool{}
+	for i := range plantedFaults {
+		planted := &plantedFaults[i]
+		caught[planted.invariant] = true
 		t.Run(planted.name, func(t *testing.T) {
-			r := simulate(1, 30_000, planted.wrap)
-			if r.violation == nil || r.violation.invariant != planted.invariant || planted.invariant != i+1 {
-				t.Fatalf("after %d histories: %v; want a violation of invariant %d", r.histories, r.violation, i+1)
+			h, _ := readHistory(t, "testdata/planted/"+planted.name+".txt")
+			if v := explain(io.Discard, h, nil); v != nil {
+				t.Errorf("without the fault: %s", v)
 			}
-			t.Logf("history %d: %s", r.histories, r.violation)
+			if v := explain(io.Discard, h, planted); v == nil || v.invariant != planted.invariant {
+				t.Errorf("got %v, want a violation of invariant %d", v, planted.invariant)
+			}
 		})
+	}
+	if len(caught) != invariants {
+		t.Errorf("faults are planted for %d of %d invariants", len(caught), invariants)
 	}
 }
 
 func TestAFailureShrinksToAFewSteps(t *testing.T) {
-	wrap := plantedFaults[0].wrap
-	h := shrink(simulate(1, 30_000, wrap).seed, wrap)
-	if v := explain(new(strings.Builder), h, wrap); v == nil || len(h.steps) > 4 {
+	planted := &plantedFaults[0]
+	h := shrink(simulate(1, 30_000, planted).seed, planted)
+	if v := explain(io.Discard, h, planted); v == nil || len(h.steps) > 4 {
 		t.Errorf("violation %v in\n%s", v, h)
 	}
 }

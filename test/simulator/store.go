@@ -6,23 +6,31 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
+	sql "custom-vault/internal/store"
 )
 
 var errStore = errors.New("the store fails")
 
 // store is all that outlives a crash. Plans are kept as the core has encoded them.
 type store struct {
-	intents   []storedIntent
-	plans     []response.Plan
-	holds     []response.Hold
-	fence     int64
-	offspring []response.Offspring
-	approvals []approval.Approval
-	entries   []ledger.Entry
+	intents    []storedIntent
+	plans      []response.Plan
+	holds      []response.Hold
+	fence      int64
+	graph      lineage.Graph
+	tokenEdges []lineage.Edge
+	approvals  []approval.Approval
+	entries    []ledger.Entry
+	alerts     map[alert.Key]bool
+	incidents  []incident.Incident
+	findings   []sql.Memory
 	// closed is when the whole cluster was last known to be sealed.
 	closed time.Time
 }
@@ -102,7 +110,9 @@ func (s *store) commit(c response.Change) {
 func (s *store) restored(now time.Time) response.Restored {
 	r, since := response.Restored{Fence: s.fence}, now.Add(-response.Remembered)
 	for _, p := range s.plans {
-		if p.State == response.PlanRunning || p.Ended.After(since) || p.Effect.After(since) {
+		unfinished := p.Action != escalation.Seal && (p.State == response.PlanPartly || p.State == response.PlanFailed)
+		watched := unfinished && now.Sub(p.Ended) < response.WatchListed
+		if p.State == response.PlanRunning || p.Ended.After(since) || p.Effect.After(since) || watched {
 			r.Plans = append(r.Plans, p)
 		}
 	}
@@ -112,17 +122,6 @@ func (s *store) restored(now time.Time) response.Restored {
 		}
 	}
 	return r
-}
-
-// descendants gives what was made with some tokens or those of an entity, and what with that, in the order of the log.
-func (s *store) descendants(accessors []string, entity string) (all []response.Offspring) {
-	for _, made := range s.offspring {
-		if entity != "" && made.Entity == entity || slices.Contains(accessors, made.Parent) ||
-			slices.ContainsFunc(all, func(maker response.Offspring) bool { return maker.Child == made.Parent }) {
-			all = append(all, made)
-		}
-	}
-	return all
 }
 
 func (s *store) waitingApprovals() (ids []string) {

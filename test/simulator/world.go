@@ -3,23 +3,25 @@ package main
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/wazuh"
-	"custom-vault/internal/respond/response"
 	model "custom-vault/test/vaultmodel"
 )
 
 const (
-	cluster  = "prod"
-	entities = 3
+	cluster = "prod"
+	// entities counts the accounts, and the users that a history can add.
+	entities = accounts + 3
 	maxNodes = 3
 	none     = model.None
 	// staleAfter is how long evidence counts.
 	staleAfter = 15 * time.Minute
+	ownTTL     = 1000 * time.Hour
 )
 
 // Client addresses, as a quota counts them.
@@ -29,26 +31,39 @@ const (
 )
 
 var (
-	epoch     = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
+	epoch     = model.Epoch
 	nodeNames = [maxNodes]string{"node0", "node1", "node2"}
 	agentIDs  = [maxNodes]wazuh.AgentID{"001", "002", "003"}
-	entityIDs = [entities]string{"bob", "carol", "dave"}
+	entityIDs = func() (ids [entities]string) {
+		for entity := range ids {
+			ids[entity] = model.EntityID(entity)
+		}
+		return ids
+	}()
 )
 
-// world is one Vault cluster with its agents, the people and the thief, the store, and a manager.
+// world is one Vault cluster with its agents, the owners and the attacker, the store, and a manager.
 type world struct {
-	setup  setup
-	vault  model.Vault
-	tokens []origin // by TokenID
-	leases []origin
+	setup setup
+	vault model.Vault
+	// By the model's indexes.
+	tokens, leases, credentials []origin
+	thefts                      []*theft
+	// hopper is the token from which the attacker moves to a new orphan, so many more times.
+	hopper   model.TokenID
+	hopsLeft int
 	// own is the daemon's token.
 	own      model.TokenID
 	restarts [maxNodes]int
 	agents   agents
 	delayed  *delayed
+	// serving is the goal whose task the driver runs.
+	serving *goal
+	contact contact
 
-	config config
+	config siteConfig
 	halted bool
+	quota  bool // is set in Vault
 	faults faults
 	// skew is how far the manager's clock is ahead of Vault's, which is true.
 	skew time.Duration
@@ -59,21 +74,10 @@ type world struct {
 	term    int      // counts the takeovers
 	// crashAhead: the history has a crash yet to come.
 	crashAhead bool
-	wrap       func(core) core
+	planted    *plantedFault // nil: none
 	judge      judge
 	trace      io.Writer // nil: none
-}
-
-// origin is what is true of a token or a lease beyond what Vault knows.
-type origin struct {
-	byThief bool
-	held    bool // the thief has it
-	name    string
-	at      time.Duration
-	// loggedAfter is how long the request was under way in Vault, whose record has the time of the answer.
-	loggedAfter time.Duration
-	// row counts the store's offspring up to and with this one; 0: the log has not shown it yet.
-	row int
+	*equipment
 }
 
 type mode uint8
@@ -81,11 +85,11 @@ type mode uint8
 const (
 	armed mode = iota
 	approve
-	observe
+	observing
 )
 
-// config is the daemon's configuration.
-type config struct {
+// siteConfig is the daemon's configuration.
+type siteConfig struct {
 	modes       [escalation.Seal + 1]mode
 	budgets     map[escalation.Action]escalation.Budget
 	protected   [entities]bool
@@ -115,13 +119,14 @@ type faults struct {
 	lostRequests, lostAnswers int
 	lateRequest               bool // the next one to disable times out, and arrives all the same
 
-	apiAway    bool // the Wazuh API is down, or answers 429
-	apiRefuses bool // it does not take the manager's password
-	agentAway  [maxNodes]bool
-	ordersLate bool
-	logLate    bool
-	unwritable bool
-	unreadable bool
+	apiAway     bool // the Wazuh API is down, or answers 429
+	apiRefuses  bool // it does not take the manager's password
+	agentAway   [maxNodes]bool
+	ordersLate  bool
+	logLate     bool
+	lostRecords int // so many requests never reach Wazuh
+	unwritable  bool
+	unreadable  bool
 }
 
 // play plays a history and the calm after it. The result is in w.judge.
@@ -143,6 +148,7 @@ func (w *world) play(h history) {
 		}
 		w.vault.Now += 10 * time.Millisecond
 		s.move.do(w, s)
+		w.deliverLog()
 		if w.work(s.pace); w.judge.violation != nil {
 			return
 		}
@@ -152,22 +158,26 @@ func (w *world) play(h history) {
 }
 
 func (w *world) reset(s setup) {
-	*w = world{setup: s, vault: w.vault, tokens: append(w.tokens[:0], origin{}), leases: w.leases[:0], wrap: w.wrap, trace: w.trace}
-	w.config = config{budgets: roomy, nodes: 1, needed: 1}
+	*w = world{
+		setup: s, vault: w.vault, tokens: append(w.tokens[:0], origin{account: none, maker: none}),
+		planted: w.planted, trace: w.trace, equipment: w.equipment,
+	}
+	w.log.requests, w.store.alerts = map[int]*loggedRequest{}, map[alert.Key]bool{}
+	w.config = siteConfig{budgets: roomy, nodes: 1, needed: 1}
 	if s.has(threeNodes) {
 		w.config.nodes = maxNodes
 	}
 	if s.has(tightBudgets) {
 		w.config.budgets = tight
 	}
-	w.vault.Reset(w.config.nodes, entities, s.has(autoUnseal))
-	w.judge.w = w
-	w.own = w.create(model.Root, model.TokenSpec{Orphan: true, TTL: 1000 * time.Hour}, origin{})
-	for entity := range entities {
-		w.login(entity, origin{})
-	}
+	w.vault.Reset(w.config.nodes, 0, s.has(autoUnseal))
+	w.judge = judge{w: w, looks: map[model.TokenID]time.Duration{}, sent: map[model.TokenID]time.Duration{}}
+	w.populate()
 	w.start()
 }
+
+// markerPace is how long the core takes to notice that the record of its marker is stored.
+const markerPace = 250 * time.Millisecond
 
 // work lets the drivers work; see step.pace.
 func (w *world) work(pace int) {
@@ -188,6 +198,10 @@ func (w *world) work(pace int) {
 			hurried++
 			w.vault.Now += 130 * time.Millisecond
 			w.manager.tick()
+		case w.manager != nil && w.manager.markerArrived:
+			w.manager.markerArrived = false
+			w.vault.Now += markerPace
+			w.manager.tick()
 		default:
 			return
 		}
@@ -197,11 +211,13 @@ func (w *world) work(pace int) {
 // halfRound has either all requests arrive, or all answers. It reports whether there were any.
 func (w *world) halfRound() bool {
 	busy := w.obeyOrders()
+	busy = w.deliverLog() || busy
 	if m := w.manager; m != nil {
 		busy = m.halfRound() || busy
 	}
 	if busy {
 		w.vault.Now += time.Millisecond
+		w.hop()
 	}
 	return busy
 }
@@ -223,7 +239,9 @@ func (w *world) pass(d time.Duration) {
 		w.start()
 		return
 	}
+	w.hop()
 	w.manager.hearNodes()
+	w.manager.readLog()
 	w.manager.tick()
 }
 
@@ -233,7 +251,7 @@ func (w *world) passLeaderless(d time.Duration) {
 		first := max(0, late.due-w.vault.Now)
 		w.vault.Now, w.delayed, d = w.vault.Now+first, nil, d-first
 		w.say("a request to disable %s arrives late", entityIDs[late.entity])
-		w.setDisabled(late.goal, late.entity, true)
+		w.setDisabled(model.Caller{Token: w.own, Address: none, Node: max(w.vault.Leader, 0), From: managerHost}, late.goal, late.entity, true)
 	}
 	w.vault.Now += d
 }
@@ -261,7 +279,7 @@ func (w *world) calm() {
 		}
 		w.work(0)
 		goals := len(w.judge.goals)
-		if quiet++; w.judge.anyOpen(escalation.Revoke, escalation.Disable, escalation.Seal) {
+		if quiet++; len(w.log.unread) > 0 || w.judge.anyOpen(escalation.Revoke, escalation.Disable, escalation.Seal) {
 			quiet = 0
 		}
 		if w.vault.Now-w.judge.calmSince > grace {
@@ -278,23 +296,27 @@ func (w *world) calm() {
 			w.judge.violated(3, "never ends", "a goal is still open long after the last fault")
 		}
 	}
-	w.judge.checkLateOffspring()
+	w.judge.checkAttackerOut()
+	if w.judge.violation != nil {
+		return
+	}
 	if w.config.observeOnly { // under which nobody is enabled
 		w.config.observeOnly = false
 		w.reload()
 	}
-	w.pass(3 * time.Hour)
+	w.pass(day + time.Hour)
 	w.work(0)
 	w.judge.checkEnd()
 }
+
+func isClosed(state model.NodeState) bool { return state != model.NodeUnsealed }
 
 // mend does what people do once no seal is under way. It reports whether anything was left to do.
 func (w *world) mend() (mended bool) {
 	if w.manager != nil && w.manager.flush() {
 		w.manager.tick()
 	}
-	closed := func(state model.NodeState) bool { return state != model.NodeUnsealed }
-	if slices.ContainsFunc(w.vault.Nodes, closed) && !w.judge.anyOpen(escalation.Seal) {
+	if slices.ContainsFunc(w.vault.Nodes, isClosed) && !w.judge.anyOpen(escalation.Seal) {
 		for node, state := range w.vault.Nodes {
 			if state == model.NodeStopped {
 				w.restart(node)
@@ -303,7 +325,9 @@ func (w *world) mend() (mended bool) {
 		}
 		mended = true
 	}
-	w.vault.SetQuota(w.caller(model.Root), 0, 0)
+	if w.quota && w.vault.SetQuota(w.root(), 0, 0) == model.OK {
+		w.quota = false
+	}
 	if w.vault.Leader != none && !w.vault.Works(w.own) {
 		w.replaceOwn(model.Root, true)
 		mended = true
@@ -329,64 +353,6 @@ func (w *world) setSkew(skew time.Duration) {
 	}
 }
 
-// caller is somebody whom no quota stops.
-func (w *world) caller(token model.TokenID) model.Caller {
-	return model.Caller{Token: token, Address: none, Node: max(w.vault.Leader, 0)}
-}
-
-func (w *world) address(thief bool) string {
-	if thief && !w.setup.has(sharedAddress) {
-		return "203.0.113.9"
-	}
-	return "10.0.0.7"
-}
-
-func (w *world) login(entity int, o origin) {
-	if id, answer := w.vault.Login(w.caller(none), entity, model.TokenSpec{TTL: 100 * time.Hour}); answer == model.OK {
-		o.at = w.vault.Now
-		w.tokens = append(w.tokens, o)
-		w.say("%s logs in: %s", entityIDs[entity], accessor(id))
-	}
-}
-
-// create makes a token, and its line in the audit log.
-func (w *world) create(maker model.TokenID, spec model.TokenSpec, o origin) model.TokenID {
-	id, answer := w.vault.Create(w.caller(maker), spec)
-	if answer != model.OK {
-		return none
-	}
-	o.at = w.vault.Now
-	w.tokens = append(w.tokens, o)
-	w.say("%s makes %s", accessor(maker), accessor(id))
-	if made := w.offspring(maker, accessor(id), o); !spec.Batch {
-		w.writeLog(line{made: &made, token: id})
-	} else if spec.Orphan { // the pipeline notes no batch child, which ends with its parent
-		made.Expires = w.vaultClock().Add(spec.TTL)
-		w.writeLog(line{made: &made, token: id})
-	}
-	return id
-}
-
-func (w *world) takeLease(token model.TokenID, o origin) {
-	if w.vault.TakeLease(w.caller(token), 30*time.Hour) != model.OK {
-		return
-	}
-	o.at = w.vault.Now
-	made := w.offspring(token, leaseID(len(w.leases)), o)
-	made.Lease, w.leases = true, append(w.leases, o)
-	w.say("%s takes %s", accessor(token), made.Child)
-	w.writeLog(line{made: &made, lease: len(w.leases) - 1})
-}
-
-func (w *world) offspring(maker model.TokenID, child string, o origin) response.Offspring {
-	made := response.Offspring{Cluster: cluster, Entity: w.entityOf(maker), Child: child, Address: w.address(o.byThief)}
-	made.At = w.vaultClock().Add(o.loggedAfter)
-	if !w.vault.Tokens[maker].Batch {
-		made.Parent = accessor(maker)
-	}
-	return made
-}
-
 func (w *world) entityOf(token model.TokenID) string {
 	if entity := w.vault.Tokens[token].Entity; entity != none {
 		return entityIDs[entity]
@@ -397,7 +363,11 @@ func (w *world) entityOf(token model.TokenID) string {
 // replaceOwn gives the daemon a new token. The old one lives on, and is not ours any more.
 func (w *world) replaceOwn(maker model.TokenID, orphan bool) {
 	w.work(0)
-	if id := w.create(maker, model.TokenSpec{Orphan: orphan, TTL: 1000 * time.Hour}, origin{}); id != none {
+	who := administrator
+	if maker != model.Root {
+		who = w.owner(w.tokens[maker].account)
+	}
+	if id := w.create(who, maker, model.TokenSpec{Orphan: orphan, TTL: ownTTL}); id != none {
 		w.own = id
 		w.reload()
 	}
@@ -441,20 +411,22 @@ func (w *world) nodeChanged(node int, by cause) {
 	}
 }
 
+var randomID = regexp.MustCompile(`\b(plan)-[0-9a-z]{8,}`)
+
 func (w *world) say(format string, args ...any) {
 	if w.trace != nil {
-		fmt.Fprintf(w.trace, "  %14s  %s\n", w.vault.Now, fmt.Sprintf(format, args...))
+		fmt.Fprintf(w.trace, "  %14s  %s\n", w.vault.Now, randomID.ReplaceAllString(model.Shorten(fmt.Sprintf(format, args...)), "$1"))
 	}
 }
 
-func accessor(id model.TokenID) string { return "t" + strconv.Itoa(int(id)) }
-func leaseID(i int) string             { return "l" + strconv.Itoa(i) }
+func accessor(id model.TokenID) string      { return model.Accessor(id) }
+func tokenOf(accessor string) model.TokenID { return model.TokenID(numberOf(accessor)) }
 
-// numberOf reads an accessor, or the id of a lease.
+// numberOf reads an accessor, or the id of an entity or a lease.
 func numberOf(id string) int {
-	n, err := strconv.Atoi(id[1:])
-	if err != nil {
-		panic("the core has made up the id " + id)
+	n := model.NumberOf(id)
+	if n == none {
+		panic("the product has made up the id " + id)
 	}
 	return n
 }

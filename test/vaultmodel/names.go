@@ -67,7 +67,7 @@ func Hash(value string) string {
 // Policies are those of a token.
 func (v *Vault) Policies(id TokenID) []string {
 	switch t := &v.Tokens[id]; {
-	case id == Root:
+	case id == Root, t.RootPolicy:
 		return []string{"root"}
 	case t.Wraps != None:
 		return []string{"response-wrapping"}

@@ -29,10 +29,11 @@ type Token struct {
 	// Wraps is the token that this wrapping token hands out, or None.
 	Wraps TokenID
 	// A Batch token has no accessor, so it cannot be looked up or revoked.
-	Batch    bool
-	ReadOnly bool
-	Long     bool
-	Revoked  bool
+	Batch      bool
+	ReadOnly   bool
+	RootPolicy bool
+	Long       bool
+	Revoked    bool
 	// Uses is how many requests are left. 0 means no limit.
 	Uses int
 	// Path and Request are those of the request that made the token.
@@ -48,6 +49,8 @@ type TokenSpec struct {
 	Orphan, Batch bool
 	// ReadOnly asks for fewer policies than the maker has.
 	ReadOnly bool
+	// RootPolicy asks for the policy root. Only the root token may.
+	RootPolicy bool
 	// Wrapped has the token handed out inside a wrapping token, which gets the next TokenID.
 	Wrapped bool
 	// Long adds so much metadata that Wazuh cuts the records about the token.
@@ -108,6 +111,7 @@ func (v *Vault) use(id TokenID) {
 // issue adds a token, and its wrapping token if the request asks for one.
 func (v *Vault) issue(e *Exchange, t Token, spec TokenSpec) {
 	t.Batch, t.ReadOnly, t.Long = spec.Batch, spec.ReadOnly, spec.Long
+	t.RootPolicy = spec.RootPolicy
 	t.Uses, t.Name, t.Wraps = spec.Uses, spec.Name, None
 	t.Path, t.Request = e.Path, e.Number
 	t.Issued, t.Expires = v.Now, v.Now+spec.TTL
