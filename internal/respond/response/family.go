@@ -250,6 +250,8 @@ func (s *State) adopt(g *Goal, m lineage.Member) *credential {
 		return c
 	case c == g.root && m.Parent == "" && c.Parent != "": // the log knows it under its other name
 		return c
+	case c == g.root && m.Kind == lineage.Batch && m.Request != "":
+		c.Name = nameOf(m)
 	case c == nil:
 		c = &credential{id: m.Child, Member: m}
 		g.byID[c.id] = c
