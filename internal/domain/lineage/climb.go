@@ -108,8 +108,8 @@ func (t *tracer) showsStolenToken(e Edge, below []Edge, adjoins bool) bool {
 	case fromShared:
 		// An administrator or a broker issues a token for another holder. An attacker copies the one that he has.
 		issued := e.Narrowed || e.Wrapped || slices.Contains(e.Policies, "root")
-		located, _ := t.Networks.locate(e.Address)
-		during := t.isRecent(e.At) || (t.Certain && located)
+		located, inside := t.Networks.locate(e.Address)
+		during := t.isRecent(e.At) || (located && (t.Certain || !inside))
 		return adjoins && e.Kind.IsToken() && during && !issued && !t.wasHandedOn(e)
 	case fromHome, fromNearby:
 	}

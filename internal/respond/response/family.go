@@ -274,6 +274,9 @@ func (s *State) adopt(g *Goal, m lineage.Member) *credential {
 // followsEnabling reports whether a goal's entity made a credential after it was enabled again. That needs evidence of its own.
 func (s *State) followsEnabling(g *Goal, m lineage.Member) bool {
 	t := &g.Work.Trigger
+	if m.Kind == lineage.Unknown && g.running() && t.Again == "" { // a cut record has no time by Vault's clock
+		return false
+	}
 	return g.Action == escalation.Disable && m.ParentEntity == t.Whom.Entity && !t.Disabled.IsZero() && m.At.After(s.shutUntil(g))
 }
 
@@ -328,7 +331,8 @@ func (g *Goal) inherit(c *credential) {
 	if c.Bond == lineage.BondOrphan || c.orphan || c.exempt {
 		return
 	}
-	c.covered = p.covered || p.stage == stageGone
+	ended := p.stage == stageGone && p.Kind != lineage.Batch // a batch token may only be refused, and its leases go on
+	c.covered = p.covered || ended
 	c.waits = !c.covered && c != g.root && (p.waits || (p.Standing.Compromised() && p.stage < stageLeft))
 }
 
