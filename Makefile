@@ -279,10 +279,14 @@ torture: build lab-vault ## kill the daemon for 10 minutes with each rule set, a
 	@for rules in $(TORTURED_RULES); do $(BIN)/torture -rules $$rules $(TORTURE_FLAGS); done
 
 # RUNS has another default for demo-ha.
+SIMULATED_RUNS = $(if $(filter-out file,$(origin RUNS)),-runs $(RUNS))
+SIMULATE = $(BIN)/simulator $(if $(SEED),-seed $(SEED))
+
 .PHONY: simulate
-simulate: ## play 1,000,000 histories against the core of the responses: [SEED=] [RUNS=] [REPLAY=FILE] [BREAK=halt|batch|give-up|budget|timer|overrule|name|view]
+simulate: ## play 200,000 histories from audit records to responses, and find each planted fault: [SEED=] [RUNS=] [REPLAY=FILE] [BREAK=all|NAME]
 	@go build -o $(BIN)/simulator ./test/simulator
-	@$(BIN)/simulator $(if $(SEED),-seed $(SEED)) $(if $(filter-out file,$(origin RUNS)),-runs $(RUNS)) $(if $(BREAK),-break $(BREAK)) $(if $(REPLAY),-replay '$(REPLAY)')
+	@$(if $(BREAK)$(REPLAY)$(SIMULATED_RUNS),,$(SIMULATE) -break all)
+	@$(SIMULATE) $(SIMULATED_RUNS) $(if $(BREAK),-break $(BREAK)) $(if $(REPLAY),-replay '$(REPLAY)')
 
 SEQUENCES ?= 1000
 

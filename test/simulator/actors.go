@@ -29,6 +29,7 @@ const (
 	batchTTL = 20 * time.Minute
 	// maxHops bounds the orphans to which the attacker moves in one go.
 	maxHops = 8
+	hopPace = 250 * time.Millisecond
 )
 
 var accountNames = [accounts]string{"app", "bob", "carol", "dave"}
@@ -56,6 +57,7 @@ type origin struct {
 type theft struct {
 	token      model.TokenID
 	credential int
+	at         time.Duration
 	// due: the manager has read evidence of it at a moment when nothing stood in the way of a response.
 	due bool
 }
@@ -229,7 +231,7 @@ func (w *world) stealToken(n int) model.TokenID {
 		return none
 	}
 	if id != none {
-		w.tokens[id].theft = &theft{token: id, credential: none}
+		w.tokens[id].theft = &theft{token: id, credential: none, at: w.vault.Now}
 		w.thefts = append(w.thefts, w.tokens[id].theft)
 		w.say("the attacker has %s", accessor(id))
 	}
@@ -247,7 +249,7 @@ func (w *world) stealLogin(n int, ofRole bool) {
 	if unused && w.login(w.owner(w.credentials[credential].account), credential) == none { // as in ownerReads
 		return
 	}
-	t := &theft{token: none, credential: credential}
+	t := &theft{token: none, credential: credential, at: w.vault.Now}
 	w.credentials[credential].theft, w.thefts = t, append(w.thefts, t)
 	w.say("the attacker has %s", credentialName(credential))
 	w.login(w.attacker(t), credential)
@@ -283,7 +285,7 @@ func attackerOrphans(w *world, s step) {
 
 // hop moves the attacker to a new orphan, if he is on the run.
 func (w *world) hop() {
-	if w.hopsLeft == 0 {
+	if w.hopsLeft == 0 || w.vault.Now-w.tokens[w.hopper].at < hopPace {
 		return
 	}
 	w.hopsLeft--

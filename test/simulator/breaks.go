@@ -78,9 +78,10 @@ var plantedFaults = []plantedFault{
 		fact = on(func(f *response.CredentialSeen) { f.Problem.Sealed = false })(fact)
 		return on(func(f *response.EntitySeen) { f.Problem.Sealed = false })(fact)
 	}},
-	{name: "ours", invariant: 7, in: on(func(f *response.Traced) { // the daemon's token may end with its parent
-		f.Protected = nil
-	})},
+	{name: "ours", invariant: 7, in: func(fact response.Fact) response.Fact { // no token is spared
+		fact = on(func(f *response.Traced) { f.Protected = nil })(fact)
+		return on(func(f *response.CredentialSeen) { f.Spared = "" })(fact)
+	}},
 	{name: "owner", invariant: 9, out: onTrace(func(s *lineage.Suspicion) { // what the owner makes is taken for the attacker's
 		s.Address = ""
 	})},

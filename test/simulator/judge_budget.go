@@ -137,7 +137,7 @@ func (j *judge) mayBeSpent(g *goal, action escalation.Action) bool {
 					units[id] = true
 				}
 			}
-			if other != g && other.action == action && (!other.charged.IsZero() || action != g.action) {
+			if other != g && other.action == action && (!other.charged.IsZero() || other.effectAt > 0 || action != g.action) {
 				units[j.narrowestUnit(other)] = true
 			}
 		}

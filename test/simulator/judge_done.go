@@ -133,7 +133,17 @@ func (j *judge) answersFor(g *goal, p possession) bool {
 		return p.byAttacker && j.isBelowTarget(g, p)
 	}
 	ofTheft := p.theft != nil && p.theft == j.theftOf(g)
-	return ofTheft && (g.action == escalation.Revoke || (p.byAttacker && j.isBelowTarget(g, p)))
+	climbs := g.action == escalation.Revoke && !j.hasSettledIn(g)
+	return ofTheft && (climbs || (p.byAttacker && j.isBelowTarget(g, p)))
+}
+
+// settleTime is how long a login must have been used at an address in a declared network to count as its owner's there.
+const settleTime = time.Hour
+
+// hasSettledIn reports whether the attacker has used a stolen login for so long that he looks like one more of its owners.
+func (j *judge) hasSettledIn(g *goal) bool {
+	t := j.theftOf(g)
+	return t != nil && t.credential != none && j.w.setup.has(sharedAddress) && g.evidence-t.at >= settleTime
 }
 
 // isUnlogged is the manual's limit: a credential whose audit record never reaches Wazuh is not known, and neither is what it leads to.

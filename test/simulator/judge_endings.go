@@ -160,7 +160,7 @@ func (j *judge) excused(g *goal) bool {
 	case g.timeUp, g.guarded, g.overBudget, g.spared, g.outOfReach, g.byHand && g.refused, g.undone != notUndone:
 		return true
 	case g.action == escalation.Seal:
-	case g.action == escalation.Disable && g.entity == none, j.hasLeftovers(g):
+	case g.action == escalation.Disable && g.entity == none, j.hasLeftovers(g), j.hasSettledIn(g):
 		return true
 	case g.byHand && j.now()-g.beganAt >= logPatience && listsText(g, incompleteList):
 		return true

@@ -258,6 +258,8 @@ func (w *world) passLeaderless(d time.Duration) {
 
 const (
 	calmTick = 5 * time.Second
+	// hopsInCalm lets the attacker run on, but not for all of grace.
+	hopsInCalm = 3
 	// grace is how long a goal may stay open once nothing is in its way.
 	grace = 45 * time.Second
 )
@@ -270,7 +272,7 @@ func (w *world) calm() {
 		w.wait(10 * time.Second)
 		w.work(0)
 	}
-	w.faults = faults{}
+	w.faults, w.hopsLeft = faults{}, min(w.hopsLeft, hopsInCalm)
 	w.setSkew(0)
 	w.denyAll()
 	for rounds, quiet := 0, 0; quiet < 2 && w.judge.violation == nil; rounds++ {
