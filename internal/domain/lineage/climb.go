@@ -8,7 +8,7 @@ import (
 // maxAncestors bounds how far a trace climbs.
 const maxAncestors = 2000
 
-// climb finds the credentials at which the compromised part begins: the stolen one, and a login that may be stolen too.
+// climb finds the credentials at which the compromised part begins: the stolen one, and its maker if that may be stolen too.
 func (t *tracer) climb(ctx context.Context) ([]Member, error) {
 	var tops []Member
 	for _, id := range t.Token {
@@ -58,6 +58,8 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 		switch kind := kindOf(e.Parent); {
 		case kind.IsToken() && t.showsStolenToken(e, ancestry[:i], height == i):
 			standing = Stolen
+		case kind.IsToken() && height == i && t.mayShowStolenToken(e):
+			standing = Doubtful
 		case kind.LogsIn() && (height == i || t.staysWithin(ancestry[:i], e.Address)):
 			standing, err = t.judgeLogin(ctx, e)
 		}
@@ -68,18 +70,15 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 		case Stolen:
 			height, doubtful = i+1, nil
 		case Doubtful:
-			doubtful = append(doubtful, t.loginAt(e, Doubtful))
+			doubtful = append(doubtful, t.makerAt(e, Doubtful))
 		default:
 		}
 	}
 	top := t.memberAt(id, Stolen)
 	if height > 0 {
 		highest := ancestry[height-1]
-		top = t.loginAt(highest, Stolen)
+		top = t.makerAt(highest, Stolen)
 		standing := Attackers
-		if !highest.FromLogin() {
-			top = t.memberAt(highest.Parent, Stolen)
-		}
 		if !highest.FromLogin() && t.originOf(highest) == fromShared { // the owner may work with these tokens, too
 			standing = Stolen
 		}
@@ -90,10 +89,19 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 	return append([]Member{top}, doubtful...), nil
 }
 
-func (t *tracer) loginAt(login Edge, standing Standing) Member {
-	m := t.memberAt(login.Parent, standing)
-	m.completeLogin(login)
+// makerAt describes the parent of an edge, at which the descent begins.
+func (t *tracer) makerAt(e Edge, standing Standing) Member {
+	m := t.memberAt(e.Parent, standing)
+	if e.FromLogin() {
+		m.completeLogin(e)
+	}
 	return m
+}
+
+// mayShowStolenToken reports whether a compromised token was made just now at the suspect's address, though not as a copy. The
+// attacker may have made it with a stolen token, or a broker at the same address for him.
+func (t *tracer) mayShowStolenToken(e Edge) bool {
+	return t.originOf(e) == fromShared && e.Kind.IsToken() && t.isRecent(e.At) && !e.ByRoot && !t.wasHandedOn(e)
 }
 
 // showsStolenToken reports whether the attacker, and not the owner, made an edge with its parent token. below are the edges from
@@ -107,7 +115,7 @@ func (t *tracer) showsStolenToken(e Edge, below []Edge, adjoins bool) bool {
 		return t.isRecent(e.At) && !e.Narrowed && !t.wasHandedOn(e) && t.staysWithin(below, e.Address)
 	case fromShared:
 		// An administrator or a broker issues a token for another holder. An attacker copies the one that he has.
-		issued := e.Narrowed || e.Wrapped || slices.Contains(e.Policies, "root")
+		issued := e.Narrowed || e.Wrapped || e.ByRoot
 		located, inside := t.Networks.locate(e.Address)
 		during := t.isRecent(e.At) || (located && (t.Certain || !inside))
 		return adjoins && e.Kind.IsToken() && during && !issued && !t.wasHandedOn(e)

@@ -121,11 +121,20 @@ type habit struct {
 	kind  Kind
 }
 
+// customersOfBroker is how many tokens with fewer policies must be in use for their maker to count as a broker.
+const customersOfBroker = 2
+
 func (t *tracer) habitsIn(edges []Edge) map[habit]bool {
-	habits := make(map[habit]bool)
+	habits, customers := make(map[habit]bool), make(map[habit]int)
 	for _, e := range edges {
-		if e.Bond != BondChild && (!t.isRecent(e.At) || t.wasHandedOn(e)) {
-			habits[habit{e.Parent, e.Kind}] = true
+		h := habit{e.Parent, e.Kind}
+		uses := t.uses[e.Child]
+		if e.Narrowed && len(uses) > 0 && uses[0].At.Before(t.At) {
+			customers[h]++
+		}
+		longstanding := e.Bond != BondChild && !t.isRecent(e.At)
+		if longstanding || t.wasHandedOn(e) || customers[h] >= customersOfBroker {
+			habits[h] = true
 		}
 	}
 	return habits
@@ -170,8 +179,8 @@ func (t *tracer) judgeMade(e Edge, habitual bool) Standing {
 			return Attackers
 		}
 	case fromShared:
-		forOthers := e.Narrowed || t.wasHandedOn(e) || (habitual && e.At.Before(t.At))
-		if t.isRecent(e.At) && !forOthers {
+		routine := habitual && (e.Narrowed || e.At.Before(t.At))
+		if t.isRecent(e.At) && !routine && !t.wasHandedOn(e) {
 			return Presumed
 		}
 		return Doubtful

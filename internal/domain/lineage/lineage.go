@@ -88,6 +88,7 @@ type Detail struct {
 	Entity    string   `json:"entity,omitempty"`
 	Policies  []string `json:"policies,omitempty"` // sorted, without default; for an unknown node those of its maker
 	Narrowed  bool     `json:"narrowed,omitempty"` // the token lacks a policy of its maker
+	ByRoot    bool     `json:"by_root,omitempty"`  // its maker has the policy root
 	Wrapped   bool     `json:"wrapped,omitempty"`
 	Created   bool     `json:"created,omitempty"`  // the user or role did not exist before
 	Accessor  string   `json:"accessor,omitempty"` // of a secret id or a wrapping token; the serial number of a certificate

@@ -186,6 +186,7 @@ func (r reading) token(maker string) (Edge, bool) {
 	}
 	e.Bond, e.Entity, e.Policies, e.Wrapped = r.bond(), answer.AuthEntityID, PolicySet(answer.AuthPolicies), answer.WrapAccessor != ""
 	e.Narrowed = r.CreatesToken() && !e.Wrapped && !Includes(e.Policies, PolicySet(r.Auth.TokenPolicies))
+	e.ByRoot = slices.Contains(r.Auth.Policies, "root")
 	return e, e.Child != maker
 }
 

@@ -85,6 +85,11 @@ func (d *Driver) Do(ctx context.Context, task response.Task) response.Fact {
 	ctx, cancel := context.WithTimeout(vaultcluster.Urgent(ctx), taskTime)
 	defer cancel()
 	ref := task.About()
+	leave, refusal := d.memoryOf(ref.Cluster).lanes.enter(ctx, task)
+	if refusal != nil {
+		return refusal
+	}
+	defer leave()
 	c, known := d.Clusters[ref.Cluster]
 	switch task := task.(type) {
 	case response.Trace:

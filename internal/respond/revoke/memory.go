@@ -13,6 +13,7 @@ import (
 
 // memory keeps what never changes about a cluster's credentials, to spare Vault the same questions. Whether one lives is asked anew.
 type memory struct {
+	lanes  lanes
 	census census
 
 	mu     sync.Mutex
@@ -24,7 +25,10 @@ type memory struct {
 const saltProbe = "custom-vault"
 
 func (d *Driver) memoryOf(cluster string) *memory {
-	m, _ := d.memories.LoadOrStore(cluster, new(memory))
+	m, known := d.memories.Load(cluster)
+	if !known {
+		m, _ = d.memories.LoadOrStore(cluster, &memory{lanes: newLanes()})
+	}
 	return m.(*memory)
 }
 

@@ -188,6 +188,9 @@ func (c *Cluster) Call(ctx context.Context, operation Operation, path string, bo
 func (c *Cluster) callNodes(ctx context.Context, q *question) (Answer, vaultclient.Failure) {
 	answer, err := c.retry.WithContext(ctx).GetWithExecution(func(failsafe.Execution[Answer]) (Answer, error) {
 		at, others := c.pick()
+		if at < 0 && IsUrgent(ctx) { // a response races the attacker when Vault is back, and must not wait for a pause to end
+			at = int(c.first.Load())
+		}
 		if at < 0 {
 			return Answer{}, &failedCall{failure: c.heldBack()}
 		}
@@ -234,6 +237,9 @@ func (c *Cluster) try(ctx context.Context, at int, others bool, q *question) (An
 		n.breaker.RecordFailure()
 		c.first.CompareAndSwap(int64(at), int64((at+1)%len(c.nodes)))
 		return Answer{}, &failedCall{failure: failure, again: again(failure, others)}
+	}
+	if n.breaker.IsOpen() { // a response has got through
+		n.breaker.Close()
 	}
 	n.breaker.RecordSuccess()
 	c.first.Store(int64(at))

@@ -6,9 +6,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"custom-vault/internal/platform/wait"
 	"custom-vault/lab/vault"
 )
 
@@ -40,6 +42,23 @@ path "auth/token/create-orphan" { capabilities = ["update", "sudo"] }`))
 		filepath.Join(w.dir, "control"), fmt.Sprint(os.Getuid()), filepath.Join(w.dir, "rules.yml"), filepath.Join(w.dir, "halt"))
 	must(t, err)
 	return responder
+}
+
+// relayMarkers raises an alert whenever the daemon looks its own token up, as Wazuh does. A response waits for that.
+func (s *serving) relayMarkers(t *testing.T) {
+	t.Helper()
+	var relay sync.WaitGroup
+	t.Cleanup(relay.Wait)
+	relay.Go(func() {
+		for relayed := 0; wait.For(t.Context(), 100*time.Millisecond); {
+			all, _ := vault.ReadAudit(s.audit("raw")) // its last line may be half written
+			for ; relayed < len(all); relayed++ {
+				if r := all[relayed]; r.Auth.Accessor == s.own.Accessor && r.Request.Path == "auth/token/lookup-self" {
+					s.raise(t, r.Line)
+				}
+			}
+		}
+	})
 }
 
 // knowsItself raises alerts about all that was done with the responder's token. The daemon must not take it for stolen.
@@ -76,6 +95,7 @@ func revokeFamily(t *testing.T) {
 	must(t, write(w.root, t, "secret/data/bait", map[string]any{"data": map[string]string{"a": "b"}}))
 	bob, carol := w.user(t, "bob", "parent", "readonly"), w.user(t, "carol", "readonly")
 	s := serve(t, w)
+	s.relayMarkers(t)
 	made := map[string]string{"bob's": bob.ClientToken}
 	for name, path := range map[string]string{"the child": "auth/token/create", "the orphan": "auth/token/create-orphan"} {
 		made[name] = w.create(t, bob.ClientToken, path, map[string]any{"policies": []string{"readonly"}}).ClientToken
@@ -128,6 +148,7 @@ func disableEntity(t *testing.T) {
 	dave := w.user(t, "dave", "parent", "readonly")
 	batch := w.create(t, dave.ClientToken, "auth/token/create", map[string]any{"type": "batch", "policies": []string{"readonly"}}).ClientToken
 	s := serve(t, w)
+	s.relayMarkers(t)
 	s.raise(t, w.record(t, "raw", "response", w.read(t, batch, "bait")).Line)
 	awaitFor(t, time.Minute, "dave's entity is disabled", func() bool { return !w.works(t, batch) })
 	await(t, "an event says that Vault confirms it", func() bool { return s.saidOf(`"state":"proved"`, "disable the entity of") })

@@ -31,6 +31,7 @@ var soakTime = flag.Duration("soak", 5*time.Second, "how long the soak test watc
 
 // serving is a running `enrich serve` with the files of a manager around it.
 type serving struct {
+	raising sync.Mutex
 	*world
 	alerts  *os.File
 	queue   *net.UnixConn
@@ -168,6 +169,8 @@ func (s *serving) raise(t *testing.T, line []byte) {
 // raiseOf does it for a record that another agent sent.
 func (s *serving) raiseOf(t *testing.T, agent string, line []byte) {
 	t.Helper()
+	s.raising.Lock()
+	defer s.raising.Unlock()
 	s.count++
 	alert, err := json.Marshal(map[string]any{
 		"timestamp": time.Now().Format("2006-01-02T15:04:05.000-0700"), "id": fmt.Sprintf("%d.%d", time.Now().Unix(), s.count),
