@@ -50,10 +50,12 @@ func started(t *testing.T, cfg site.Config, faults ...fault) installation {
 	return s
 }
 
-func wantText(t *testing.T, got, text string) {
+func wantText(t *testing.T, got string, texts ...string) {
 	t.Helper()
-	if !strings.Contains(got, text) {
-		t.Errorf("%q is missing in %s", text, got)
+	for _, text := range texts {
+		if !strings.Contains(got, text) {
+			t.Errorf("%q is missing in %s", text, got)
+		}
 	}
 }
 

@@ -57,8 +57,8 @@ func TestADisableEndsAlthoughAnAdministratorHasLiftedAnEarlierOne(t *testing.T) 
 	s.responded(t, "enabled")
 }
 
-// The token is a broker's, which has made more orphans for others than the budget has room for.
-func TestSlowAThiefsOrphansEndAndABrokersAreNamed(t *testing.T) {
+// The token is a broker's, which has made orphans for others.
+func TestSlowAThiefsOrphansEndAndABrokersStay(t *testing.T) {
 	t.Parallel()
 	s, broker, _ := baited(t, decides("revoke: armed"))
 	thief := broker.From("198.51.100.7")
@@ -72,7 +72,7 @@ func TestSlowAThiefsOrphansEndAndABrokersAreNamed(t *testing.T) {
 		thiefs = append(thiefs, made)
 	}
 	takeBait(t, thief)
-	wantText(t, s.responded(t, "partly").Sentence(), "may be somebody else's")
+	s.responded(t, "proved")
 	for want, all := range map[bool][]*vault.Client{true: customers, false: thiefs} {
 		for i, c := range all {
 			if works(t, c) != want {

@@ -18,12 +18,22 @@ import (
 // baited is an installation whose rules ask for each act when somebody reads the bait, and a thief who has logged in.
 func baited(t testing.TB, settings map[string]any) (s installation, thief *vault.Client, login vault.Auth) {
 	t.Helper()
-	s = install(t, site.Config{TrustForwardedFrom: []string{"127.0.0.1/32"}}, "observe")
+	actions := map[string]string{"revokes": "revoke", "disables": "disable, for: 2s", "seals": "seal, alone: true"}
+	return baitedFor(t, site.Config{}, settings, actions)
+}
+
+// baitedFor is baited with one rule for each of some actions, by its name.
+func baitedFor(
+	t testing.TB, cfg site.Config, settings map[string]any, actions map[string]string,
+) (s installation, thief *vault.Client, login vault.Auth) {
+	t.Helper()
+	cfg.TrustForwardedFrom = []string{"127.0.0.1/32"}
+	s = install(t, cfg, "observe")
 	root, rules := s.Vault.Root(), s.Path("secrets", "rules.yml")
 	s.respondsWithToken(t)
 	const bait = `path == "secret/data/bait" or path == "secret/data/once" and outcome == "asked"`
 	text := "rules:\n"
-	for name, action := range map[string]string{"revokes": "revoke", "disables": "disable, for: 2s", "seals": "seal, alone: true"} {
+	for name, action := range actions {
 		text += "  - {name: " + name + ", when: '" + bait + "', cooldown: 10m, action: " + action + "}\n"
 	}
 	must(t, os.WriteFile(rules, []byte(text), 0o640))

@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/platform/wait"
 	"custom-vault/lab/vault"
 )
 
@@ -50,7 +49,7 @@ func (s *serving) relayMarkers(t *testing.T) {
 	var relay sync.WaitGroup
 	t.Cleanup(relay.Wait)
 	relay.Go(func() {
-		for relayed := 0; wait.For(t.Context(), 100*time.Millisecond); {
+		for relayed := 0; sleep(t.Context(), 100*time.Millisecond); {
 			all, _ := vault.ReadAudit(s.audit("raw")) // its last line may be half written
 			for ; relayed < len(all); relayed++ {
 				if r := all[relayed]; r.Auth.Accessor == s.own.Accessor && r.Request.Path == "auth/token/lookup-self" {
@@ -139,7 +138,7 @@ func revokeFamily(t *testing.T) {
 	s.knowsItself(t, responder)
 }
 
-// A batch token cannot be revoked, so its entity is disabled, and enabled again when its time is over: also over a
+// The log does not show the making of a batch token, so its entity is disabled, and enabled again when its time is over: also over a
 // restart.
 func disableEntity(t *testing.T) {
 	w := newWorld(t, "")
