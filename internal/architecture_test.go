@@ -30,9 +30,11 @@ var wings = [][]wing{
 // limits narrow the arrows further.
 var limits = []limit{
 	{from: in("respond"), never: in("config"), why: "respond gets its settings as values"},
-	{from: in("domain"), except: in("domain/rules"), only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson",
-		"github.com/dlclark/regexp2")),
+	{from: in("domain"), except: in("domain/rules", "domain/lineage"),
+		only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson",
+			"github.com/dlclark/regexp2")),
 		why: "domain decides without clock, file or network; rules reads rule files"},
+	{from: in("domain/lineage"), only: slices.Concat(pure, in("context", "domain")), why: "it passes its caller's deadline to a source"},
 	{from: in("platform/display", "platform/report"), only: pure, why: "pure packages import them"},
 	{from: in("respond/order"), only: slices.Concat(pure, in("crypto", "domain/wazuh")), why: "whether an order is obeyed is a pure decision"},
 	{from: in("integrations", "wazuh/journal"), only: in(stdlib, "wazuh/journal"), why: "the hook starts once for each alert"},

@@ -3,7 +3,6 @@ package e2e
 import (
 	"context"
 	"net/http"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -204,8 +203,7 @@ func TestSlowRevocationsOutlastASeal(t *testing.T) {
 	takeBait(t, w.thief)
 	w.responded(t, "dispatched")
 	must(t, w.Daemon.Stop())
-	must(t, os.Remove(w.Path("secrets", "responder")))
-	w.respondsWithToken(t)
+	w.writeResponderPolicy(t)
 	if status, err := w.root.Seal(t.Context()); err != nil || status != http.StatusNoContent {
 		t.Fatal(status, err)
 	}

@@ -109,7 +109,7 @@ func (w *theft) aliasAtTokenStore(entity, alias string) {
 // approvals gives the one question that waits.
 func (w *theft) approvals() gjson.Result {
 	w.t.Helper()
-	return gjson.Get(w.enrich(w.t, 0, "approvals", "--json"), "approvals.0")
+	return gjson.Get(w.enrich(w.t, 0, "approvals", "--json"), "0")
 }
 
 // tryLogin returns nil if Vault refuses the login.

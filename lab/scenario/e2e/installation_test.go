@@ -48,12 +48,17 @@ func (s installation) configureCluster(t testing.TB, key string, value any) {
 	must(t, s.Configure(map[string]any{"clusters": []any{map[string]any{key: value}}}))
 }
 
-// respondsWithToken gives the daemon the responder's token.
-func (s installation) respondsWithToken(t testing.TB) {
+func (s installation) writeResponderPolicy(t testing.TB) {
 	t.Helper()
 	policy, err := os.ReadFile(filepath.Join(repository(t), "ossec-snippets/vault-policies/wazuh-respond.hcl"))
 	must(t, err)
 	must(t, s.Vault.Root().WritePolicy(t.Context(), "wazuh-respond", string(policy)))
+}
+
+// respondsWithToken gives the daemon the responder's token.
+func (s installation) respondsWithToken(t testing.TB) {
+	t.Helper()
+	s.writeResponderPolicy(t)
 	token, err := s.Vault.Root().CreateOrphanPeriodicToken(t.Context(), vault.Token{Policies: []string{"wazuh-respond"}, Period: time.Hour})
 	must(t, err)
 	must(t, token.WriteTokenFile(s.Path("secrets", "responder")))
