@@ -227,6 +227,10 @@ build/vault/%/bin/vault:
 test-vault: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play demos, cases and end-to-end tests on one vault binary: VAULT_BIN=PATH, or [VAULT_VERSION=2.0.1] from conda-forge
 	$(MAKE) --no-print-directory demo demo-ha cases e2e VAULT_BIN='$(or $(VAULT_BIN),$<)'
 
+.PHONY: arena
+arena: build $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play an attacker and bystanders on a real Vault: ARENA=PROGRAM [GAMES=40] [SEED=1] [VAULT_BIN=PATH]
+	'$(ARENA)' --enrich $(BIN)/enrich --vault '$(or $(VAULT_BIN),build/vault/$(VAULT_VERSION)/bin/vault)' --games $(or $(GAMES),40) --seed $(or $(SEED),1)
+
 .PHONY: demo-container
 demo-container: build $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) $(if $(POSTGRES_BIN),,build/postgres/bin) ## seal a real Vault from the image, with only the mounts of the files for Docker and Kubernetes: [VAULT_BIN=PATH] [POSTGRES_BIN=DIR]
 	@cd packaging/packages && go build -o ../../$(BIN)/packages .

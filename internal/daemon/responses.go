@@ -76,7 +76,10 @@ func (inst *instance) newRevoker() *revoke.Driver {
 			Spares: func(who identity.Identity) string { return inst.vaults.Protection(cluster.Name).Spares(who) },
 		}
 	}
-	return &revoke.Driver{Store: inst.store, Clusters: clusters, Networks: inst.cfg.Declared.LineageNetworks(), Logged: inst.markers.Has}
+	return &revoke.Driver{
+		Store: inst.store, Clusters: clusters, Networks: inst.cfg.Declared.LineageNetworks(),
+		Losses: inst.store.Losses, Logged: inst.markers.Has,
+	}
 }
 
 // newResponder makes what pursues goals.

@@ -7,10 +7,12 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/platform/wait"
 	"custom-vault/test/vaultfake"
 )
 
@@ -41,7 +43,24 @@ func revokingMachine(t *testing.T) (*machine, *vaultfake.Server) {
     nodes: [{name: vault-1, address: %[1]q, agent: "001"}]
     sources: [{agent: "001", location: l, kind: audit}]
 access: {people: [{user: "%[3]d", may: [revoke]}]}`, fake.URL, m.dir, os.Getuid()))
+	m.relayMarkers(fake)
 	return m, fake
+}
+
+// relayMarkers raises an alert whenever the daemon looks its own token up, as Wazuh does. A response waits for that.
+func (m *machine) relayMarkers(fake *vaultfake.Server) {
+	var relay sync.WaitGroup
+	m.t.Cleanup(relay.Wait)
+	relay.Go(func() {
+		for relayed := 0; wait.For(m.t.Context(), 50*time.Millisecond); {
+			for _, request := range fake.Requests()[relayed:] {
+				relayed++
+				if strings.HasSuffix(request.Path, "auth/token/lookup-self") && request.Header.Get("X-Vault-Token") == "t" {
+					m.alerts(readAlert(request.ID, object{"accessor": "own"}, request.ID, "auth/token/lookup-self"))
+				}
+			}
+		}
+	})
 }
 
 // tries runs a command, and gives what it prints and what it says.
@@ -162,9 +181,17 @@ func (m *machine) bait(mode string) {
 
 // taken is the alert about bob's read of the bait.
 func taken(id string) string {
+	bob := object{"accessor": "bobs", "display_name": "userpass-bob", "entity_id": bobsEntity, "token_type": "service"}
+	return readAlert(id, bob, "r-"+id, "secret/data/bait")
+}
+
+// readAlert is the alert about a read.
+func readAlert(id string, auth object, request, path string) string {
 	now := time.Now()
-	record := fmt.Sprintf(`{"time":%q,"type":"response","auth":{"accessor":"bobs","display_name":"userpass-bob","entity_id":%q,"token_type":"service"},`+
-		`"request":{"id":"r-%s","operation":"read","path":"secret/data/bait","remote_address":"10.0.0.7","mount_type":"kv"},"response":{"mount_type":"kv"}}`, now.UTC().Format(time.RFC3339Nano), bobsEntity, id)
+	record := string(encoded(object{
+		"time": now.UTC().Format(time.RFC3339Nano), "type": "response", "auth": auth, "response": object{"mount_type": "kv"},
+		"request": object{"id": request, "operation": "read", "path": path, "remote_address": "10.0.0.7", "mount_type": "kv"},
+	}))
 	return string(encoded(object{
 		"timestamp": now.Format("2006-01-02T15:04:05.000-0700"), "id": id, "location": "l", "manager": object{"name": "m"}, "decoder": object{"name": "vault-audit"},
 		"rule": object{"level": 3, "description": "d", "id": "100612", "groups": []string{"vault"}}, "agent": object{"id": "001", "name": "vault-1"}, "full_log": record,

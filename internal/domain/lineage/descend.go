@@ -53,7 +53,7 @@ func (t *tracer) edgesFrom(ctx context.Context, parents []string, entity string)
 
 // attackBegan is since when the attacker may have had a credential.
 func (t *tracer) attackBegan(id string) time.Time {
-	began := t.At.Add(-attackWindow)
+	began := t.AttackBegan()
 	if first, used := t.firstUseFrom(id, t.Address); used && first.Before(began) {
 		return first
 	}

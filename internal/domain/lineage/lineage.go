@@ -32,6 +32,7 @@ const (
 	Certificate   Kind = "certificate"
 	IdentityToken Kind = "identity-token"
 	Unknown       Kind = "unknown" // whatever a request has made whose record was cut
+	Lost          Kind = "lost"    // whatever was made in a gap of the log; it is never stored
 )
 
 // LogsIn reports whether a credential of this kind is presented at a login.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -200,3 +201,24 @@ func (p Part) Radius(token []string) Radius {
 	}
 	return r
 }
+
+// Gap is a time of which audit records were lost.
+type Gap struct{ From, Until time.Time }
+
+// AttackBegan is since when the attacker is assumed to have been at work, where the log shows nothing earlier.
+func (s Suspicion) AttackBegan() time.Time { return s.At.Add(-attackWindow) }
+
+// AddGaps adds an unknown node for each gap during the attack.
+func (p *Part) AddGaps(s Suspicion, gaps []Gap) {
+	for _, gap := range gaps {
+		if gap.Until.Before(s.AttackBegan()) || gap.From.After(s.At.Add(gapsAfterEvidence)) {
+			continue
+		}
+		e := Edge{Cluster: s.Cluster, Child: Lost.id(strconv.FormatInt(gap.From.Unix(), 10)), Kind: Lost, At: gap.From}
+		e.Bond = BondOrphan
+		p.Members = append(p.Members, Member{Edge: e, Standing: Doubtful})
+	}
+}
+
+// gapsAfterEvidence allows for the time that a response takes. After it the attacker has nothing left to make credentials with.
+const gapsAfterEvidence = time.Minute

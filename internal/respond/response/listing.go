@@ -53,6 +53,8 @@ func nameOf(m lineage.Member) string {
 		return "certificate" + request
 	case lineage.IdentityToken:
 		return "identity token" + request
+	case lineage.Lost:
+		return "gap in the audit log from " + m.At.UTC().Format(time.RFC3339)
 	default:
 		return "cut record " + display.Word(m.Child[max(0, len(m.Child)-shown):], shown)
 	}
@@ -90,6 +92,8 @@ func (s *State) listDoubtful(g *Goal, c *credential) {
 	switch {
 	case c.Kind == lineage.Unknown:
 		s.list(g, c, cutRecord)
+	case c.Kind == lineage.Lost:
+		s.list(g, c, "records were lost, so what was made then is not known: look at Vault's own audit log")
 	case c.Kind.LogsIn() && c.parent == nil && g.Action == escalation.Revoke:
 		s.list(g, c, "it was used from an unusual network, so the attacker may have it")
 	case c.parent == nil && g.Action == escalation.Revoke && !c.swept:

@@ -11,6 +11,7 @@ import (
 
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/lineage"
+	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
@@ -69,6 +70,8 @@ type Driver struct {
 	Store    Store
 	Clusters map[string]Cluster // those that have a token for it, or may get one
 	Networks lineage.Networks
+	// Losses gives the known losses of audit records that lasted until a time or longer. nil: none is measured.
+	Losses func(ctx context.Context, since time.Time) ([]loss.Loss, error)
 	// Logged reports whether the audit record of a request to look our token up is stored, with all records before it.
 	Logged func(requestID string) bool
 

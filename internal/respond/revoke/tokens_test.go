@@ -11,6 +11,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/lineage"
+	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/respond/response"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
@@ -226,5 +227,53 @@ func TestAnOrphanAtTheEndOfALongChainIsRevoked(t *testing.T) {
 	w.log(chain...)
 	if s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0))); s.Ending != response.Met || w.alive(last) {
 		t.Errorf("the goal is %s: %v", s.Ending, names(s, false))
+	}
+}
+
+func TestNothingIsDoneBeforeTheLogHasCaughtUp(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.logLags.Store(true)
+	plan := w.decide(escalation.Revoke, bobs("bobs", 0))
+	testbed.Until(t, "a marker is sent", func() bool { return !w.alive("bobs") && w.fake.Count("auth/token/lookup-self") > 0 })
+	w.orphan(made{Child: "late"})
+	w.logLags.Store(false)
+	if s := w.await(plan); s.Ending != response.Met || !slices.Contains(names(s, true), "token late") {
+		t.Errorf("%+v", s)
+	}
+}
+
+func TestAGapInTheLogDuringTheAttackIsListed(t *testing.T) {
+	t.Parallel()
+	for ago, want := range map[time.Duration]string{time.Minute: response.PlanPartly, 3 * time.Hour: response.PlanClosed} {
+		w := newWorld(t)
+		w.driver.Losses = w.store.Losses
+		from := time.Now().Add(-ago)
+		w.must(w.store.KeepLosses(t.Context(), []loss.Loss{
+			{Cluster: "prod", From: from, Until: from.Add(time.Second), Dropped: 30}, {Cluster: "staging", From: time.Now(), Until: time.Now()},
+		}))
+		if s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0))); s.State != want {
+			t.Errorf("%s ago: %+v", ago, s)
+		}
+	}
+}
+
+// The budget is three: the broker, and two of the entities for which it has made children.
+func TestEachOtherEntityInTheBlastRadiusCostsBudget(t *testing.T) {
+	t.Parallel()
+	for customers, revoked := range map[int]bool{2: true, 3: false} {
+		w := newWorld(t)
+		w.use("bobs", "10.0.0.5", -time.Minute)
+		for i := range customers {
+			child := made{Child: fmt.Sprint("customer-", i), At: time.Now(), Address: "10.0.0.5"}
+			child.Entity = fmt.Sprint("entity-", i)
+			w.fake.Child("bobs", child.Child, map[string]any{"orphan": false})
+			w.log(child)
+		}
+		w.orphan(made{Child: "thiefs"})
+		s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0)))
+		if w.alive("bobs") == revoked || w.alive("thiefs") || (s.Ending == response.Met) != revoked {
+			t.Errorf("%d customers: %+v", customers, s)
+		}
 	}
 }

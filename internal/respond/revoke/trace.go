@@ -26,11 +26,26 @@ func (d *Driver) trace(ctx context.Context, task response.Trace) response.Traced
 	if err == nil {
 		traced.Part, err = d.Trace(ctx, task.Suspicion)
 	}
+	if err == nil && d.Losses != nil {
+		err = d.addGaps(ctx, &traced.Part, task.Suspicion)
+	}
 	if c, known := d.Clusters[task.Cluster]; known && err == nil {
 		traced.Protected = c.protectedIn(traced.Part)
 	}
 	traced.Problem = problemOf(err)
 	return traced
+}
+
+func (d *Driver) addGaps(ctx context.Context, part *lineage.Part, s lineage.Suspicion) error {
+	losses, err := d.Losses(ctx, s.AttackBegan())
+	var gaps []lineage.Gap
+	for _, l := range losses {
+		if l.Cluster == s.Cluster {
+			gaps = append(gaps, lineage.Gap{From: l.From, Until: l.Until})
+		}
+	}
+	part.AddGaps(s, gaps)
+	return err
 }
 
 // protectedIn names the tokens that are spared by their accessor. Those of another entity than their maker's are looked up in
