@@ -1558,21 +1558,21 @@ var table = []row{
 	{
 		id: 100884, level: 0, parents: []int{100619},
 		groups:      []string{"vault", "vault_own"},
-		description: "The responder's token revokes a token, disables or enables an entity, looks at a lease, or is renewed.",
+		description: "The responder's token revokes a token, destroys a secret id, disables or enables an entity, looks at a lease, or is renewed.",
 		when: []condition{
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-respond\\?"\s*\]\n?$`},
 			{"request.operation", `^update\n?$`},
-			{"request.path", `^(?:auth/token/(?:revoke-accessor|renew-self)|identity/entity/id/[^/]+|sys/leases/lookup)\n?$`},
+			{"request.path", `^(?:auth/token/(?:revoke-accessor|renew-self)|identity/entity/id/[^/]+|sys/leases/lookup|auth/(?:[^/.][^/]*/){1,2}role/[^/.][^/]*/secret-id-accessor/(?:lookup|destroy))\n?$`},
 		},
 	},
 	{
-		id: 100888, level: 0, parents: []int{100619},
+		id: 100888, level: 0, parents: []int{100619, 100711},
 		groups:      []string{"vault", "vault_own"},
-		description: "The responder's token looks at itself.",
+		description: "The responder's token looks at itself, or lists accessors.",
 		when: []condition{
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-respond\\?"\s*\]\n?$`},
-			{"request.operation", `^read\n?$`},
-			{"request.path", `^auth/token/lookup-self\n?$`},
+			{"request.operation", `^(?:read|list)\n?$`},
+			{"request.path", `^auth/(?:token/(?:lookup-self|accessors/?)|(?:[^/.][^/]*/){1,2}role/[^/.][^/]*/secret-id/?)\n?$`},
 		},
 	},
 	{
