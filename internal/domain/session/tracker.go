@@ -1,6 +1,7 @@
 package session
 
 import (
+	"slices"
 	"time"
 
 	"custom-vault/internal/domain/alert"
@@ -186,11 +187,11 @@ func (t *Tracker) noteChild(r request, parent token, current key) {
 // zero time. The oldest revocation is the first in the list.
 func (t *Tracker) firstRevocation(r request, current key, ended int64, revocations []Revocation) time.Time {
 	for _, revocation := range revocations {
-		if !t.isOpen(revocation, r, ended) {
+		if !t.isOpen(revocation, r, ended) || slices.Contains(revocation.Accessors, r.token) { // a late record of a revoked token
 			continue
 		}
 		for _, accessor := range revocation.Accessors {
-			if accessor != r.token && t.sessionOf(r.cluster, accessor, revocation.From) == current {
+			if t.sessionOf(r.cluster, accessor, revocation.From) == current {
 				return revocation.At
 			}
 		}
