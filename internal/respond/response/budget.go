@@ -98,12 +98,23 @@ func (s *State) charged(cluster string, action escalation.Action, within time.Du
 			names = make(map[string]bool)
 		}
 		for _, charge := range g.Work.Charges {
-			if charge.Action == action && s.now.Sub(charge.At) < within {
-				names[charge.Name] = names[charge.Name] || !g.Effect.IsZero()
+			took := g.took(charge)
+			if charge.Action == action && s.now.Sub(charge.At) < within && (took || g.running()) {
+				names[charge.Name] = names[charge.Name] || took
 			}
 		}
 	}
 	return names
+}
+
+// took reports whether what a goal was charged for has happened. The charge for a secret id has that one's name.
+func (g *Goal) took(charge Charge) bool {
+	if charge.Action == escalation.Revoke || g.Work.Acted == nil {
+		return !g.Effect.IsZero()
+	}
+	return slices.ContainsFunc(g.Work.Acted.Things, func(t Thing) bool {
+		return t.Name == charge.Name && t.Tried && (!t.Proved.IsZero() || !g.running())
+	})
 }
 
 func (g *Goal) unit() string {
