@@ -79,14 +79,20 @@ func (w *world) attacker(t *theft) actor {
 	return actor{t, outsideHost}
 }
 
-var administrator = actor{from: adminHost}
+// administrator works at the attacker's address in the setup shared-address.
+func (w *world) administrator() actor {
+	if w.setup.has(sharedAddress) {
+		return actor{from: w.attacker(nil).from}
+	}
+	return actor{from: adminHost}
+}
 
 // as is a caller whom no quota stops.
 func (w *world) as(who actor, token model.TokenID) model.Caller {
 	return model.Caller{Token: token, Address: none, Node: max(w.vault.Leader, 0), From: who.from}
 }
 
-func (w *world) root() model.Caller { return w.as(administrator, model.Root) }
+func (w *world) root() model.Caller { return w.as(w.administrator(), model.Root) }
 
 // populate makes the accounts. The audit log begins after the users were made, and before their first logins.
 func (w *world) populate() {
@@ -96,9 +102,9 @@ func (w *world) populate() {
 		w.credentials = append(w.credentials, origin{account: account, maker: model.Root})
 	}
 	w.vault.Audit = w.audit
-	w.own = w.create(administrator, model.Root, model.TokenSpec{Orphan: true, TTL: ownTTL})
+	w.own = w.create(w.administrator(), model.Root, model.TokenSpec{Orphan: true, TTL: ownTTL})
 	for range 2 {
-		w.createSecretID(administrator, model.Root)
+		w.createSecretID(w.administrator(), model.Root)
 		w.credentials[len(w.credentials)-1].account = app
 		w.login(w.owner(app), len(w.credentials)-1)
 	}
@@ -249,6 +255,7 @@ func (w *world) stealLogin(n int, ofRole bool) {
 	if unused && w.login(w.owner(w.credentials[credential].account), credential) == none { // as in ownerReads
 		return
 	}
+	w.vault.Now += time.Millisecond
 	t := &theft{token: none, credential: credential, at: w.vault.Now}
 	w.credentials[credential].theft, w.thefts = t, append(w.thefts, t)
 	w.say("the attacker has %s", credentialName(credential))
@@ -299,20 +306,24 @@ func ownerMove(w *world, s step) {
 	if s.variant == "logs-in" {
 		credential := nth(s.target, len(w.credentials), func(i int) bool { return !w.credentials[i].byAttacker })
 		w.login(w.owner(w.credentials[credential].account), credential)
-	} else if token := w.ownersToken(s.target); token != none {
-		w.act(w.owner(w.tokens[token].account), token, s.variant)
+		return
+	}
+	token := w.ownersToken(s.target)
+	if token == none {
+		return
+	}
+	who := w.owner(w.tokens[token].account)
+	if s.variant != "secret-id" || who.from != w.attacker(nil).from { // or a victim would work at the attacker's address
+		w.act(who, token, s.variant)
 	}
 }
 
 // inspectedSecrets is more than the default rules allow a stolen root token.
 const inspectedSecrets = 21
 
-// inspect has the administrator make a root token and read many secrets. In the setup shared-address he does that at the attacker's address.
+// inspect has the administrator make a root token and read many secrets.
 func (w *world) inspect() {
-	who := administrator
-	if w.setup.has(sharedAddress) {
-		who.from = w.attacker(nil).from
-	}
+	who := w.administrator()
 	token := w.create(who, model.Root, model.TokenSpec{RootPolicy: true, TTL: time.Hour})
 	if token == none {
 		return

@@ -23,6 +23,8 @@ type auditLog struct {
 	last   []line   // the request that can arrive a second time
 	// requests are those that Vault has logged, by their numbers.
 	requests map[int]*loggedRequest
+	// lostOf has the token of each request whose records are lost.
+	lostOf []model.TokenID
 	// next says what happens to the next request.
 	next fate
 }
@@ -65,6 +67,7 @@ func (w *world) audit(e model.Exchange) {
 	fate := w.log.next
 	w.log.next = inOrder
 	if request.lost {
+		w.log.lostOf = append(w.log.lostOf, e.Token)
 		w.say("the records of %s are lost", model.RequestID(e.Number))
 		return
 	}

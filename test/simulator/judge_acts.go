@@ -145,6 +145,7 @@ func (j *judge) partOf(said *response.Goal) *goal {
 		request: whole.request, evidence: whole.evidence, alerted: j.w.clock(), serves: whole,
 	}
 	g.inCore, g.lost = true, false
+	j.beforeTick() // it is admitted in the tick in which it is set
 	return g
 }
 
@@ -176,15 +177,15 @@ func (j *judge) repeated(intent response.Intent) {
 		j.violated(1, "no authority", "intent %s repeats %s", intent.ID, before)
 		return
 	}
-	if before.undone != notUndone && j.stepped < before.endedAt { // a clock that is set back revives a watch that no undo had met
-		j.violated(6, "repeated", "%s is repeated, which a person has undone or released", before)
-	}
 	g := j.byIntent(intent.ID)
 	if g == nil {
 		g = &goal{wish: before.wish}
 		j.add(g, intent.ID)
 	} else if !g.lost {
 		return // the store keeps the first
+	}
+	if before.undone != notUndone && j.stepped < before.endedAt { // a clock that is set back revives a watch that no undo had met
+		j.violated(6, "repeated", "%s is repeated, which a person has undone or released", before)
 	}
 	g.lost, g.repeats, g.alerted = false, before, j.w.clock()
 	if g.action == escalation.Seal {

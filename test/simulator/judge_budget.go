@@ -53,6 +53,8 @@ func (j *judge) narrowestUnit(g *goal) string {
 	switch {
 	case g.action == escalation.Seal, g.serves != nil && g.lasts == 0:
 		return g.intent
+	case g.entity == none && j.crashes > 0: // a new process may not know the maker of an orphan
+		return g.intent
 	case g.action == escalation.Disable && g.entity != none:
 		return entityIDs[g.entity]
 	}

@@ -147,11 +147,28 @@ func (j *judge) hasSettledIn(g *goal) bool {
 }
 
 // isUnlogged is the manual's limit: a credential whose audit record never reaches Wazuh is not known, and neither is what it leads to.
+// That goes for its unwrapping too, and for the use by which a stolen token has an owner.
 func (j *judge) isUnlogged(p possession) bool {
-	return j.w.anySource(p, func(source possession) bool {
-		request := j.w.log.requests[source.request]
-		return source.theft != nil && request != nil && request.lost
+	w := j.w
+	return w.anySource(p, func(source possession) bool {
+		request := w.log.requests[source.request]
+		if source.theft == nil || request == nil {
+			return false
+		}
+		id := model.TokenID(source.index)
+		useLost := source.kind == aToken && !source.byAttacker && source.maker != none && slices.Contains(w.log.lostOf, id)
+		unwrapLost := source.kind == aToken && request.Spec.Wrapped && slices.Contains(w.log.lostOf, id+1)
+		return request.lost || useLost || unwrapLost
 	})
+}
+
+// isMisdated reports whether the manager's clock hides a token: the expiry of a batch token and the time of a cut record go by it.
+func (j *judge) isMisdated(p possession) bool {
+	if p.kind != aToken {
+		return false
+	}
+	t := &j.w.vault.Tokens[p.index]
+	return (t.Batch && !epoch.Add(t.Expires).After(j.latest)) || (t.Long && j.stepped > 0)
 }
 
 // stillIn lists the possessions for which a goal answers, and that give access.
@@ -161,7 +178,7 @@ func (j *judge) stillIn(g *goal) []possession {
 	}
 	targetUnlogged := j.isUnlogged(j.w.token(g.token))
 	return j.w.possessions(func(p possession) bool {
-		if !j.answersFor(g, p) || !j.w.givesAccess(p) {
+		if !j.answersFor(g, p) || !j.w.givesAccess(p) || j.isMisdated(p) {
 			return false
 		}
 		if p.kind == aToken && p.index == int(g.token) {
@@ -262,9 +279,10 @@ func (j *judge) checkAttackerOut() {
 				last = g
 			}
 		}
+		answered := slices.ContainsFunc(j.goals, func(g *goal) bool { return g.token != none && j.w.tokens[g.token].theft == t })
 		if last != nil {
 			j.checkStaysOut(last)
-		} else if t.due {
+		} else if t.due && !answered {
 			j.checkNothingLeft(t)
 		}
 	}

@@ -87,7 +87,9 @@ func (j *judge) mayBeSpared(g *goal) bool {
 	protectedRole := w.config.protected[app] && slices.ContainsFunc(w.credentials, func(o origin) bool {
 		return o.account == account && o.maker != model.Root
 	})
-	return w.config.protected[account] || protectedRole || w.tokens[w.own].account == account
+	carried := w.vault.Tokens[w.own].Entity
+	carriesOurs := carried != none && w.anySource(w.token(g.token), func(p possession) bool { return w.entityBehind(p) == carried })
+	return w.config.protected[account] || protectedRole || w.tokens[w.own].account == account || carriesOurs
 }
 
 // mayNotEndLogin reports whether a goal has to end a login, and the mode or the budget of disables forbids that.
@@ -113,6 +115,10 @@ func (j *judge) hasLeftovers(g *goal) bool {
 func (j *judge) cannotBeEnded(g *goal, p possession) bool {
 	v := &j.w.vault
 	if g.byHand && g.lasts > 0 && p.maker != none { // a precaution only lists
+		return true
+	}
+	old := g.evidence-p.at >= settleTime
+	if g.action == escalation.Disable && p.maker != none && (old || (g.byHand && !p.byAttacker)) { // it may be the owner's, and is listed
 		return true
 	}
 	if !g.byHand && j.theftOf(g) == nil && p.maker != none { // in a false alert nothing tells the owner from an attacker
@@ -160,7 +166,7 @@ func (j *judge) excused(g *goal) bool {
 	case g.timeUp, g.guarded, g.overBudget, g.spared, g.outOfReach, g.byHand && g.refused, g.undone != notUndone:
 		return true
 	case g.action == escalation.Seal:
-	case g.action == escalation.Disable && g.entity == none, j.hasLeftovers(g), j.hasSettledIn(g):
+	case g.action == escalation.Disable && g.entity == none, j.hasLeftovers(g), j.hasSettledIn(g), j.isUnlogged(j.w.token(g.token)):
 		return true
 	case g.byHand && j.now()-g.beganAt >= logPatience && listsText(g, incompleteList):
 		return true

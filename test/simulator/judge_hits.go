@@ -21,6 +21,9 @@ func (j *judge) isForfeit(g *goal, id model.TokenID) bool {
 	if g.byHand && j.isBelowTarget(g, w.token(id)) {
 		return true
 	}
+	if request := w.log.requests[w.tokens[id].request]; request != nil && request.lost && !w.vault.Tokens[id].ReadOnly {
+		return true // among all accessors, a token without a record and with the attacker's policies looks like his
+	}
 	for ; id != none; id = w.vault.Tokens[id].Parent {
 		credential := w.vault.Tokens[id].Credential
 		if w.tokens[id].theft != nil || (credential != none && w.credentials[credential].theft != nil) {
@@ -72,14 +75,19 @@ func (j *judge) destroyed(g *goal, credential int) {
 	j.hadEffect(g)
 }
 
+// isParentOutOfReach reports whether only its entity can end a batch token, since its parent is unknown or must not be revoked.
+func (j *judge) isParentOutOfReach(g *goal, batch *model.Token) bool {
+	return j.w.log.requests[batch.Request].read == 0 || (g.serves != nil && g.serves.spared)
+}
+
 // mayDisable reports whether an operator or a rule of the site has named an entity, or the attacker has all its logins.
 func (j *judge) mayDisable(g *goal, entity int) bool {
 	named := g.byHand || (g.serves == nil && strings.HasPrefix(g.request.Path, sitePrefix))
 	if g.action == escalation.Disable && entity == g.entity && named {
 		return true
 	}
-	if t := &j.w.vault.Tokens[g.token]; t.Batch && t.Entity == entity && j.w.log.requests[t.Request].read == 0 {
-		return true // without its parent, only its entity ends a batch token
+	if t := &j.w.vault.Tokens[g.token]; t.Batch && t.Entity == entity && j.isParentOutOfReach(g, t) {
+		return true
 	}
 	logins := j.w.possessions(func(p possession) bool { return p.kind == aCredential && j.w.entityBehind(p) == entity })
 	return !slices.ContainsFunc(logins, func(p possession) bool {

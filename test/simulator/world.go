@@ -306,7 +306,10 @@ func (w *world) calm() {
 		w.config.observeOnly = false
 		w.reload()
 	}
-	w.pass(day + time.Hour)
+	w.pass(day + 3*time.Hour)
+	w.mend() // the daemon's token may have expired with its parent
+	w.work(0)
+	w.pass(time.Minute)
 	w.work(0)
 	w.judge.checkEnd()
 }
@@ -365,7 +368,7 @@ func (w *world) entityOf(token model.TokenID) string {
 // replaceOwn gives the daemon a new token. The old one lives on, and is not ours any more.
 func (w *world) replaceOwn(maker model.TokenID, orphan bool) {
 	w.work(0)
-	who := administrator
+	who := w.administrator()
 	if maker != model.Root {
 		who = w.owner(w.tokens[maker].account)
 	}
