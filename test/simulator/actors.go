@@ -55,8 +55,7 @@ type origin struct {
 
 // theft is one stolen token, password or secret id. All that the attacker makes with it belongs to it.
 type theft struct {
-	token      model.TokenID
-	credential int
+	credential int // none: it is a token
 	at         time.Duration
 	// due: the manager has read evidence of it at a moment when nothing stood in the way of a response.
 	due bool
@@ -125,7 +124,8 @@ func (w *world) login(who actor, credential int) model.TokenID {
 		return none
 	}
 	w.tokens = append(w.tokens, w.made(who, none, w.credentials[credential].account))
-	w.say("%s logs in with %s from %s: %s", w.vault.Entities[w.vault.Tokens[id].Entity].Name, credentialName(credential), who.from, accessor(id))
+	name := w.vault.Entities[w.vault.Tokens[id].Entity].Name
+	w.say("%s logs in with %s from %s: %s", name, credentialName(credential), who.from, accessor(id))
 	return id
 }
 
@@ -151,8 +151,8 @@ func (w *world) takeLease(who actor, token model.TokenID) {
 	}
 }
 
-func (w *world) createSecretID(who actor, token model.TokenID) int {
-	return w.noteCredential(who, token, w.vault.CreateSecretID(w.as(who, token), app))
+func (w *world) createSecretID(who actor, token model.TokenID) {
+	w.noteCredential(who, token, w.vault.CreateSecretID(w.as(who, token), app))
 }
 
 func (w *world) createUser(who actor, token model.TokenID) int {
@@ -237,7 +237,7 @@ func (w *world) stealToken(n int) model.TokenID {
 		return none
 	}
 	if id != none {
-		w.tokens[id].theft = &theft{token: id, credential: none, at: w.vault.Now}
+		w.tokens[id].theft = &theft{credential: none, at: w.vault.Now}
 		w.thefts = append(w.thefts, w.tokens[id].theft)
 		w.say("the attacker has %s", accessor(id))
 	}
@@ -256,7 +256,7 @@ func (w *world) stealLogin(n int, ofRole bool) {
 		return
 	}
 	w.vault.Now += time.Millisecond
-	t := &theft{token: none, credential: credential, at: w.vault.Now}
+	t := &theft{credential: credential, at: w.vault.Now}
 	w.credentials[credential].theft, w.thefts = t, append(w.thefts, t)
 	w.say("the attacker has %s", credentialName(credential))
 	w.login(w.attacker(t), credential)

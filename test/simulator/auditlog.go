@@ -42,7 +42,6 @@ type loggedRequest struct {
 	model.Exchange
 	alerted time.Time // by the manager's clock
 	lost    bool
-	cut     bool
 	// read is when the manager has read its last record; 0: not yet.
 	read time.Duration
 }
@@ -91,7 +90,7 @@ func (w *world) render(request *loggedRequest, isResponse bool) line {
 	const usualLength = 1536
 	record := w.vault.AppendRecord(make([]byte, 0, usualLength), &request.Exchange, isResponse)
 	if at := bytes.Index(record, []byte(model.LongKey)); at >= 0 {
-		record, request.cut = record[:at+len(model.LongKey)], true
+		record = record[:at+len(model.LongKey)]
 	}
 	return line{due: request.At, record: record, request: request, final: isResponse || !request.HasResponse()}
 }

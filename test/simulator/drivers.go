@@ -114,7 +114,8 @@ func describe(a answer) string {
 }
 
 var standings = map[lineage.Standing]string{
-	lineage.Owned: "owned", lineage.Doubtful: "doubtful", lineage.Presumed: "presumed", lineage.Attackers: "attacker's", lineage.Stolen: "stolen",
+	lineage.Owned: "owned", lineage.Doubtful: "doubtful", lineage.Presumed: "presumed",
+	lineage.Attackers: "attacker's", lineage.Stolen: "stolen",
 }
 
 func describePart(part lineage.Part) string {

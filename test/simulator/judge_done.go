@@ -100,6 +100,7 @@ func (w *world) names(p possession) []string {
 		return []string{accessor(model.TokenID(p.index)), request}
 	case aLease:
 		return []string{model.LeaseID(p.index), request}
+	case aCredential:
 	}
 	entity := w.entityBehind(p)
 	if user := w.vault.Entities[entity]; !user.Role {

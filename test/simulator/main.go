@@ -1,10 +1,8 @@
 // Command simulator plays seeded histories on the model of package vaultmodel, and judges each by the promises of docs/responses.md.
 // CONTRIBUTING.md says how to run it and how to read a failure.
 //
-//	history ─▶ moves ─▶ Vault ─▶ audit records ─▶ Wazuh's rules ─▶ pipeline ─▶ graph, intents ─▶ the core ─▶ driver ─┐
-//	                     │ ▲      late, lost, cut                                                   │                │
-//	                     │ └────────────────────────────────────────────────────────────────────────┼────────────────┘
-//	                     └─▶ who can read, who was hit ─▶ judge ◀─ what is sent and said ───────────┘
+//	moves -> Vault -> audit records (late, lost, cut) -> Wazuh's rules -> pipeline -> core -> driver -> Vault
+//	           '-> who can read, who was hit -> judge <- what is sent and said <------'
 //
 // The pipeline, the rules, the guards, the credential graph, the approval desk, the core, the driver of package revoke, the encodings,
 // the events and the ledger's check are the product's. The store, the loops of the pipeline and of the responder, the lookups for

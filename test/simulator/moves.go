@@ -25,14 +25,16 @@ var moves = []move{
 	{"attacker-makes-orphans", 1, strings.Fields("2 2 2 3 3 3 4 20"), attackerOrphans},
 	{"owner", 7, strings.Fields("reading-orphan reading-orphan orphan child lease batch-orphan logs-in logs-in reads reads " +
 		"secret-id user-logs-in"), ownerMove},
-	{"alert", 10, strings.Fields("decoy decoy decoy revoke disable-12s disable-12s disable-10m disable seal seal revoke+disable-12s revoke+seal"), alarm},
+	{"alert", 10, strings.Fields("decoy decoy decoy revoke disable-12s disable-12s disable-10m disable seal seal " +
+		"revoke+disable-12s revoke+seal"), alarm},
 	{"late-alert", 2, strings.Fields("decoy revoke disable-12s disable seal"), alarm},
 	{"false-alert", 1, strings.Fields("decoy revoke disable-12s"), alarm},
 	{"deliver", 3, strings.Fields("late late doubled"), deliver},
 	{"order", 2, strings.Fields("revoke revoke disable disable disable-12s seal seal"), orderByHand},
 	{"approver", 5, strings.Fields("ann-yes ann-yes ben-yes ben-yes ann-no"), answerQuestion},
 	{"operator", 5, strings.Fields("resume resume resume halt undo undo undo-plan release"), operator},
-	{"admin", 8, strings.Fields("enables enables enables disables edits revokes seals quota no-quota own-token own-token-as-child inspects"), admin},
+	{"admin", 8, strings.Fields("enables enables enables disables edits revokes seals quota no-quota " +
+		"own-token own-token-as-child inspects"), admin},
 	{"keys", 7, strings.Fields("unseal-all unseal-all unseal"), keyHolders},
 	{"node", 2, strings.Fields("restarts restarts stops"), node},
 	{"reload", 5, strings.Fields("same armed armed approve approve observe two-approvers tight roomy protect unprotect " +

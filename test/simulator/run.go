@@ -154,10 +154,16 @@ func shrink(seed uint64, planted *plantedFault) (simplest history) {
 	}
 	w, generator := newWorld(planted), histories()
 	defer w.close()
+	played := map[string]*violation{} // many of rapid's numbers give the same history
 	rapid.Check(quiet{}, func(t *rapid.T) {
 		simplest = generator.Draw(t, "history") // rapid plays the simplest one last
-		if w.play(simplest); w.judge.violation != nil {
-			t.Fatal(w.judge.violation.rule)
+		text := simplest.String()
+		if _, known := played[text]; !known {
+			w.play(simplest)
+			played[text] = w.judge.violation
+		}
+		if v := played[text]; v != nil {
+			t.Fatal(v.rule)
 		}
 	})
 	return simplest

@@ -75,7 +75,14 @@ func TestTheJudgeSeesEachPlantedFault(t *testing.T) {
 
 func TestAFailureShrinksToAFewSteps(t *testing.T) {
 	planted := &plantedFaults[0]
-	h := shrink(simulate(1, 30_000, planted).seed, planted)
+	isShortFailure := func(h history) bool {
+		return len(h.steps) >= 6 && len(h.steps) <= 8 && explain(io.Discard, h, planted) != nil
+	}
+	seed := 1
+	for !isShortFailure(histories().Example(seed)) { // a long one takes many seconds to shrink
+		seed++
+	}
+	h := shrink(uint64(seed), planted)
 	if v := explain(io.Discard, h, planted); v == nil || len(h.steps) > 4 {
 		t.Errorf("violation %v in\n%s", v, h)
 	}

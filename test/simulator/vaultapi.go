@@ -151,7 +151,9 @@ func (v vaultAPI) ListIn(_ context.Context, _, target string) (vaultcluster.Fiel
 }
 
 // Call sends a marker.
-func (v vaultAPI) Call(_ context.Context, _ vaultcluster.Operation, target string, _ map[string]any) (vaultcluster.Answer, vaultclient.Failure) {
+func (v vaultAPI) Call(
+	_ context.Context, _ vaultcluster.Operation, target string, _ map[string]any,
+) (vaultcluster.Answer, vaultclient.Failure) {
 	c, reached := v.connect()
 	if !reached {
 		return vaultcluster.Answer{}, vaultclient.Unreachable
@@ -299,6 +301,7 @@ func (w *world) describeEntity(entity int) vaultcluster.Fields {
 	}
 	alias["mount_path"], alias["mount_type"], alias["mount_accessor"] = mount.Point, mount.Type, mount.Accessor
 	return vaultcluster.Fields{
-		"id": entityIDs[entity], "name": "entity_" + e.Name, "disabled": e.Disabled, "last_update_time": stamp(e.Updated), "aliases": []any{alias},
+		"id": entityIDs[entity], "name": "entity_" + e.Name, "disabled": e.Disabled, "last_update_time": stamp(e.Updated),
+		"aliases": []any{alias},
 	}
 }

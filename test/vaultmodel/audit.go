@@ -158,11 +158,11 @@ func (r *record) sentHash(id TokenID) string {
 func (r *record) auth() {
 	switch e := r.e; {
 	case e.Accepted:
-		r.token("auth", e.Token, asCaller)
+		r.token(e.Token, asCaller)
 	case e.isLogin() && !r.response:
 		r.raw("auth", `{"policy_results":{"allowed":true},"token_type":"default"}`)
 	case e.isLogin() && e.Issued != None:
-		r.token("auth", e.Issued, asIssued)
+		r.token(e.Issued, asIssued)
 	}
 }
 
@@ -175,9 +175,9 @@ const (
 	asUnwrapped
 )
 
-func (r *record) token(key string, id TokenID, as role) {
+func (r *record) token(id TokenID, as role) {
 	t := &r.Tokens[id]
-	r.begin(key)
+	r.begin("auth")
 	if !t.Batch {
 		r.text("accessor", Accessor(id))
 	}
@@ -353,9 +353,9 @@ func (r *record) answer() {
 		r.raw("data", `{"error":"`+Hash(e.Answer.String())+`"}`)
 	case e.Spec.Wrapped:
 	case e.Path == unwrapPath:
-		r.token("auth", e.Issued, asUnwrapped)
+		r.token(e.Issued, asUnwrapped)
 	case e.Issued != None:
-		r.token("auth", e.Issued, asIssued)
+		r.token(e.Issued, asIssued)
 	case e.Credential != None:
 		r.begin("data")
 		r.text("secret_id", secretHash(e.Credential))

@@ -218,14 +218,6 @@ func (v *Vault) TakeLease(c Caller, ttl time.Duration) Answer {
 	})
 }
 
-// RevokeLease is sys/leases/revoke. It succeeds for a lease that has ended.
-func (v *Vault) RevokeLease(c Caller, lease int) Answer {
-	return v.serve(c, OpUpdate, "sys/leases/revoke", func(*Exchange) Answer {
-		v.Leases[lease].Expires = min(v.Now, v.Leases[lease].Expires)
-		return OK
-	})
-}
-
 // LeaseWorks reports whether the secret of Leases[i] is still valid.
 func (v *Vault) LeaseWorks(i int) bool {
 	return v.Now < v.Leases[i].Expires && v.Alive(v.Leases[i].Token)

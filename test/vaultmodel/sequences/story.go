@@ -30,7 +30,8 @@ func printStory(out io.Writer) (err error) {
 	v.Read(as(bob))
 	v.CreateSecretID(as(bob), role)
 	v.LoginWith(as(model.None), secretID, model.TokenSpec{TTL: time.Hour})
-	for _, spec := range []model.TokenSpec{{}, {Orphan: true}, {Batch: true}, {Orphan: true, Batch: true}, {Uses: 1}, {Long: true}, {Name: "x"}} {
+	specs := []model.TokenSpec{{}, {Orphan: true}, {Batch: true}, {Orphan: true, Batch: true}, {Uses: 1}, {Long: true}, {Name: "x"}}
+	for _, spec := range specs {
 		v.Read(as(create(bob, spec)))
 	}
 	wrapped := create(bob, model.TokenSpec{Orphan: true, Wrapped: true})
