@@ -23,6 +23,7 @@ const (
 	managerHost = "10.9.0.2"
 	adminHost   = "10.9.1.7"
 
+	forGood  = 100_000 * time.Hour
 	loginTTL = 100 * time.Hour
 	tokenTTL = 50 * time.Hour
 	leaseTTL = 30 * time.Hour
@@ -101,6 +102,7 @@ func (w *world) populate() {
 		w.credentials = append(w.credentials, origin{account: account, maker: model.Root})
 	}
 	w.vault.Audit = w.audit
+	w.sealer = w.create(w.administrator(), model.Root, model.TokenSpec{Orphan: true, TTL: forGood})
 	w.own = w.create(w.administrator(), model.Root, model.TokenSpec{Orphan: true, TTL: ownTTL})
 	for range 2 {
 		w.createSecretID(w.administrator(), model.Root)
@@ -188,7 +190,7 @@ func nth[I ~int](n, count int, fits func(I) bool) I {
 
 // pick gives the nth newest token that fits.
 func (w *world) pick(n int, fits func(model.TokenID) bool) model.TokenID {
-	return nth(n, len(w.tokens), func(id model.TokenID) bool { return id != model.Root && fits(id) })
+	return nth(n, len(w.tokens), func(id model.TokenID) bool { return id != model.Root && id != w.sealer && fits(id) })
 }
 
 func (w *world) isOwners(id model.TokenID) bool {

@@ -88,7 +88,7 @@ func (w *world) obey(o sentOrder) response.Report {
 	}
 	for w.vault.Leader != none && w.vault.Nodes[node] == model.NodeUnsealed {
 		leader := w.vault.Leader
-		if answer := w.vault.Seal(model.Caller{Token: model.Root, Address: agentAddress, Node: leader, From: "127.0.0.1"}); answer != model.OK {
+		if answer := w.vault.Seal(model.Caller{Token: w.sealer, Address: agentAddress, Node: leader, From: "127.0.0.1"}); answer != model.OK {
 			return response.Report{Level: alert.ReportError, Text: answer.String()}
 		}
 		w.closedBy(o.goal, leader)

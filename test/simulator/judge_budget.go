@@ -131,7 +131,7 @@ func (j *judge) mayBeSpent(g *goal, action escalation.Action) bool {
 	full := func(within time.Duration, most int) bool {
 		units := map[string]bool{}
 		for _, other := range j.goals {
-			if !other.byRule() || (!other.open() && j.w.clock().Sub(other.charged) >= within) {
+			if other.byHand || (!other.open() && j.w.clock().Sub(other.charged) >= within) {
 				continue
 			}
 			for _, id := range other.tried { // a stolen secret id costs as much as a disable
@@ -139,7 +139,8 @@ func (j *judge) mayBeSpent(g *goal, action escalation.Action) bool {
 					units[id] = true
 				}
 			}
-			if other != g && other.action == action && (!other.charged.IsZero() || other.effectAt > 0 || action != g.action) {
+			counts := !other.charged.IsZero() || other.effectAt > 0 || action != g.action
+			if other != g && other.byRule() && other.action == action && counts {
 				units[j.narrowestUnit(other)] = true
 			}
 		}

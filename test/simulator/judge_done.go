@@ -295,10 +295,13 @@ func (j *judge) checkNothingLeft(t *theft) {
 	}
 }
 
-// checkStaysOut judges the last goal about a theft. What the log shows late is taken up for ten minutes.
+// checkStaysOut judges the last goal about a theft. What the log shows late is taken up for ten minutes, or until an undo.
 func (j *judge) checkStaysOut(g *goal) {
 	watched := j.calmSince+grace-g.endedAt <= watchTime && j.stepped < g.endedAt
-	if g.ending != response.Met || g.undone != notUndone || !watched {
+	undone := slices.ContainsFunc(j.goals, func(part *goal) bool {
+		return part.serves != nil && j.theftOf(part) == j.theftOf(g) && part.undone != notUndone
+	})
+	if g.ending != response.Met || g.undone != notUndone || undone || !watched {
 		return
 	}
 	for _, p := range j.stillIn(g) {

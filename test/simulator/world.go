@@ -52,11 +52,11 @@ type world struct {
 	// hopper is the token from which the attacker moves to a new orphan, so many more times.
 	hopper   model.TokenID
 	hopsLeft int
-	// own is the daemon's token.
-	own      model.TokenID
-	restarts [maxNodes]int
-	agents   agents
-	delayed  *delayed
+	// own is the daemon's token, and sealer that of vault-seal.
+	own, sealer model.TokenID
+	restarts    [maxNodes]int
+	agents      agents
+	delayed     *delayed
 	// serving is the goal whose task the driver runs.
 	serving *goal
 	contact contact
