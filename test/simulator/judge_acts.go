@@ -142,7 +142,7 @@ func (j *judge) partOf(said *response.Goal) *goal {
 	}
 	g.wish = wish{
 		action: escalation.Disable, token: whole.token, entity: numberOf(t.Whom.Entity), lasts: time.Duration(t.Decision.For) * time.Second,
-		request: whole.request, evidence: whole.evidence, alerted: j.w.clock(), serves: whole,
+		request: whole.request, evidence: whole.evidence, alerted: said.Started, serves: whole,
 	}
 	g.inCore, g.lost = true, false
 	j.beforeTick() // it is admitted in the tick in which it is set

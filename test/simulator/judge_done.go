@@ -245,8 +245,9 @@ func (j *judge) wasEnabledUnseen(g *goal, p possession) bool {
 		if entity == none || source.at > p.at {
 			return false
 		}
-		enabled := j.entities[entity].enabled
-		return enabled > g.evidence && (entity == j.w.entityBehind(p) || max(p.at, p.answered) >= enabled)
+		return slices.ContainsFunc(j.entities[entity].enabled, func(enabled time.Duration) bool {
+			return enabled > g.evidence && (entity == j.w.entityBehind(p) || max(p.at, p.answered) >= enabled)
+		})
 	})
 }
 
@@ -266,7 +267,7 @@ func (j *judge) recordRead(request *loggedRequest) {
 	age, limit := j.age(probe)
 	inTime := age < limit && j.stepped == 0
 	hasRoom := len(w.thefts)+len(j.goals) < w.config.budgets[escalation.Revoke].Hour
-	if inTime && hasRoom && j.forbidden(probe, escalation.Revoke) == "" && !j.mayBeSpared(probe) && j.cluster.closed < request.At {
+	if inTime && hasRoom && j.forbidden(probe, escalation.Revoke) == "" && !j.mayBeSpared(probe) && j.cluster.lastClosing < request.At {
 		w.tokens[request.Token].theft.due = true
 	}
 }

@@ -14,10 +14,10 @@ type entityRecord struct {
 	since time.Duration // it last became disabled
 	ours  bool          // by our request
 
-	enabled   time.Duration // by a person or by us, last
-	written   time.Duration // by a person, last
-	disabled  time.Duration // by a person, since it was last enabled
-	blind     bool          // and nobody could tell that from our own request
+	enabled   []time.Duration // by a person or by us, each time
+	written   time.Duration   // by a person, last
+	disabled  time.Duration   // by a person, since it was last enabled
+	blind     bool            // and nobody could tell that from our own request
 	undone    time.Duration
 	overruled time.Duration // a person last ended a disable of ours
 
@@ -64,7 +64,7 @@ func (j *judge) personWrote(entity int, was, disables bool) {
 			e.since, e.ours, e.toldLeft = j.now(), false, false
 		}
 	case was && !is:
-		e.enabled = j.now()
+		e.enabled = append(e.enabled, j.now())
 		// Who has enabled it cannot be told while our own request to do so may have arrived.
 		if e.ours && !e.enabling && !j.forgotten(entity) {
 			e.overruled, e.overruledUnstored, e.overruledSkewed = j.now(), false, false
@@ -172,7 +172,7 @@ func (j *judge) holds(g *goal) bool {
 func (j *judge) weWrote(g *goal, entity int, was bool) {
 	switch e, is := &j.entities[entity], j.w.vault.Entities[entity].Disabled; {
 	case !is:
-		e.enabled = j.now()
+		e.enabled = append(e.enabled, j.now())
 		e.ours, e.disabled = false, 0
 	case !was:
 		e.since, e.ours, e.toldLeft, g.spell = j.now(), true, false, j.now()

@@ -21,8 +21,8 @@ func (j *judge) isForfeit(g *goal, id model.TokenID) bool {
 	if g.byHand && j.isBelowTarget(g, w.token(id)) {
 		return true
 	}
-	if request := w.log.requests[w.tokens[id].request]; request != nil && request.lost && !w.vault.Tokens[id].ReadOnly {
-		return true // among all accessors, a token without a record and with the attacker's policies looks like his
+	if j.mayBeSwept(w.token(id)) {
+		return true
 	}
 	for ; id != none; id = w.vault.Tokens[id].Parent {
 		credential := w.vault.Tokens[id].Credential
@@ -31,6 +31,16 @@ func (j *judge) isForfeit(g *goal, id model.TokenID) bool {
 		}
 	}
 	return false
+}
+
+// mayBeSwept reports whether a possession is, or comes from, a token whose record is lost and that has the attacker's policies. Among all
+// accessors such a token cannot be told from one whose record was cut.
+func (j *judge) mayBeSwept(p possession) bool {
+	w := j.w
+	return w.anySource(p, func(source possession) bool {
+		request := w.log.requests[source.request]
+		return source.kind == aToken && request != nil && request.lost && !w.vault.Tokens[source.index].ReadOnly
+	})
 }
 
 func (j *judge) lookedUp(token model.TokenID) { j.looks[token] = j.now() }
@@ -69,7 +79,7 @@ func (j *judge) couldKnowOwn(g *goal) bool {
 func (j *judge) destroyed(g *goal, credential int) {
 	p := possession{j.w.credentials[credential], aCredential, credential}
 	ordered := g.byHand && j.isBelowTarget(g, p)
-	if p.theft == nil && !j.accused[p.account] && !ordered {
+	if p.theft == nil && !j.accused[p.account] && !ordered && !j.mayBeSwept(p) {
 		j.violated(9, "bystander", "%s has destroyed %s, which only its owner has", g, credentialName(credential))
 	}
 	j.hadEffect(g)
