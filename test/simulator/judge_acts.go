@@ -136,7 +136,8 @@ func (j *judge) partOf(said *response.Goal) *goal {
 		g = new(goal)
 		j.add(g, said.Intent)
 	}
-	if whole == nil || !whole.open() || whole.byHand || said.Action != escalation.Disable {
+	authorised := whole != nil && !whole.byHand && (whole.open() || said.State == response.StandingHeld)
+	if !authorised || said.Action != escalation.Disable {
 		j.violated(1, "no authority", "plan %s serves %s", said.ID, whole)
 		return g
 	}

@@ -33,7 +33,8 @@ func (j *judge) beforeTick() {
 			g.began = now
 		}
 		age, limit := j.age(g)
-		g.timeUp = g.timeUp || age-j.mustHavePaused(g) >= limit || j.stepped > g.evidence
+		clockWasSet := j.stepped > g.evidence || (g.beganAt > 0 && j.stepped > g.beganAt)
+		g.timeUp = g.timeUp || age-j.mustHavePaused(g) >= limit || clockWasSet
 		g.guarded = g.guarded || j.forbidden(g, g.action) != "" || g.byRule() && j.datedAhead(g)
 		if g.action == escalation.Seal {
 			j.excuseSeal(g)
