@@ -7,6 +7,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/platform/report"
@@ -129,6 +130,7 @@ func (d *Decided) trigger(decision escalation.Decision, plan string, now time.Ti
 		Decision: decision, AlertID: d.Alert.ID, AlertKey: d.Alert.Key.String(), Agent: event.AgentOf(d.Alert),
 		Evidence: response.EvidenceOf(d.Alert, now.Sub(d.Arrived)), Subject: d.Seen.Subject, Maker: d.Seen.Maker, Name: d.Identity.Name(),
 		Whom: d.whom(), Certain: d.Input.Place.Honey,
+		Issued: d.Identity.Token.Created.Truncate(time.Second), Policies: lineage.PolicySet(d.Identity.Policies.Token),
 		Incident: d.incidentID(), Plan: plan, Deed: event.Deed(d.Input), From: event.SourceOf(d.Alert.Record),
 	}
 }

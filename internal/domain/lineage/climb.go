@@ -3,6 +3,7 @@ package lineage
 import (
 	"context"
 	"slices"
+	"time"
 )
 
 // maxAncestors bounds how far a trace climbs.
@@ -26,7 +27,12 @@ func (t *tracer) climb(ctx context.Context) ([]Member, error) {
 		}
 		tops = append(tops, found...)
 	}
-	return tops, nil
+	logged := slices.ContainsFunc(t.Token, func(id string) bool { return len(t.makers[id]) > 0 })
+	if logged || t.Scope != ByEvidence || t.Issued.IsZero() {
+		return tops, nil
+	}
+	makers, err := t.makersByCutRecord(ctx)
+	return append(tops, makers...), err
 }
 
 // ancestry gives the edges from a credential upwards.
@@ -56,12 +62,10 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 		standing := Owned
 		var err error
 		switch kind := kindOf(e.Parent); {
-		case kind.IsToken() && t.showsStolenToken(e, ancestry[:i], height == i):
-			standing = Stolen
-		case kind.IsToken() && height == i && t.mayShowStolenToken(e):
-			standing = Doubtful
+		case kind.IsToken():
+			standing = t.judgeMaker(e, ancestry[:i], height == i)
 		case kind.LogsIn() && (height == i || t.staysWithin(ancestry[:i], e.Address)):
-			standing, err = t.judgeLogin(ctx, e)
+			standing, err = t.judgeLogin(ctx, e, t.Certain && height == i)
 		}
 		if err != nil {
 			return nil, err
@@ -74,19 +78,17 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 		default:
 		}
 	}
-	top := t.memberAt(id, Stolen)
-	if height > 0 {
-		highest := ancestry[height-1]
-		top = t.makerAt(highest, Stolen)
-		standing := Attackers
-		if !highest.FromLogin() && t.originOf(highest) == fromShared { // the owner may work with these tokens, too
-			standing = Stolen
-		}
-		for _, e := range ancestry[:height] {
-			t.onPath[e.Child] = standing
-		}
+	if height == 0 {
+		return append([]Member{t.memberAt(id, Stolen)}, doubtful...), nil
 	}
-	return append([]Member{top}, doubtful...), nil
+	highest, standing := ancestry[height-1], Attackers
+	if !highest.FromLogin() && t.originOf(highest) == fromShared { // the owner may work with these tokens, too
+		standing = Stolen
+	}
+	for _, e := range ancestry[:height] {
+		t.onPath[e.Child] = standing
+	}
+	return append([]Member{t.makerAt(highest, Stolen)}, doubtful...), nil
 }
 
 // makerAt describes the parent of an edge, at which the descent begins.
@@ -98,30 +100,58 @@ func (t *tracer) makerAt(e Edge, standing Standing) Member {
 	return m
 }
 
-// mayShowStolenToken reports whether a compromised token was made just now at the suspect's address, though not as a copy. The
-// attacker may have made it with a stolen token, or a broker at the same address for him.
-func (t *tracer) mayShowStolenToken(e Edge) bool {
-	return t.originOf(e) == fromShared && e.Kind.IsToken() && t.isRecent(e.At) && !e.ByRoot && !t.wasHandedOn(e)
+// judgeMaker says whether the attacker made an edge with its parent token (Stolen), or its owner did (Owned). below are the edges
+// from there down to the evidence. adjoins says that the child of the edge is compromised.
+func (t *tracer) judgeMaker(e Edge, below []Edge, adjoins bool) Standing {
+	origin := t.originOf(e)
+	forAnother := t.wasHandedOn(e) && (e.Narrowed || e.Kind.LogsIn() || origin != fromSuspect)
+	stays := t.staysWithin(below, e.Address)
+	switch {
+	case forAnother, origin == fromHome:
+		return Owned
+	case origin == fromShared:
+		return t.judgeMakerAtSharedAddress(e, stays, adjoins)
+	case origin == fromSuspect && (stays || (t.isRecent(e.At) && !slices.ContainsFunc(below, Edge.FromLogin))):
+		return Stolen
+	case e.Narrowed, !stays, origin == fromSuspect:
+		return Owned
+	case t.hasReachedSuspect(e.Parent), origin == fromStranger && t.isRecent(e.At):
+		return Stolen
+	case origin == fromNearby:
+		return Owned
+	}
+	return Doubtful
 }
 
-// showsStolenToken reports whether the attacker, and not the owner, made an edge with its parent token. below are the edges from
-// there down to the evidence. adjoins says that the child of the edge is compromised.
-func (t *tracer) showsStolenToken(e Edge, below []Edge, adjoins bool) bool {
-	switch t.originOf(e) {
-	case fromSuspect:
-		onlyTokens := !slices.ContainsFunc(below, Edge.FromLogin)
-		return t.staysWithin(below, e.Address) || (t.isRecent(e.At) && onlyTokens && !t.wasHandedOn(e))
-	case fromStranger:
-		return t.isRecent(e.At) && !e.Narrowed && !t.wasHandedOn(e) && t.staysWithin(below, e.Address)
-	case fromShared:
-		// An administrator or a broker issues a token for another holder. An attacker copies the one that he has.
-		issued := e.Narrowed || e.Wrapped || e.ByRoot
-		located, inside := t.Networks.locate(e.Address)
-		during := t.isRecent(e.At) || (located && (t.Certain || !inside))
-		return adjoins && e.Kind.IsToken() && during && !issued && !t.wasHandedOn(e)
-	case fromHome, fromNearby:
+// judgeMakerAtSharedAddress goes by what was made. An administrator or a broker issues a credential for another holder; an attacker
+// copies the token that he has.
+func (t *tracer) judgeMakerAtSharedAddress(e Edge, stays, adjoins bool) Standing {
+	located, inside := t.Networks.locate(e.Address)
+	telling := located && (t.Certain || !inside) // the address says something, although the token was never seen elsewhere
+	during := t.isRecent(e.At) || telling
+	switch {
+	case telling && stays && t.appearedWithSuspect(e.Parent) && !e.Narrowed && (!e.ByRoot || !inside):
+		return Stolen
+	case !adjoins, !e.Kind.IsToken(), e.ByRoot:
+		return Owned
+	case during && !e.Narrowed && !e.Wrapped:
+		return Stolen
+	case t.isRecent(e.At):
+		return Doubtful
 	}
-	return false
+	return Owned
+}
+
+// appearedWithSuspect reports whether the log knows a token only since the attack, and only from the suspect's address.
+func (t *tracer) appearedWithSuspect(id string) bool {
+	uses := t.uses[id]
+	return len(t.makers[id]) == 0 && len(uses) > 0 && uses[0].Address == t.Address && t.isRecent(uses[0].At)
+}
+
+// hasReachedSuspect reports whether a token has left its owner for the suspect's address.
+func (t *tracer) hasReachedSuspect(id string) bool {
+	_, used := t.firstUseFrom(id, t.Address)
+	return used && !t.homeOf(id).has(t.Address)
 }
 
 // staysWithin reports whether all edges were made from the suspect's address or from one other, and stayed there.
@@ -131,87 +161,41 @@ func (t *tracer) staysWithin(edges []Edge, other string) bool {
 	})
 }
 
-// judgeLogin says whether the attacker logged in himself, or took the token afterwards. Owned means the latter.
-func (t *tracer) judgeLogin(ctx context.Context, login Edge) (Standing, error) {
-	if login.Address == "" || t.Address == "" {
-		return Owned, nil
-	}
-	if login.Address == t.Address {
-		return t.judgeLoginAtSuspect(ctx, login)
-	}
-	// The token has moved. That is a theft of the token, unless the login came from a strange place too.
-	if t.originOf(login) != fromStranger || !t.isRecent(login.At) {
-		return Owned, nil
-	}
-	if at, used := t.firstUseFrom(login.Parent, t.Address); used && t.isRecent(at) {
-		return Stolen, nil
-	}
-	return Doubtful, nil
-}
+// CutRecordLag is how long before the alert about a cut record its request may have been made. Such a record has no time.
+const CutRecordLag = time.Minute
 
-func (t *tracer) judgeLoginAtSuspect(ctx context.Context, login Edge) (Standing, error) {
-	first, _ := t.firstUseFrom(login.Parent, t.Address)
-	var before home
-	for _, use := range t.uses[login.Parent] {
-		if use.At.Before(first) {
-			before.add(use.Address, t.Networks)
+// maxCutRecords bounds the cut records among which the making of a token is sought.
+const maxCutRecords = 1000
+
+// makersByCutRecord finds the tokens that may have made the token of the evidence, in a request whose record was cut.
+func (t *tracer) makersByCutRecord(ctx context.Context) ([]Member, error) {
+	cut, err := t.source.EdgesFrom(ctx, Query{Cluster: t.Cluster, Parents: []string{cutRecords}, Since: t.Issued, Limit: maxCutRecords})
+	if err != nil {
+		return nil, err
+	}
+	var nodes, makers []string
+	for _, e := range cut {
+		if e.At.Sub(t.Issued) < CutRecordLag && len(t.Policies) > 0 && slices.Equal(e.Policies, t.Policies) {
+			nodes = append(nodes, e.Child)
 		}
 	}
-	if len(before.addresses) == 0 {
-		return t.judgeFirstLogin(ctx, login)
+	made, err := t.source.EdgesTo(ctx, t.Cluster, nodes)
+	if err != nil {
+		return nil, err
 	}
-	newNetwork := !slices.Contains(before.networks, t.Networks.Of(t.Address))
-	switch {
-	case !t.isRecent(first) && !t.isOutside() && t.Certain && newNetwork:
-		return Doubtful, nil
-	case !t.isRecent(first) && !t.isOutside():
-		return Owned, nil
-	case newNetwork && (t.Certain || len(before.networks) < roamingNetworks):
-		return Stolen, nil
-	case newNetwork:
-		return Doubtful, nil
-	case t.Certain && len(before.addresses) == 1:
-		return Stolen, nil
-	}
-	return Owned, nil
-}
-
-// judgeFirstLogin judges a credential that was first used by the suspect, so that no owner is known.
-func (t *tracer) judgeFirstLogin(ctx context.Context, login Edge) (Standing, error) {
-	first, _ := t.firstUseFrom(login.Parent, t.Address)
-	made, _ := t.makerOf(login.Parent)
-	madeThere := made.Address == t.Address && kindOf(made.Parent) != Role
-	located, _ := t.Networks.locate(t.Address)
-	switch {
-	case t.isOutside() && t.Certain:
-		return Stolen, nil
-	case !t.isRecent(first):
-		return Owned, nil
-	case t.isOutside(), t.Certain && located && !madeThere:
-		return Stolen, nil
-	case kindOf(login.Parent) != SecretID:
-		return Owned, nil
-	}
-	role := Role.id(login.Namespace + login.Path)
-	peers, err := t.source.EdgesFrom(ctx, Query{Cluster: t.Cluster, Parents: []string{role}, Limit: maxPeers})
-	var usual home
-	for _, peer := range peers {
-		if peer.At.Before(first) && peer.Address != t.Address {
-			usual.add(peer.Address, t.Networks)
+	for _, e := range made {
+		if e.Parent != cutRecords && !slices.Contains(makers, e.Parent) && !slices.Contains(t.Token, e.Parent) {
+			makers = append(makers, e.Parent)
 		}
 	}
-	settled := len(usual.networks) > 0 && len(usual.networks) < roamingNetworks
-	if settled && !slices.Contains(usual.networks, t.Networks.Of(t.Address)) {
-		return Stolen, err
+	err = t.load(ctx, makers)
+	var tops []Member
+	for _, maker := range makers {
+		standing := Doubtful
+		if t.hasReachedSuspect(maker) {
+			standing = Stolen
+		}
+		tops = append(tops, t.memberAt(maker, standing))
 	}
-	return Owned, err
-}
-
-// maxPeers is how many other secret ids of a role show where it is used.
-const maxPeers = 200
-
-// isOutside reports whether the suspect is outside all declared networks.
-func (t *tracer) isOutside() bool {
-	located, inside := t.Networks.locate(t.Address)
-	return located && !inside
+	return tops, err
 }

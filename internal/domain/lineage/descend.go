@@ -66,7 +66,7 @@ func (t *tracer) toJudge(edges []Edge) []string {
 	for _, e := range edges {
 		if parent := t.parentOf(e); parent.Standing == Stolen || parent.Standing == Doubtful {
 			ids = append(ids, e.Parent, e.Child)
-		} else if e.Kind == Password {
+		} else if e.Kind == Password || e.Narrowed {
 			ids = append(ids, e.Child)
 		}
 	}
@@ -153,6 +153,8 @@ func (t *tracer) judge(e Edge, parent Member, habitual bool) Standing {
 		return t.judgeAdmitted(e, parent)
 	case parent.Standing == Doubtful:
 		return t.judgeBelowDoubt(e, parent)
+	case parent.Standing != Stolen && parent.FromLogin() && e.Narrowed && t.wasHandedOn(e): // another user of the login may have made it
+		return Doubtful
 	case parent.Standing != Stolen:
 		return parent.Standing
 	case t.Scope == Precaution:
@@ -165,18 +167,23 @@ func (t *tracer) judge(e Edge, parent Member, habitual bool) Standing {
 
 // judgeMade judges what was made with a stolen token.
 func (t *tracer) judgeMade(e Edge, habitual bool) Standing {
+	kept := !e.Narrowed && !t.wasHandedOn(e)
 	switch t.originOf(e) {
 	case fromHome:
 		return Owned
 	case fromSuspect:
 		arrived, _ := t.firstUseFrom(e.Parent, t.Address)
-		mayBeReplica := e.Narrowed || !t.isRecent(arrived) // of a broker that runs at several addresses
+		mayBeReplica := e.Narrowed || e.Kind.LogsIn() || !t.isRecent(arrived) // of a broker that runs at several addresses
 		if !mayBeReplica || !t.wasHandedOn(e) {
 			return Attackers
 		}
 	case fromStranger:
-		if t.isRecent(e.At) && (!e.Narrowed || !t.wasHandedOn(e)) {
+		if t.isRecent(e.At) && kept {
 			return Attackers
+		}
+	case fromNearby:
+		if kept && !habitual && t.followsSuspect(e) {
+			return Presumed
 		}
 	case fromShared:
 		routine := habitual && (e.Narrowed || e.At.Before(t.At))
@@ -184,7 +191,7 @@ func (t *tracer) judgeMade(e Edge, habitual bool) Standing {
 			return Presumed
 		}
 		return Doubtful
-	case fromNearby:
+	case fromSecondPlace:
 	}
 	return t.doubt(e)
 }
@@ -209,13 +216,17 @@ func (t *tracer) judgeBelowDoubt(e Edge, parent Member) Standing {
 	if parent.Kind.LogsIn() && t.originOf(e) == fromHome {
 		return Owned
 	}
-	return Doubtful
+	if parent.Kind.LogsIn() { // an innocent behind the suspect's address may log in with it
+		return Doubtful
+	}
+	return t.doubt(e)
 }
 
-// doubt is the standing of a doubtful credential. It is the attacker's once it has moved to his address.
+// doubt is the standing of a doubtful credential. It is the attacker's once it has moved to his address. A token with fewer policies
+// may have been issued to a customer there.
 func (t *tracer) doubt(e Edge) Standing {
 	_, used := t.firstUseFrom(e.Child, t.Address)
-	if used && !t.homeOf(e.Parent).has(t.Address) {
+	if used && !e.Narrowed && !t.homeOf(e.Parent).has(t.Address) {
 		return Attackers
 	}
 	return Doubtful
@@ -228,7 +239,7 @@ func (t *tracer) judgeAdmitted(e Edge, role Member) Standing {
 		return Owned
 	case role.Created:
 		return role.Standing
-	case e.Address == role.Address && role.Standing == Attackers:
+	case e.Kind == Login && e.Address == role.Address && role.Standing == Attackers:
 		return Attackers
 	}
 	return Owned // the role itself is listed

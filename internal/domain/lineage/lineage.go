@@ -80,6 +80,9 @@ type Edge struct {
 // FromLogin reports whether a login has issued the child.
 func (e Edge) FromLogin() bool { return kindOf(e.Parent).LogsIn() }
 
+// Unwraps reports whether the child was taken out of a wrapping token.
+func (e Edge) Unwraps() bool { return kindOf(e.Parent) == Wrapping }
+
 // DetailVersion is the version of the stored form of Detail.
 const DetailVersion = 1
 

@@ -95,11 +95,12 @@ func (t *tracer) homeOf(id string) *home {
 type origin int
 
 const (
-	fromShared   origin = iota // the owner and the suspect cannot be told apart there
-	fromSuspect                // the address of the evidence, which is not the owner's
-	fromHome                   // an address of the owner
-	fromNearby                 // another address in a network of the owner, or there is no known owner
-	fromStranger               // none of these
+	fromShared      origin = iota // the owner and the suspect cannot be told apart there
+	fromSuspect                   // the address of the evidence, which is not the owner's
+	fromHome                      // an address of the owner
+	fromNearby                    // another address in a network of the owner, or there is no known owner
+	fromSecondPlace               // another network, where the credential was before the suspect had it
+	fromStranger                  // outside the declared networks, or another network where it came after the suspect had it
 )
 
 func (t *tracer) originOf(e Edge) origin {
@@ -115,8 +116,23 @@ func (t *tracer) originOf(e Edge) origin {
 		return fromHome
 	case len(h.addresses) == 0, slices.Contains(h.networks, t.Networks.Of(e.Address)):
 		return fromNearby
+	case t.isOutside(e.Address), t.followsSuspect(e):
+		return fromStranger
 	}
-	return fromStranger
+	return fromSecondPlace
+}
+
+// followsSuspect reports whether the parent of an edge came to its address only after it had come to the suspect's.
+func (t *tracer) followsSuspect(e Edge) bool {
+	arrived, used := t.firstUseFrom(e.Parent, t.Address)
+	there, _ := t.firstUseFrom(e.Parent, e.Address)
+	return used && there.After(arrived) && !t.homeOf(e.Parent).has(t.Address)
+}
+
+// isOutside reports whether networks are declared, and an address is in none of them.
+func (t *tracer) isOutside(address string) bool {
+	located, inside := t.Networks.locate(address)
+	return located && !inside
 }
 
 func (t *tracer) isRecent(at time.Time) bool { return t.At.Sub(at) < attackWindow }

@@ -134,8 +134,13 @@ func (r reading) unknown(maker string, key alert.Key) []Edge {
 	}
 	e := r.edge(maker, Unknown.id(key.String()[:32]), Unknown)
 	e.Path, e.Request, e.Policies = r.Path, r.RequestID, PolicySet(r.Auth.TokenPolicies)
-	return []Edge{e}
+	listed := e
+	listed.Parent, listed.ParentEntity = cutRecords, ""
+	return []Edge{e, listed}
 }
+
+// cutRecords is the second parent of each unknown node, through which they are found by their time.
+const cutRecords = "cut records"
 
 // renewals answer with a token that was there before.
 var renewals = []string{"auth/token/renew", "auth/token/renew-self", "auth/token/renew-accessor"}
@@ -146,14 +151,10 @@ func (r reading) made(maker string) []Edge {
 	if (!r.writes() && !handsOut) || slices.Contains(renewals, alert.CleanPath(r.Path)) {
 		return nil
 	}
-	if r.Unwraps == "" {
-		return r.madeBy(maker)
+	if r.Unwraps != "" { // not the token that opens it: a wrapped renewal would make any token its child
+		maker = Wrapping.id(r.Unwraps)
 	}
-	edges := r.madeBy(Wrapping.id(r.Unwraps))
-	if alert.HashOf(r.Auth.ClientToken) != r.Unwraps { // another token has opened it, and holds the content now
-		edges = append(edges, r.madeBy(maker)...)
-	}
-	return edges
+	return r.madeBy(maker)
 }
 
 func (r reading) madeBy(maker string) []Edge {
@@ -186,6 +187,9 @@ func (r reading) token(maker string) (Edge, bool) {
 	}
 	e.Bond, e.Entity, e.Policies, e.Wrapped = r.bond(), answer.AuthEntityID, PolicySet(answer.AuthPolicies), answer.WrapAccessor != ""
 	e.Narrowed = r.CreatesToken() && !e.Wrapped && !Includes(e.Policies, PolicySet(r.Auth.TokenPolicies))
+	if e.Wrapped { // the record shows none, and it has at most these
+		e.Policies = PolicySet(r.Auth.TokenPolicies)
+	}
 	e.ByRoot = slices.Contains(r.Auth.Policies, "root")
 	return e, e.Child != maker
 }

@@ -20,6 +20,10 @@ type Suspicion struct {
 	Certain bool      // the evidence is proof by itself, such as the use of a decoy
 	Scope   Scope
 
+	// Of the token, in case the record of its making was cut. Policies is a PolicySet.
+	Issued   time.Time
+	Policies []string
+
 	Networks Networks
 }
 

@@ -2,6 +2,7 @@ package lineage_test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 	"time"
 
@@ -51,10 +52,14 @@ func TestATraceClimbsThroughLoginsThatTheAttackerMade(t *testing.T) {
 
 func TestATokenThatWasIssuedForItsHolderBlamesNoMaker(t *testing.T) {
 	for name, issue := range map[string]func(*story){
-		"a broker":                   func(s *story) { s.makes("maker", pod, "token", narrowed) },
-		"an administrator":           func(s *story) { s.makes("maker", jumpHost, "token", root) },
-		"a deployment job":           func(s *story) { s.makes("maker", office, "secret-id:1"); s.makes("secret-id:1", pod, "token") },
-		"Terraform behind a NAT":     func(s *story) { s.makes("maker", jumpHost, "password:a"); s.makes("password:a", jumpHost, "token") },
+		"a broker":         func(s *story) { s.makes("maker", pod, "token", narrowed) },
+		"an administrator": func(s *story) { s.makes("maker", jumpHost, "token", root) },
+		"a deployment job": func(s *story) { s.makes("maker", office, "secret-id:1"); s.makes("secret-id:1", pod, "token") },
+		"Terraform behind a NAT": func(s *story) {
+			s.makes("login:ci", jumpHost, "maker")
+			s.makes("maker", jumpHost, "password:a")
+			s.makes("password:a", jumpHost, "token")
+		},
 		"a copy that was handed out": func(s *story) { s.makes("maker", jumpHost, "token"); s.use("token", pod) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -82,6 +87,71 @@ func TestABrokerBehindANATIsKnownByItsCustomers(t *testing.T) {
 		}
 		s.want(t, s.suspicion("maker", jumpHost), standings{"maker": stolen, "a": want, "b": want})
 	}
+}
+
+func TestAnOwnerAtASecondPlaceIsNoAttacker(t *testing.T) {
+	moved := func() *story {
+		s := newStory()
+		s.makes("password:bob", office, "bobs")
+		s.makes("bobs", pod, "job")
+		s.makes("bobs", pod, "secret-id:1")
+		s.makes("bobs", pod, "password:colleague")
+		return s
+	}
+	others := standings{"job": doubtful, "secret-id:1": doubtful, "password:colleague": doubtful}
+	s := moved()
+	s.want(t, s.suspicion("bobs", outside), with(others, standings{"bobs": stolen}))
+	s = moved()
+	suspicion := s.suspicion("job", outside)
+	s.want(t, suspicion, with(others, standings{"bobs": doubtful, "job": stolen}))
+	s.use("bobs", outside)
+	s.want(t, suspicion, with(others, standings{"bobs": stolen, "job": attackers}))
+}
+
+func with(base, more standings) standings {
+	all := maps.Clone(base)
+	maps.Copy(all, more)
+	return all
+}
+
+func TestAnIssuerAtTheSuspectsAddressIsNotBlamedForWhatItHandedOut(t *testing.T) {
+	s := newStory()
+	s.makes("password:deployer", office, "deployer")
+	s.makes("deployer", jumpHost, "secret-id:1")
+	s.makes("deployer", jumpHost, "customer", narrowed)
+	s.use("customer", pod)
+	s.makes("secret-id:1", pod, "instance")
+	s.makes("secret-id:1", jumpHost, "reader")
+	s.want(t, s.suspicion("customer", jumpHost), standings{"customer": stolen})
+	s.want(t, s.suspicion("reader", jumpHost), standings{"secret-id:1": stolen, "reader": attackers})
+}
+
+func TestANeighbourOfTheAttackerDoesNotCondemnASharedSecretID(t *testing.T) {
+	s := newStory()
+	s.makes("secret-id:1", office, "first")
+	s.makes("secret-id:1", pod, "victim")
+	suspicion := s.suspicion("victim", jumpHost)
+	s.makes("secret-id:1", jumpHost, "neighbour")
+	s.want(t, suspicion, standings{"secret-id:1": doubtful, "victim": stolen, "neighbour": doubtful})
+}
+
+func TestATokenThatFirstAppearsWithTheAttackerIsStolen(t *testing.T) {
+	for _, login := range []string{"password:eve", "secret-id:1"} {
+		for _, address := range []string{outside, jumpHost} {
+			s := newStory()
+			s.makes("dormant", address, login, created)
+			s.makes(login, address, "reader")
+			s.want(t, s.suspicion("reader", address), standings{"dormant": stolen, login: stolen, "reader": stolen})
+		}
+	}
+}
+
+func TestAnAttackerWithTwoAddressesIsFollowed(t *testing.T) {
+	s := newStory()
+	s.makes("password:bob", office, "bobs")
+	s.makes("bobs", outside, "x")
+	s.makes("x", elsewhere, "reader")
+	s.want(t, s.suspicion("reader", outside), standings{"bobs": stolen, "x": attackers, "reader": attackers})
 }
 
 func TestALoginIsStolenOnlyIfTheAttackerHasLoggedIn(t *testing.T) {

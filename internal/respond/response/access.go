@@ -2,6 +2,7 @@ package response
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
@@ -225,12 +226,19 @@ func (s *State) advanceBatch(g *Goal, c *credential) {
 	case c.parent != nil && g.concerns(c.parent) && (c.Bond == lineage.BondChild || c.FromLogin()):
 	case !g.running():
 		s.takeUp(g, c)
-	case c == g.root && g.Work.Trigger.Whom.Entity != "":
+	case c == g.root && g.isOnlyWayIn(c):
 		c.Entity = g.Work.Trigger.Whom.Entity
 		s.disableLogin(g, c)
 	default:
 		s.list(g, c, unendable(c))
 	}
+}
+
+// isOnlyWayIn reports whether a batch token is itself what was stolen, and stands for its entity as its parent does. One that the
+// attacker has made, or that a broker has made for a customer, must not cost the entity its access.
+func (g *Goal) isOnlyWayIn(batch *credential) bool {
+	makerKnown := slices.ContainsFunc(g.members, func(c *credential) bool { return c != batch && c.parent == nil })
+	return g.Work.Trigger.Whom.Entity != "" && batch.parent == nil && !makerKnown && !batch.Narrowed
 }
 
 // abandon ends a goal without its first credential.

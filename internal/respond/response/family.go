@@ -139,6 +139,7 @@ func (g *Goal) inheritThings(repeated *Goal) {
 // Suspicion is where the trace for a response to a trigger starts. The driver adds the site's networks.
 func (t *Trigger) Suspicion(cluster string, action escalation.Action) lineage.Suspicion {
 	s := lineage.Suspicion{Cluster: cluster, Found: t.Found, Address: t.From, At: t.Evidence.Time(), Certain: t.Certain}
+	s.Issued, s.Policies = t.Issued, t.Policies
 	switch {
 	case action == escalation.Disable:
 		s.Entity = t.Whom.Entity

@@ -97,7 +97,7 @@ func (s *State) listDoubtful(g *Goal, c *credential) {
 	case c.Kind.LogsIn() && c.parent == nil && g.Action == escalation.Revoke:
 		s.list(g, c, "it was used from an unusual network, so the attacker may have it")
 	case c.parent == nil && g.Action == escalation.Revoke && !c.swept:
-		s.list(g, c, "it has made the compromised token at the same address, so the attacker may have it")
+		s.list(g, c, "it may have made the compromised token for the attacker, so he may have it")
 	case c.Kind == lineage.Certificate, c.Kind == lineage.IdentityToken, c.Kind == lineage.Batch:
 		s.list(g, c, unendable(c))
 	default:

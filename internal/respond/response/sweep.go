@@ -11,8 +11,6 @@ import (
 const (
 	// outrunToSweep is how many traces must show new orphans of the attacker, made after the first revocation, before a sweep.
 	outrunToSweep = 2
-	// cutRecordLag is how long before the alert about a cut record its token may have been made. Such a record has no time.
-	cutRecordLag = time.Minute
 	// clockSlack allows for the difference between two clocks, or between the making of a token and its record.
 	clockSlack = 2 * time.Second
 	// maxFound bounds Trigger.Found.
@@ -28,10 +26,10 @@ type sweep struct {
 	problem string // why a family that outruns the log cannot be chased
 }
 
-// outruns reports whether the attacker has made an orphan although the goal had revoked a token already.
+// outruns reports whether the attacker has made a token although the goal had revoked a token already.
 func (g *Goal) outruns(c *credential) bool {
 	madeLater := !g.Effect.IsZero() && c.At.After(g.Effect)
-	return madeLater && c.Kind == lineage.Token && c.Standing.Compromised() && c.Bond != lineage.BondChild && !c.FromLogin()
+	return madeLater && c.Kind == lineage.Token && c.Standing.Compromised() && !c.FromLogin()
 }
 
 // chase sweeps while the attacker moves from orphan to orphan faster than the log arrives. It reports whether it is doing so.
@@ -81,7 +79,7 @@ func (s *State) sweepForUnknown(g *Goal) {
 	}
 	oldest := g.unknownNodes()[0]
 	g.sweep.busy, g.sweep.chasing = true, false
-	s.do(Sweep{Ref: g.ref(""), Namespace: oldest.Namespace, Since: oldest.At.Add(-cutRecordLag)})
+	s.do(Sweep{Ref: g.ref(""), Namespace: oldest.Namespace, Since: oldest.At.Add(-lineage.CutRecordLag)})
 }
 
 func (f Swept) apply(s *State) {
@@ -141,12 +139,14 @@ func (s *State) catch(g *Goal, f Swept) {
 	}
 }
 
-// resolveUnknown matches unknown nodes with the tokens that the log has not shown. A request leaves up to two cut records.
+// resolveUnknown matches unknown nodes with the tokens that the log has not shown.
 func (s *State) resolveUnknown(g *Goal, tokens []Unlogged) {
 	nodes := g.unknownNodes()
 	var same, fewer []Unlogged
+	requests := requestsOf(nodes)
 	for _, token := range tokens {
 		switch {
+		case !token.Orphan: // a child of a compromised token has ended with it
 		case slices.ContainsFunc(nodes, func(n *credential) bool { return n.mayHaveMade(token) && slices.Equal(n.policies(), token.Policies) }):
 			same = append(same, token)
 		case slices.ContainsFunc(nodes, func(n *credential) bool { return n.mayHaveMade(token) }):
@@ -154,7 +154,7 @@ func (s *State) resolveUnknown(g *Goal, tokens []Unlogged) {
 		}
 	}
 	t := &g.Work.Trigger
-	if len(same) > len(nodes) || len(t.Found)+len(same) > maxFound { // some are others', and nothing tells which
+	if len(same) > requests || len(t.Found)+len(same) > maxFound { // some are others', and nothing tells which
 		same, fewer = nil, append(fewer, same...)
 	}
 	for _, token := range same {
@@ -165,7 +165,7 @@ func (s *State) resolveUnknown(g *Goal, tokens []Unlogged) {
 		s.adoptSwept(g, token, lineage.Doubtful)
 	}
 	for _, node := range nodes {
-		if 2*len(same) < len(nodes) {
+		if len(same) < requests {
 			s.list(g, node, cutRecord)
 			continue
 		}
@@ -173,6 +173,19 @@ func (s *State) resolveUnknown(g *Goal, tokens []Unlogged) {
 		s.prove(g, node)
 	}
 	s.save(g)
+}
+
+// requestsOf counts the requests behind some unknown nodes. If the cut took a request's id, it took it from both its records.
+func requestsOf(nodes []*credential) int {
+	ids, nameless := make(map[string]bool), 0
+	for _, node := range nodes {
+		if node.Request == "" {
+			nameless++
+		} else {
+			ids[node.Request] = true
+		}
+	}
+	return len(ids) + (nameless+1)/2
 }
 
 // policies are the most that the request of an unknown node can have handed on.
@@ -185,7 +198,7 @@ func (c *credential) policies() []string {
 
 // mayHaveMade reports whether a token fits the time and the rights of an unknown node.
 func (c *credential) mayHaveMade(token Unlogged) bool {
-	earliest := c.At.Add(-cutRecordLag)
+	earliest := c.At.Add(-lineage.CutRecordLag)
 	if c.parent != nil {
 		earliest = later(earliest, c.parent.At.Add(-clockSlack))
 	}

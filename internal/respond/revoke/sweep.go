@@ -54,7 +54,7 @@ func (d *Driver) sweep(ctx context.Context, task response.Sweep) response.Swept 
 	if err == nil && task.Policies != nil {
 		swept.Peers, err = d.Store.TokensSince(ctx, task.Cluster, task.PeersSince, maxPeers)
 		swept.Peers = slices.DeleteFunc(swept.Peers, func(e lineage.Edge) bool {
-			return e.FromLogin() || e.Bond == lineage.BondChild || !slices.Equal(e.Policies, task.Policies)
+			return e.FromLogin() || e.Unwraps() || e.Bond == lineage.BondChild || !slices.Equal(e.Policies, task.Policies)
 		})
 	}
 	swept.Problem = problemOf(err)
