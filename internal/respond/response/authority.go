@@ -37,13 +37,14 @@ type Trigger struct {
 	Enabled  time.Time           `json:"enabled,omitzero"`   // when it was enabled again, likewise; only where that was within requestTime
 	Again    string              `json:"again,omitempty"`    // the plan that is repeated, since what it closed was opened by no person
 
-	Issued   time.Time `json:"issued,omitzero"`    // when the token was made
-	Policies []string  `json:"policies,omitempty"` // of the token, as a lineage.PolicySet
-	Certain  bool      `json:"certain,omitempty"`  // the evidence is proof by itself
-	Shared   int       `json:"shared,omitempty"`   // those of Made that may be in other hands than the attacker's
-	Found    []string  `json:"found,omitempty"`    // the attacker's tokens that a sweep has found for cut records
-	PartOf   string    `json:"part_of,omitempty"`  // the plan that needs this entity disabled to end a login
-	Rogue    bool      `json:"rogue,omitempty"`    // the attacker has created that login
+	Issued    time.Time `json:"issued,omitzero"`      // when the token was made
+	Policies  []string  `json:"policies,omitempty"`   // of the token, as a lineage.PolicySet
+	Certain   bool      `json:"certain,omitempty"`    // the evidence is proof by itself
+	Shared    int       `json:"shared,omitempty"`     // those of Made that may be in other hands than the attacker's
+	Found     []string  `json:"found,omitempty"`      // the attacker's tokens that a sweep has found for cut records
+	GivenBack []string  `json:"given_back,omitempty"` // entities that a person has enabled since the evidence
+	PartOf    string    `json:"part_of,omitempty"`    // the plan that needs this entity disabled to end a login
+	Rogue     bool      `json:"rogue,omitempty"`      // the attacker has created that login
 }
 
 // Detail is the trigger as an intent keeps it.

@@ -339,6 +339,7 @@ func (f Undone) apply(s *State) {
 }
 
 func (s *State) saveHold(h *Hold) {
+	s.noteGivenBack(h)
 	if !slices.Contains(s.out.Holds, h) {
 		s.out.Holds = append(s.out.Holds, h)
 	}

@@ -36,6 +36,8 @@ func (s *State) disableLogin(g *Goal, c *credential) {
 		s.list(g, c, "its entity was not disabled: "+s.goals[i].Work.Stopped)
 	case s.staysDisabled(g.Cluster, c.Entity):
 		s.proveDisabled(g, c)
+	case slices.Contains(g.Work.Trigger.GivenBack, c.Entity):
+		s.list(g, c, enabledSince)
 	case g.byHand():
 		s.list(g, c, "an order to revoke a token disables no entity")
 	case s.permits(g):
@@ -119,6 +121,21 @@ func (s *State) endWatchAbove(part *Goal) {
 		overruled = append(overruled, g.ID)
 		if g.State != StandingHeld && g.State != StandingWaiting && !g.Work.Overruled {
 			g.Work.Overruled = true
+			s.save(g)
+		}
+	}
+}
+
+// noteGivenBack tells the revocations of a cluster that a person has enabled an entity. They can outlive the hold that knows it.
+func (s *State) noteGivenBack(h *Hold) {
+	if h.Lifted.IsZero() {
+		return
+	}
+	for _, g := range s.goals {
+		t := &g.Work.Trigger
+		pursued := g.Action == escalation.Revoke && g.Cluster == h.Cluster && (g.running() || s.watched(g))
+		if pursued && h.Lifted.After(t.Evidence.Time()) && !slices.Contains(t.GivenBack, h.Entity) {
+			t.GivenBack = append(slices.Clip(t.GivenBack), h.Entity)
 			s.save(g)
 		}
 	}

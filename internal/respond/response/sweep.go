@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// outrunToSweep is how many traces must show new orphans of the attacker, made after the first revocation, before a sweep.
+	// outrunToSweep is how many traces must show tokens that the attacker has made during the goal, before a sweep.
 	outrunToSweep = 2
 	// clockSlack allows for the difference between two clocks, or between the making of a token and its record.
 	clockSlack = 2 * time.Second
@@ -26,10 +26,9 @@ type sweep struct {
 	problem string // why a family that outruns the log cannot be chased
 }
 
-// outruns reports whether the attacker has made a token although the goal had revoked a token already.
+// outruns reports whether the attacker has made a token after the goal began.
 func (g *Goal) outruns(c *credential) bool {
-	madeLater := !g.Effect.IsZero() && c.At.After(g.Effect)
-	return madeLater && c.Kind == lineage.Token && c.Standing.Compromised() && !c.FromLogin()
+	return c.At.After(g.Started) && c.Kind == lineage.Token && c.Standing.Compromised() && !c.FromLogin()
 }
 
 // chase sweeps while the attacker moves from orphan to orphan faster than the log arrives. It reports whether it is doing so.
