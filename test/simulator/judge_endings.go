@@ -131,7 +131,10 @@ func (j *judge) cannotBeEnded(g *goal, p possession) bool {
 		seemsAlive := t.Expires > g.beganAt || j.stepped > 0 || j.w.log.requests[p.request].Spec.Wrapped
 		return t.Long || (t.Batch && seemsAlive)
 	case aCredential:
-		return v.Entities[j.w.entityBehind(p)].Pending
+		logged := j.w.pick(0, func(id model.TokenID) bool {
+			return v.Tokens[id].Credential == p.index && !j.w.log.requests[v.Tokens[id].Request].lost
+		})
+		return !v.Entities[j.w.entityBehind(p)].Role && logged == none // only a login shows a user's entity
 	default:
 		return g.action == escalation.Disable
 	}
