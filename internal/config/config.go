@@ -65,7 +65,7 @@ type Cluster struct {
 	Name         string        `yaml:"name" doc:"Name of the cluster, as it appears in events." required:"true"`
 	CAFile       string        `yaml:"ca_file" doc:"PEM file of the CA that the nodes' certificates are checked against." required:"true"`
 	TokenFile    string        `yaml:"token_file" doc:"File with the token of policy wazuh-lookup, mode 0400 or 0600. Without a token only the audit record says who acted."`
-	Responder    string        `yaml:"responder_token_file" doc:"File with the token of policy wazuh-respond, mode 0400 or 0600, with which custom-vault revokes tokens, destroys secret ids and disables entities. Without this file it does none of that. If there is one cluster, the default is /etc/custom-vault/secrets/vault-responder-token."`
+	Responder    string        `yaml:"responder_token_file" doc:"File with the token of policy wazuh-respond, mode 0400 or 0600, with which custom-vault revokes tokens and disables entities. Without this file it does neither. If there is one cluster, the default is /etc/custom-vault/secrets/vault-responder-token."`
 	Nodes        []Node        `yaml:"nodes" doc:"Every node of the cluster, each with its own address, never a load balancer's." required:"true"`
 	Sources      []Source      `yaml:"sources" doc:"Where the cluster's lines come from. Lines from anywhere else are reported and ignored. Without sources custom-vault never seals the cluster."`
 	Peers        []Peer        `yaml:"peers" doc:"The tokens with which other managers ask this cluster. Each manager has its own."`

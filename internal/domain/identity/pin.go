@@ -59,6 +59,11 @@ func (m Match) isSameIdentity(other Match) bool {
 	return m.isSameAccount(other)
 }
 
+// isStillFound reports whether an answer is about a pinned identity. One from before the account's first login has no entity yet.
+func (m Match) isStillFound(found Match) bool {
+	return m.isSameIdentity(found) || (found.Entity == "" && found.isSameAccount(m))
+}
+
 func containsFold(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
 }
@@ -75,11 +80,11 @@ func (d Directory) WithPins(pins map[Ref]Pin) Directory {
 		var matches []Match
 		for _, pinned := range pin {
 			pinned.Pinned = true
-			pinned.Stale = answered && !slices.ContainsFunc(found, pinned.isSameIdentity)
+			pinned.Stale = answered && !slices.ContainsFunc(found, pinned.isStillFound)
 			matches = append(matches, pinned)
 		}
 		for _, match := range found {
-			if !slices.ContainsFunc(pin, match.isSameIdentity) {
+			if !slices.ContainsFunc(pin, func(pinned Match) bool { return pinned.isStillFound(match) }) {
 				matches = append(matches, match)
 			}
 		}

@@ -57,3 +57,11 @@ func TestAPinnedAccountIsBoundToTheEntityOfItsFirstLogin(t *testing.T) {
 		t.Errorf("the pin is %+v", pin)
 	}
 }
+
+func TestAnAnswerFromBeforeTheFirstLoginIsNoOtherIdentity(t *testing.T) {
+	pins := map[Ref]Pin{"glass": {{Form: "userpass/glass", Entity: "e1", Logins: []string{"userpass/glass"}}}}
+	pinned, others := Directory{"glass": {{Form: "userpass/glass"}}}.WithPins(pins).Split("glass")
+	if len(pinned) != 1 || pinned[0].Stale || len(others) != 0 {
+		t.Errorf("pinned %+v, others %+v", pinned, others)
+	}
+}

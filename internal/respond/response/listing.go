@@ -199,7 +199,8 @@ func (g *Goal) listThings(end bool) {
 		}
 	}
 	if !g.traced && len(g.members) == 1 && len(g.Work.Acted.Things) > 1 { // a restart has not met them again yet
-		things = append(things, slices.DeleteFunc(slices.Clone(g.Work.Acted.Things[1:]), func(t Thing) bool { return t.Name == FurtherTokens })...)
+		stored := slices.Clone(g.Work.Acted.Things[1:])
+		things = append(things, slices.DeleteFunc(stored, func(t Thing) bool { return t.Name == FurtherTokens })...)
 	}
 	if why := g.whyIncomplete(end, all); why != "" {
 		things = append(things, Thing{Name: FurtherTokens, Detail: why})

@@ -28,7 +28,8 @@ func TestATokenEndsWithAllThatWasMadeWithIt(t *testing.T) {
 	w.fake.Child("bobs", "child", map[string]any{})
 	w.fake.Token("carols", map[string]any{"path": "auth/userpass/login/carol"}) // a forged line says that bob has made it
 	w.fake.Lease("database/creds/app/1", "bobs")
-	w.log(made{Child: "child"}, made{Child: "carols"}, made{Parent: "orphans-orphan", Child: "child"}, made{Child: "database/creds/app/1", Kind: lineage.Lease})
+	w.log(made{Child: "child"}, made{Child: "carols"}, made{Parent: "orphans-orphan", Child: "child"})
+	w.log(made{Child: "database/creds/app/1", Kind: lineage.Lease})
 	w.orphan(made{Parent: "child", Child: "orphan"})
 	w.orphan(made{Parent: "orphan", Child: "orphans-orphan"})
 	w.orphan(made{Parent: "carols", Child: "carols-orphan"})

@@ -84,7 +84,8 @@ func newWorld(t *testing.T, namespaces ...string) *world {
 	w.store, err = sqlite.Open(t.Context(), dir)
 	w.must(err)
 	t.Cleanup(func() { w.who.Close(); looks.Close(); acts.Close(); w.store.Close() })
-	w.driver = &revoke.Driver{Store: w.store, Logged: func(string) bool { return !w.logLags.Load() }, Clusters: map[string]revoke.Cluster{"prod": {
+	logged := func(string) bool { return !w.logLags.Load() }
+	w.driver = &revoke.Driver{Store: w.store, Logged: logged, Clusters: map[string]revoke.Cluster{"prod": {
 		Namespaces: namespaces, Lookups: looks, Responder: acts, Who: w.who.Lookup, Changed: w.who.ForgetEntity,
 		Hashes: func(context.Context, string) ([]string, error) { return nil, nil },
 		Seeks:  func(string) (bool, bool) { return false, false },

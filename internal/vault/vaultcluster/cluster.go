@@ -220,6 +220,7 @@ func (c *Cluster) try(ctx context.Context, at int, others bool, q *question) (An
 		defer cancel()
 	}
 	before := n.answers.Load()
+	last, _ := n.failed()
 	answer, failure := c.send(ctx, n, q)
 	switch {
 	case failure.MayBeTheQuestion() && c.answersOthers(ctx, n, before, *q):
@@ -238,7 +239,7 @@ func (c *Cluster) try(ctx context.Context, at int, others bool, q *question) (An
 		c.first.CompareAndSwap(int64(at), int64((at+1)%len(c.nodes)))
 		return Answer{}, &failedCall{failure: failure, again: again(failure, others)}
 	}
-	if n.breaker.IsOpen() { // a response has got through
+	if last == vaultclient.Sealed && n.breaker.IsOpen() { // a response has found it unsealed
 		n.breaker.Close()
 	}
 	n.breaker.RecordSuccess()

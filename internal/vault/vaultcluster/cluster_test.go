@@ -146,6 +146,21 @@ func TestSealedStaysSealedWhileTheBreakerIsOpen(t *testing.T) {
 	}
 }
 
+func TestAResponseDoesNotWaitForTheBreakerAfterAnUnseal(t *testing.T) {
+	t.Parallel()
+	fake := start(t)
+	fake.Seal(true)
+	c := cluster(t, Options{Pause: time.Hour}, fake)
+	testbed.Until(t, "the breaker's opening", func() bool {
+		lookup(c, bob, testbed.Patience)
+		return c.Stats().Open == 1
+	})
+	fake.Seal(false)
+	if _, failure := c.Read(Urgent(t.Context()), LookupSelf); failure != vaultclient.None || c.Stats().Open != 0 {
+		t.Errorf("%q, %+v", failure, c.Stats())
+	}
+}
+
 func TestASealedNodeIsCountedAsOneThatTellsNothing(t *testing.T) {
 	t.Parallel()
 	fake := start(t)
