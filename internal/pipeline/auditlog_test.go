@@ -135,6 +135,9 @@ func (c *client) login(method, path string, data object) *client {
 	auth := c.auth()
 	delete(auth, "token_issue_time")
 	auth["metadata"] = object{"username": c.entity}
+	if method == "approle" {
+		auth["metadata"] = object{"role_name": c.entity}
+	}
 	c.send(object{"auth": auth, "request": request, "response": object{"auth": auth}})
 	return c
 }

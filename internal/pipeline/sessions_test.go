@@ -116,8 +116,6 @@ func TestAStolenSecretIDThatOutlivesTheResponseDisablesTheRole(t *testing.T) {
 	log.loginRole("shop", "shared", inOffice)
 	log.loginRole("shop", "shared", atAttacker).readDecoy()
 
-	log.loginRole("shop", "another", atAttacker).mustBeLeftAlone()
-
 	// The response may still be destroying the secret id.
 	log.loginRole("shop", "shared", atAttacker).mustMatch("successor-revoked").mustNotMatch("returns-after-revocation")
 	log.clock.pass(time.Minute)
@@ -228,4 +226,155 @@ func TestAResetPasswordThatIsUsedForATheftFromANewNetworkDisablesTheUser(t *test
 	log.loginUser("ben", inOffice).read(1, "team")
 	log.loginUser("helpdesk", inOffice).setPassword("ben")
 	log.loginUser("ben", atAttacker).read(25, "loot").mustMatch("returns-after-revocation")
+}
+
+func TestAnAdministratorInTheAttackersSubnetIsNoSuccessor(t *testing.T) {
+	t.Parallel()
+	const nextJumpHost = "10.50.0.10"
+	// Each attack returns a root token that the administrator has created with the stolen one.
+	for name, attack := range map[string]func(admin *client) *client{
+		"the spare token is older than the theft": func(admin *client) *client {
+			spare := admin.create(false)
+			admin.at(nextJumpHost).readDecoy()
+			return spare
+		},
+		"the attacker has a successor of his own": func(admin *client) *client {
+			spare := admin.create(false)
+			stolen := admin.at(nextJumpHost)
+			kept := stolen.create(false)
+			stolen.readDecoy()
+			kept.create(false).read(21, "loot").mustMatch("root-cannot-be-stopped")
+			return spare
+		},
+		"the attacker has created a token first": func(admin *client) *client {
+			stolen := admin.at(nextJumpHost)
+			stolen.create(false)
+			spare := admin.create(false)
+			stolen.readDecoy()
+			return spare
+		},
+		"a third host has created a token first": func(admin *client) *client {
+			admin.at("10.50.0.11").create(false)
+			spare := admin.create(false)
+			admin.at(nextJumpHost).readDecoy()
+			return spare
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			log := newAuditLog(t, declaredSite)
+			spare := attack(log.rootToken(onJumpHost))
+			spare.create(false).read(25, "inventory").mustBeLeftAlone()
+			spare.mustBeLeftAlone()
+		})
+	}
+}
+
+// createSecretID has Vault answer with a new secret id for a role.
+func (c *client) createSecretID(role, secretID string) {
+	c.post("approle", "auth/approle/", "role/"+role+"/secret-id", object{"data": secretIDData(secretID)})
+}
+
+// createWrappedSecretID asks for a wrapped secret id, and unwraps it with the wrapping token.
+func (c *client) createWrappedSecretID(role, secretID string) {
+	wrapping := c.log.newClient("", "", c.address, "response-wrapping")
+	c.post("approle", "auth/approle/", "role/"+role+"/secret-id", object{"wrap_info": object{
+		"token": "hmac-sha256:" + wrapping.token, "accessor": wrapping.token, "wrapped_accessor": "accessor-" + secretID,
+	}})
+	wrapping.post("system", "sys/", "wrapping/unwrap", object{"data": secretIDData(secretID)})
+}
+
+func secretIDData(secretID string) object {
+	return object{"secret_id": "hmac-sha256:" + secretID, "secret_id_accessor": "accessor-" + secretID}
+}
+
+// post sends a request that Vault allows, and answers with the given response.
+func (c *client) post(mountType, mount, path string, response object) {
+	request := c.request("update", mountType, mount, path)
+	request["client_token"] = "hmac-sha256:" + c.token
+	request["client_token_accessor"] = c.token
+	auth := c.auth()
+	auth["policy_results"] = object{"allowed": true}
+	response["mount_type"] = mountType
+	c.send(object{"auth": auth, "request": request, "response": response})
+}
+
+func TestOnlyTheSecretIDThatAnAttackerMadeCarriesHisRisk(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		attack        func(stolen *client)
+		givesSecretID bool
+	}{
+		"a secret id":         {func(stolen *client) { stolen.createSecretID("shop", "his") }, true},
+		"a wrapped secret id": {func(stolen *client) { stolen.createWrappedSecretID("shop", "his") }, true},
+		"an edited role":      {func(stolen *client) { stolen.post("approle", "auth/approle/", "role/shop", object{}) }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			log := newAuditLog(t, declaredSite)
+			victim := log.loginRole("shop", "shared", inOffice)
+			stolen := victim.at(atAttacker)
+			stolen.userAgent = "curl/8.5.0"
+			stolen.post("system", "sys/", "capabilities-self", object{})
+			victim.read(3, "shop")
+			test.attack(stolen)
+
+			// The entity's facts are as they were released, and still alert.
+			log.loginRole("shop", "shared", inOffice).read(6, "shop").mustMatch("strong-deed").mustBeLeftAlone()
+			log.clock.pass(time.Minute)
+			log.loginRole("shop", "shared", "10.40.0.8").read(6, "shop").mustBeLeftAlone()
+			if test.givesSecretID {
+				log.loginRole("shop", "his", inOffice).read(6, "loot").mustMatch("theft")
+			}
+		})
+	}
+}
+
+func TestAStolenSecretIDDoesNotDisableARoleWithOthersInUse(t *testing.T) {
+	t.Parallel()
+	const month = 30 * 24 * time.Hour
+	for name, test := range map[string]struct {
+		before   func(log *auditLog)
+		disables bool
+	}{
+		"another has logged in": {before: func(log *auditLog) { log.loginRole("shop", "another", inOffice) }},
+		"another has logged in outside the declared networks": {before: func(log *auditLog) {
+			log.loginRole("shop", "another", inNewCloud)
+		}},
+		"the token of an old login is in use": {before: func(log *auditLog) {
+			holder := log.loginRole("shop", "another", inOffice)
+			log.clock.pass(month)
+			holder.read(1, "shop")
+		}},
+		"the other was rotated long ago": {disables: true, before: func(log *auditLog) {
+			log.loginRole("shop", "another", inOffice)
+			log.clock.pass(month)
+		}},
+		"the other belongs to another role": {disables: true, before: func(log *auditLog) { log.loginRole("export", "another", inOffice) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			log := newAuditLog(t, declaredSite)
+			test.before(log)
+			log.loginRole("shop", "stolen", inOffice)
+			log.clock.pass(time.Minute)
+			log.loginRole("shop", "stolen", atAttacker).readDecoy()
+			log.clock.pass(time.Minute)
+
+			returned := log.loginRole("shop", "stolen", atAttacker).read(25, "loot").mustMatch("successor-revoked")
+			if test.disables {
+				returned.mustMatch("returns-after-revocation")
+				return
+			}
+			returned.mustNotMatch("returns-after-revocation").mustNotMatch("theft-goes-on")
+		})
+	}
+}
+
+func TestAnotherSecretIDAtTheAttackersAddressIsNoSuccessor(t *testing.T) {
+	t.Parallel()
+	log := newAuditLog(t, declaredSite)
+	log.loginRole("shop", "shared", inOffice)
+	log.loginRole("shop", "shared", atAttacker).readDecoy()
+	log.loginRole("shop", "another", atAttacker).mustBeLeftAlone()
 }

@@ -45,17 +45,21 @@ type entryKey struct{ cluster, subject string }
 
 // Baselines holds all profiles. It is not safe for concurrent use.
 type Baselines struct {
-	entries map[entryKey]*entry
-	idle    list.List // of *entry, the most recently active first
-	weight  int
-	changed map[*entry]struct{}
-	tokens  tokens
-	risks   map[uint64]risk // by the sum of the cluster and the name of a role
+	entries     map[entryKey]*entry
+	idle        list.List // of *entry, the most recently active first
+	weight      int
+	changed     map[*entry]struct{}
+	tokens      tokens
+	risks       map[uint64]risk // by the sum of the cluster and the name of a role
+	credentials map[uint64]risk // by the sum of the cluster and an id of the credential graph
 }
 
 // New has learned nothing.
 func New() *Baselines {
-	return &Baselines{entries: make(map[entryKey]*entry), changed: make(map[*entry]struct{}), risks: make(map[uint64]risk)}
+	return &Baselines{
+		entries: make(map[entryKey]*entry), changed: make(map[*entry]struct{}),
+		risks: make(map[uint64]risk), credentials: make(map[uint64]risk),
+	}
 }
 
 // Sighting is an audit record of somebody with a valid token.
@@ -105,6 +109,7 @@ func (b *Baselines) Observe(in Sighting) (facts, ofSession Facts) {
 	s := sighting{Record: record, Request: endpoint.Of(record), origin: originOf(record, in.Network), today: dayOf(record.Time)}
 	s.denied, s.outside, s.activity = record.Outcome() == alert.Denied, in.Outside, activityOf(s.Verb, s.Kind)
 	b.identify(&s, in, actor)
+	b.inheritRisk(in.Cluster, &s)
 	tokenBefore := *s.token
 	id := sumOf(record.RequestID)
 	repeated := id == s.who.lastRequest && record.RequestID != "" // by a second audit device
@@ -221,8 +226,10 @@ func (b *Baselines) passOn(s *sighting, cluster string, facts Facts) {
 	if len(b.risks) >= maxRisks {
 		clear(b.risks)
 	}
+	made := risk{facts.Hands + min(facts.Deed, weak), s.who.Name, s.Time}
+	b.markCredentials(cluster, s, made)
 	if parts := strings.Split(strings.TrimPrefix(s.Path, s.MountPoint), "/"); len(parts) > 1 {
-		b.risks[sumOf(cluster+s.Namespace+s.MountPoint+parts[1])] = risk{facts.Hands + min(facts.Deed, weak), s.who.Name, s.Time}
+		b.risks[sumOf(cluster+s.Namespace+s.MountPoint+parts[1])] = made
 	}
 }
 

@@ -102,6 +102,7 @@ type token struct {
 	client  key
 	atHome  time.Time // when it was last used there
 	minted  bool
+	risk    *risk // of whoever made the credential that it, or its ancestor, logged in with
 }
 
 // tokens keeps those that were used lately, in two generations.

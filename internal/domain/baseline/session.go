@@ -30,6 +30,9 @@ func (s *sighting) judgeSession(id session.ID, before token, repeated bool, ofVi
 		counted = s.who.addSessionVisit(id, s)
 	}
 	counted.advance(s.Time)
+	if before.risk != nil { // the visit's risk is that of the whole role
+		counted.risk = *before.risk
+	}
 
 	own := *s
 	own.visit = &counted.visit
@@ -38,7 +41,7 @@ func (s *sighting) judgeSession(id session.ID, before token, repeated bool, ofVi
 	if !repeated {
 		own.count()
 	}
-	hands := own.hands(s.visit.risk)
+	hands := own.hands(counted.risk)
 	deed := own.deed(hands.points)
 	facts.Hands = hands.points
 	facts.Deed = deed.points
@@ -63,7 +66,7 @@ func (e *entry) addSessionVisit(id session.ID, s *sighting) *sessionVisit {
 		smallest := slices.MinFunc(e.sessions, func(a, b *sessionVisit) int { return len(a.met) - len(b.met) })
 		e.sessions = slices.DeleteFunc(e.sessions, func(v *sessionVisit) bool { return v == smallest })
 	}
-	added := &sessionVisit{id: id, visit: visit{place: s.visit.place, client: s.client.key, began: s.Time, risk: s.visit.risk}}
+	added := &sessionVisit{id: id, visit: visit{place: s.visit.place, client: s.client.key, began: s.Time}}
 	e.sessions = append(e.sessions, added)
 	return added
 }

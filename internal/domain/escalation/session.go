@@ -11,7 +11,7 @@ import (
 // SessionFacts are the facts of the request's session. Other logins of the same entity, or from the same address, add nothing.
 type SessionFacts struct {
 	Derived  bool             `expr:"derived" doc:"Another token has created this token. It does not come directly from a login."`
-	Returned bool             `expr:"returned" doc:"The login credential of a revoked token of this session has logged in again."`
+	Returned bool             `expr:"returned" doc:"A revoked login of this session is repeated. Never if its role uses several secret ids."`
 	Last1m   observe.Span     `expr:"last_1m" doc:"As last_1m, for this session alone."`
 	Last5m   observe.Span     `expr:"last_5m" doc:"As last_5m, for this session alone."`
 	Last10m  observe.Span     `expr:"last_10m" doc:"As last_10m, for this session alone."`

@@ -28,7 +28,7 @@ type Session struct {
 
 	Derived  bool      // another token has created the request's token
 	Reminted bool      // the token was issued soon after custom-vault revoked a token of this session
-	Returned bool      // and it comes from a login: the login credential has outlived the response
+	Returned bool      // and it comes from a login: the login credential has outlived the response, and is the only one in use
 	Reset    time.Time // when an operator last ended the actor's sessions; zero if never
 }
 
@@ -44,10 +44,6 @@ type Revocation struct {
 
 // remintWindow is how soon after a revocation a new token shows that the revocation has not stopped its holder.
 const remintWindow = 10 * time.Minute
-
-// secretIDGrace is the time that a response gets to destroy a secret id after it has revoked a token. A login within that
-// time does not show that only disabling the whole role would help.
-const secretIDGrace = 10 * time.Second
 
 // ShortlyPrecedes reports whether the revocation succeeded, and a token that was issued at the given time can be its successor.
 func (r Revocation) ShortlyPrecedes(issued time.Time) bool {

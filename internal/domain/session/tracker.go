@@ -12,11 +12,13 @@ import (
 // It is stored with encoding/gob, so its fields are exported and must keep their names. A token that it has forgotten, or
 // never saw created, has a session of its own.
 type Tracker struct {
-	Tokens    cache[token] // by their ids in the credential graph
-	Latest    cache[key]   // by subject: the session of its latest request
-	Ends      cache[int64] // by subject, and by session: when an operator ended it, in Unix microseconds
-	Logins    cache[int]   // by login credential and address: how many sessions have started there
-	Passwords cache[int64] // by login credential: when it was last set, in Unix microseconds
+	Tokens    cache[token]       // by their ids in the credential graph
+	Latest    cache[key]         // by subject: the session of its latest request
+	Ends      cache[int64]       // by subject, and by session: when an operator ended it, in Unix microseconds
+	Logins    cache[int]         // by login credential and address: how many sessions have started there
+	Passwords cache[int64]       // by login credential: when it was last set, in Unix microseconds
+	Creators  cache[key]         // by session: the address from which it first created a token that stays in the session
+	SecretIDs cache[secretIDUse] // by subject
 }
 
 // token is what Vault's record about the creation of a token shows.
@@ -41,6 +43,7 @@ func (t *Tracker) Clone() Tracker {
 	return Tracker{
 		Tokens: t.Tokens.clone(), Latest: t.Latest.clone(), Ends: t.Ends.clone(),
 		Logins: t.Logins.clone(), Passwords: t.Passwords.clone(),
+		Creators: t.Creators.clone(), SecretIDs: t.SecretIDs.clone(),
 	}
 }
 
@@ -57,6 +60,9 @@ func (t *Tracker) Observe(cluster, subject string, record *alert.Record, revocat
 	used, known := t.Tokens.get(keyOf(cluster, r.token))
 	if !known {
 		used.Owner = r.subject
+	}
+	if used.BySecretID && used.Credential != 0 {
+		t.noteSecretID(r, used.Credential)
 	}
 	if used.Credential != 0 && !record.Cut && used.Client != keyOf(r.client) { // it has left the client that logged in
 		used.Credential = 0
@@ -81,7 +87,7 @@ func (t *Tracker) Observe(cluster, subject string, record *alert.Record, revocat
 	revokedAt := t.firstRevocation(r, current, ended, revocations)
 	s.Reminted = !revokedAt.IsZero()
 	if s.Reminted && !r.derived {
-		s.Returned = !used.BySecretID || r.issued.Sub(revokedAt) >= secretIDGrace
+		s.Returned = !used.BySecretID || t.onlyDisablingHelps(r, revokedAt)
 	}
 	return s
 }
@@ -105,7 +111,12 @@ func (t *Tracker) sessionOf(cluster, name, address string) key {
 	if known.Session != 0 && known.Address == keyOf(address) {
 		return known.Session
 	}
-	return keyOf(cluster, name, originOf(address))
+	inSubnet := keyOf(cluster, name, originOf(address))
+	// The tokens that were created at one address must not inherit what a copy of their parent does at the next one.
+	if creator, found := t.Creators.get(inSubnet); found && creator != keyOf(address) {
+		return keyOf(cluster, name, "address", address)
+	}
+	return inSubnet
 }
 
 // idOf gives a session another ID each time that an operator ends it.
@@ -174,6 +185,7 @@ func (t *Tracker) noteChild(r request, parent token, current key) {
 	child := token{Address: keyOf(r.address), Login: parent.Login, Owner: parent.Owner}
 	if !r.childIsHandedOver {
 		child.Session = current
+		t.Creators.put(current, child.Address)
 	}
 	if child.Session == parent.Login && child.Address == parent.Address {
 		child.Credential = parent.Credential
@@ -184,10 +196,13 @@ func (t *Tracker) noteChild(r request, parent token, current key) {
 }
 
 // firstRevocation returns when a token of the session was first revoked shortly before the request's token was issued, or the
-// zero time. The oldest revocation is the first in the list.
+// zero time. Only a revocation for what was done at the request's own address counts. The oldest is the first in the list.
 func (t *Tracker) firstRevocation(r request, current key, ended int64, revocations []Revocation) time.Time {
 	for _, revocation := range revocations {
-		if !t.isOpen(revocation, r, ended) || slices.Contains(revocation.Accessors, r.token) { // a late record of a revoked token
+		if revocation.From != r.address || !t.isOpen(revocation, r, ended) {
+			continue
+		}
+		if slices.Contains(revocation.Accessors, r.token) { // a late record of a revoked token
 			continue
 		}
 		for _, accessor := range revocation.Accessors {

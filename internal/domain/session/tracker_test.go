@@ -60,6 +60,9 @@ func TestOnlyVaultsRecordsJoinTokens(t *testing.T) {
 	t.Parallel()
 	c := newCluster()
 	parent := c.use("parent", home).ID
+	if c.use("parent", nextDoor).ID != parent {
+		t.Error("a token that has created none has two sessions in one subnet")
+	}
 	c.create("parent", "copy", home, "read", "write")
 	c.create("copy", "grandchild", home, "default", "read", "write")
 	c.create("parent", "narrowed", home, "read")
@@ -67,7 +70,8 @@ func TestOnlyVaultsRecordsJoinTokens(t *testing.T) {
 		token, address string
 		same           bool
 	}{
-		{"parent", nextDoor, true},
+		{"parent", home, true},
+		{"parent", nextDoor, false},
 		{"parent", elsewhere, false},
 		{"copy", home, true},
 		{"grandchild", home, true},

@@ -955,7 +955,8 @@ rules:
   - name: returns-after-revocation
     description: >
       As stolen-credential, but revoking the token does not help: the attacker holds the login credential, or a batch token from a login.
-      A token that was made with a stolen token is no reason to disable the victim.
+      A token that was made with a stolen token is no reason to disable the victim, nor is a new login with one of a role's
+      several secret ids.
     when: >
       any(session.signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
       and any(session.signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
