@@ -35,7 +35,7 @@ func (s *State) disableLogin(g *Goal, c *credential) {
 	case i >= 0:
 		s.list(g, c, "its entity was not disabled: "+s.goals[i].Work.Stopped)
 	case s.staysDisabled(g.Cluster, c.Entity):
-		s.proveDisabled(g, c)
+		s.confirmHold(g, c)
 	case slices.Contains(g.Work.Trigger.GivenBack, c.Entity):
 		s.list(g, c, enabledSince)
 	case g.byHand():
@@ -46,6 +46,21 @@ func (s *State) disableLogin(g *Goal, c *credential) {
 }
 
 const partPrefix = "int-part-"
+
+// confirmHold has Vault asked about an entity that another goal keeps disabled: a person may have enabled it since the last look.
+func (s *State) confirmHold(g *Goal, c *credential) {
+	e := s.entity(g.Cluster, c.Entity)
+	answered := !c.seen.IsZero() && !e.looked.IsZero() && e.problem == ""
+	switch {
+	case s.site.StandIn: // it looks at no entity of another goal
+		s.proveDisabled(g, c)
+	case e.busy, e.seen != nil:
+	case answered:
+		s.proveDisabled(g, c)
+	case c.seen.IsZero(), s.since(c.seen) >= s.accessPace(g):
+		c.seen, e.looked = s.now, time.Time{}
+	}
+}
 
 func (s *State) proveDisabled(g *Goal, c *credential) {
 	c.Thing.Detail = "entity " + c.Entity + " is disabled"
