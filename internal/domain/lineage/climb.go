@@ -64,6 +64,7 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 		switch kind := kindOf(e.Parent); {
 		case kind.IsToken():
 			standing = t.judgeMaker(e, ancestry[:i], height == i)
+		case height < i && t.originOf(e) == fromHome: // the owner has logged in, and made the stolen token with that login
 		case kind.LogsIn() && (height == i || t.staysWithin(ancestry[:i], e.Address)):
 			standing, err = t.judgeLogin(ctx, e, t.Certain && height == i)
 		}
