@@ -28,7 +28,8 @@ func (t *tracer) climb(ctx context.Context) ([]Member, error) {
 		tops = append(tops, found...)
 	}
 	logged := slices.ContainsFunc(t.Token, func(id string) bool { return len(t.makers[id]) > 0 })
-	if logged || t.Scope != ByEvidence || t.Issued.IsZero() {
+	sought := len(t.Token) > 0 && t.Scope == ByEvidence && !t.Issued.IsZero()
+	if logged || !sought {
 		return tops, nil
 	}
 	makers, err := t.makersByCutRecord(ctx)
@@ -82,14 +83,29 @@ func (t *tracer) topsOf(ctx context.Context, id string, ancestry []Edge) ([]Memb
 	if height == 0 {
 		return append([]Member{t.memberAt(id, Stolen)}, doubtful...), nil
 	}
-	highest, standing := ancestry[height-1], Attackers
-	if !highest.FromLogin() && t.originOf(highest) == fromShared { // the owner may work with these tokens, too
-		standing = Stolen
-	}
-	for _, e := range ancestry[:height] {
+	return append(t.markPath(ancestry[:height]), doubtful...), nil
+}
+
+// markPath gives each credential between the evidence and the stolen one its standing, and returns the stolen ones. A token is the
+// attacker's from the first edge on that he has made. Above that edge the owner may work with it, too.
+func (t *tracer) markPath(path []Edge) []Member {
+	tops := []Member{t.makerAt(path[len(path)-1], Stolen)}
+	standing := Stolen
+	for _, e := range slices.Backward(path) {
+		origin := t.originOf(e)
+		byOwner := origin == fromHome || origin == fromShared
+		if e.FromLogin() {
+			byOwner = e.Address != t.Address && origin != fromStranger
+		}
+		if !byOwner {
+			standing = Attackers
+		}
 		t.onPath[e.Child] = standing
+		if standing == Stolen && e.FromLogin() { // the descent reads only the logins of the attack
+			tops = append(tops, Member{Edge: e, Standing: Stolen})
+		}
 	}
-	return append([]Member{t.makerAt(highest, Stolen)}, doubtful...), nil
+	return tops
 }
 
 // makerAt describes the parent of an edge, at which the descent begins.

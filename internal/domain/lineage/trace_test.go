@@ -141,7 +141,7 @@ func TestATokenThatFirstAppearsWithTheAttackerIsStolen(t *testing.T) {
 			s := newStory()
 			s.makes("dormant", address, login, created)
 			s.makes(login, address, "reader")
-			s.want(t, s.suspicion("reader", address), standings{"dormant": stolen, login: stolen, "reader": stolen})
+			s.want(t, s.suspicion("reader", address), standings{"dormant": stolen, login: stolen, "reader": attackers})
 		}
 	}
 }
@@ -152,6 +152,17 @@ func TestAnAttackerWithTwoAddressesIsFollowed(t *testing.T) {
 	s.makes("bobs", outside, "x")
 	s.makes("x", elsewhere, "reader")
 	s.want(t, s.suspicion("reader", outside), standings{"bobs": stolen, "x": attackers, "reader": attackers})
+}
+
+func TestAnOwnersOldTokenIsStolenBesideHisPassword(t *testing.T) {
+	s := newStory()
+	s.at(5 * time.Hour)
+	s.makes("password:bob", office, "bobs")
+	s.makes("bobs", office, "bobs-orphan")
+	s.at(time.Minute)
+	s.makes("bobs", outside, "spare")
+	s.makes("password:bob", outside, "login")
+	s.want(t, s.suspicion("bobs", outside), standings{"password:bob": stolen, "bobs": stolen, "spare": attackers, "login": attackers})
 }
 
 func TestALoginIsStolenOnlyIfTheAttackerHasLoggedIn(t *testing.T) {
