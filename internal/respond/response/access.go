@@ -148,6 +148,9 @@ func (s *State) advance(g *Goal, c *credential, pursued bool) {
 
 // advanceInVault looks at a credential that Vault can be asked about, or ends one that was just seen alive.
 func (s *State) advanceInVault(g *Goal, c *credential, pursued bool) {
+	if s.takeOverProof(g, c) {
+		return
+	}
 	mustLook := c.owed || (g.isWitness(c) && !c.inspected)
 	switch {
 	case c.waits && !mustLook: // it may end with its maker
@@ -298,6 +301,7 @@ func (f CredentialSeen) apply(s *State) {
 	case f.Problem.Text != "":
 		s.fail(g, c, f.Problem)
 	case f.Gone:
+		s.noteGone(g, c)
 		s.prove(g, c)
 	case c.stage == stageGone: // under the name that Vault has told
 	case c.Kind == lineage.Lease:

@@ -30,6 +30,9 @@ type family struct {
 	log   logCheck
 	sweep sweep
 
+	leader       *Goal // see follows
+	soughtLeader time.Time
+
 	progressed bool // since it was saved
 	saved      time.Time
 	repeated   bool // another goal goes on with it

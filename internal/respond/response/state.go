@@ -56,6 +56,9 @@ type State struct {
 	fence    int64
 	started  time.Time // of the process
 
+	gone      map[tokenKey]goneToken
+	goneSince time.Time
+
 	// Of the step that runs.
 	now    time.Time
 	guards Guards
@@ -167,7 +170,7 @@ func (f Tick) apply(s *State) {
 	}
 	s.entities = slices.DeleteFunc(s.entities, s.pursueEntity)
 	for _, g := range s.goals { // before the seals, after which Vault revokes nothing
-		if takesAccess(g.Action) && !g.frozen && (g.running() || s.watched(g)) {
+		if takesAccess(g.Action) && !g.frozen && (g.running() || s.watched(g)) && !s.follows(g) {
 			s.pursueAccess(g)
 		}
 	}

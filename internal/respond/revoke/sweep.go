@@ -45,20 +45,30 @@ func (d *Driver) sweep(ctx context.Context, task response.Sweep) response.Swept 
 		swept.Problem = notReady(err)
 		return swept
 	}
+	// First, so that the tokens are as fresh as they can be when the core gets them.
+	if swept.Peers, err = d.peers(ctx, task); err != nil {
+		swept.Problem = problemOf(err)
+		return swept
+	}
 	candidates, problem := d.count(ctx, c, task)
 	if problem.Text != "" {
 		swept.Problem = problem
 		return swept
 	}
 	swept.Tokens, err = d.confirmUnlogged(ctx, c, task.Cluster, candidates)
-	if err == nil && task.Policies != nil {
-		swept.Peers, err = d.Store.TokensSince(ctx, task.Cluster, task.PeersSince, maxPeers)
-		swept.Peers = slices.DeleteFunc(swept.Peers, func(e lineage.Edge) bool {
-			return e.FromLogin() || e.Unwraps() || e.Bond == lineage.BondChild || !slices.Equal(e.Policies, task.Policies)
-		})
-	}
 	swept.Problem = problemOf(err)
 	return swept
+}
+
+// peers gives the logged orphans that have the policies of a sweep.
+func (d *Driver) peers(ctx context.Context, task response.Sweep) ([]lineage.Edge, error) {
+	if task.Policies == nil {
+		return nil, nil
+	}
+	edges, err := d.Store.TokensSince(ctx, task.Cluster, task.PeersSince, maxPeers)
+	return slices.DeleteFunc(edges, func(e lineage.Edge) bool {
+		return e.FromLogin() || e.Unwraps() || e.Bond == lineage.BondChild || !slices.Equal(e.Policies, task.Policies)
+	}), err
 }
 
 // count renews the census unless that has happened since the call, and returns the tokens that fit a sweep, the oldest first.

@@ -278,3 +278,28 @@ func TestEachOtherEntityInTheBlastRadiusCostsBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestManyGoalsAboutOneFamilyLookEachTokenUpOnlyAFewTimes(t *testing.T) {
+	t.Parallel()
+	const tokens, goals = 40, 20
+	w := newWorld(t)
+	w.use("bobs", "10.0.0.5", -time.Hour/2)
+	for i := range tokens {
+		w.orphan(made{Child: fmt.Sprint("orphan-", i)})
+	}
+	w.logLags.Store(true)
+	plans := []string{w.decide(escalation.Revoke, bobs("bobs", 0))}
+	testbed.Until(t, "all are revoked", func() bool { return w.revocations() == tokens+1 })
+	for i := range goals {
+		plans = append(plans, w.decide(escalation.Revoke, bobs(fmt.Sprint("orphan-", i), 0)))
+	}
+	w.logLags.Store(false)
+	for _, plan := range plans {
+		if s := w.await(plan); s.Ending != response.Met {
+			t.Errorf("%+v", s)
+		}
+	}
+	if lookups := w.fake.Count("auth/token/lookup-accessor"); lookups > 5*tokens {
+		t.Errorf("%d lookups of %d tokens", lookups, tokens)
+	}
+}
