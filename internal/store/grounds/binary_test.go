@@ -26,6 +26,7 @@ import (
 var notFilled = []string{
 	".Alert.Key", ".Identity", ".Past", ".Asking", ".Approved",
 	".Alert.Record.SecretID", ".Alert.Record.SetsPassword", ".Alert.Record.Response.AuthToken", ".Alert.Record.Response.SecretID",
+	".Alert.Record.MountAccessor", ".Alert.Record.RoleID",
 	".Alert.Record.Response.SecretIDAccessor", ".Alert.Record.Response.TTL", ".Alert.Record.Response.Expires",
 	".Again.Cooling", ".Again.InSession", ".Again.Besides", ".Again.Found.Age", ".Again.Found.Same",
 }
