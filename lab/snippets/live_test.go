@@ -148,6 +148,9 @@ func TestVaultPoliciesOnALivingVault(t *testing.T) {
 		{"LIST", "sys/leases/lookup/auth/userpass/login/bob", nil},
 		{http.MethodPost, "auth/userpass/users/bob/password", map[string]any{"password": "x"}},
 		{http.MethodDelete, "auth/userpass/users/bob", nil},
+		{http.MethodPost, "auth/approle/role/x/secret-id", nil},
+		{http.MethodPost, "auth/approle/role/x/custom-secret-id", map[string]any{"secret_id": "x"}},
+		{http.MethodGet, "auth/approle/role/x/role-id", nil},
 		{http.MethodPut, "sys/auth/x", map[string]any{"type": "userpass"}},
 		{http.MethodPut, "sys/mounts/x", map[string]any{"type": "kv"}},
 		{http.MethodGet, "cubbyhole/x", nil},
@@ -162,7 +165,10 @@ func TestVaultPoliciesOnALivingVault(t *testing.T) {
 	}{
 		{"wazuh-lookup", looking, []call{list, revoke, read, write, blind, device, change, seal}},
 		{"wazuh-lookup-list", append(slices.Clone(looking), list), []call{revoke, read, write, blind, device, change, seal}},
-		{"wazuh-respond", []call{self, renew, change, undo, lease, revoke}, append([]call{lookup, hash, entity, policy, able, list, read, write, audit, seal}, beyondResponding...)},
+		{
+			"wazuh-respond", []call{self, renew, change, undo, lease, list, revoke},
+			append([]call{lookup, hash, entity, policy, able, read, write, audit, seal}, beyondResponding...),
+		},
 		{"wazuh-seal", []call{self, renew, own, seal}, []call{lookup, hash, entity, policy, able, list, revoke, read, write, audit, change}}, // last: it seals
 	} {
 		client := server.Client(tokenOf(ctx, t, root, test.policy))

@@ -173,7 +173,9 @@ func (t *tracer) judgeMade(e Edge, habitual bool) Standing {
 		return Owned
 	case fromSuspect:
 		arrived, _ := t.firstUseFrom(e.Parent, t.Address)
-		mayBeReplica := e.Narrowed || e.Kind.LogsIn() || !t.isRecent(arrived) // of a broker that runs at several addresses
+		uses := t.uses[e.Child]
+		inServiceBefore := e.Kind.LogsIn() && len(uses) > 0 && uses[0].At.Before(t.At)
+		mayBeReplica := e.Narrowed || inServiceBefore || !t.isRecent(arrived) // of a broker that runs at several addresses
 		if !mayBeReplica || !t.wasHandedOn(e) {
 			return Attackers
 		}

@@ -165,6 +165,16 @@ func TestAnOwnersOldTokenIsStolenBesideHisPassword(t *testing.T) {
 	s.want(t, s.suspicion("bobs", outside), standings{"password:bob": stolen, "bobs": stolen, "spare": attackers, "login": attackers})
 }
 
+func TestALoginThatTheAttackerMadeStaysHisWhereverItIsUsedLater(t *testing.T) {
+	s := newStory()
+	s.makes("password:bob", office, "bobs")
+	s.makes("bobs", outside, "password:eve", created)
+	suspicion := s.suspicion("bobs", outside)
+	s.at(-48 * time.Hour)
+	s.makes("password:eve", pod, "eves")
+	s.want(t, suspicion, standings{"bobs": stolen, "password:eve": attackers, "eves": attackers})
+}
+
 func TestALoginIsStolenOnlyIfTheAttackerHasLoggedIn(t *testing.T) {
 	const login = "secret-id:shared"
 	usual := func() *story {

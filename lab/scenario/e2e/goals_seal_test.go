@@ -59,7 +59,7 @@ func TestAPersonRevokesAndSealsWithoutTheStore(t *testing.T) {
 	must(t, s.Idle(t.Context()))
 	database := s.Path("state", "state.db")
 	must(t, os.Rename(database, database+".away"))
-	s.enrich(t, 0, "revoke", login.Accessor, "--reason", "a test")
+	wantText(t, s.enrich(t, 8, "revoke", login.Accessor, "--reason", "a test"), "the audit log has not caught up")
 	if works(t, thief) {
 		t.Error("the token works")
 	}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -52,13 +53,15 @@ func (s *serving) relayMarkers(t *testing.T) {
 		for relayed := 0; sleep(t.Context(), 100*time.Millisecond); {
 			all, _ := vault.ReadAudit(s.audit("raw")) // its last line may be half written
 			for ; relayed < len(all); relayed++ {
-				if r := all[relayed]; r.Auth.Accessor == s.own.Accessor && r.Request.Path == "auth/token/lookup-self" {
+				if r := all[relayed]; slices.ContainsFunc(r.Auth.Policies, isLookupPolicy) && r.Request.Path == "auth/token/lookup-self" {
 					s.raise(t, r.Line)
 				}
 			}
 		}
 	})
 }
+
+func isLookupPolicy(name string) bool { return strings.HasPrefix(name, "wazuh-lookup") }
 
 // knowsItself raises alerts about all that was done with the responder's token. The daemon must not take it for stolen.
 func (s *serving) knowsItself(t *testing.T, responder vault.Auth) {

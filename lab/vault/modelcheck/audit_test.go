@@ -64,7 +64,9 @@ func playStory(t *testing.T) (log []byte) {
 		must(err)
 		return gjson.ParseBytes(answer.Body)
 	}
-	post := func(c *vault.Client, path string, payload any) gjson.Result { return send(c, http.MethodPost, path, payload) }
+	post := func(c *vault.Client, path string, payload any) gjson.Result {
+		return send(c, http.MethodPost, path, payload)
+	}
 	as := func(token string) *vault.Client { return server.Client(token).From(storyAddress) }
 	client := func(answer gjson.Result) *vault.Client { return as(answer.Get("auth.client_token").Str) }
 	read := func(c *vault.Client) { send(c, http.MethodGet, "secret/data/app", nil) }
