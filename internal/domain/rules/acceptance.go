@@ -1,12 +1,14 @@
 package rules
 
 import (
+	_ "embed"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/platform/strictyaml"
 )
 
 // Acceptance lists the responding rules that a site has accepted, by the action that they ask for. An action that was
@@ -107,12 +109,30 @@ func (s *Set) WithHash(hash string) (earlier []escalation.Rule, found bool) {
 		}
 		return earlier, true
 	}
-	named := *s
-	named.Restored = nil
-	if err := named.compile(); err != nil || named.Hash() != hash {
-		return nil, false
+	for _, rules := range [][]Rule{s.Rules, s.asInSecondRelease()} {
+		named := Set{Rules: rules, names: s.names}
+		if err := named.compile(); err == nil && named.Hash() == hash {
+			return named.RuleSet.Rules(), true
+		}
 	}
-	return named.RuleSet.Rules(), true
+	return nil, false
+}
+
+//go:embed second.yml
+var secondRules []byte
+
+// asInSecondRelease gives the rules of the set with the default ones as 0.2.0 had them.
+func (s *Set) asInSecondRelease() []Rule {
+	var changed file
+	_, _ = strictyaml.Read(secondRules, &changed, "yaml", "expr") // a test holds it to secondDefaultHash
+	rules, own := slices.Clone(s.Rules), s.ownRules()
+	for _, old := range changed.Rules {
+		i := slices.IndexFunc(rules, func(rule Rule) bool { return rule.Name == old.Name })
+		if i >= 0 && !hasRule(own, old.Name) {
+			rules[i] = old
+		}
+	}
+	return rules
 }
 
 // storedAcceptance is the stored form, version 1.
