@@ -98,7 +98,8 @@ func TestPostgresATimedDisableOutlivesASlowStoreAndItsLeader(t *testing.T) {
 			g, user := responding(t)
 			leader, follower := g.nodes[0], g.nodes[1]
 			speedUp := g.slowDown(t, table)
-			g.wantExit(t, leader, 0, "revoke", user.EntityID, "--for", "10s", "--reason", "a stolen laptop")
+			// The command waits ten seconds for the log, which the slow store holds up.
+			g.wantExit(t, leader, partly, "revoke", user.EntityID, "--for", "25s", "--reason", "a stolen laptop")
 			must(t, leader.daemon.Kill()) // for good
 			g.awaitDisabled(t, user.EntityID, true)
 			speedUp()
