@@ -76,6 +76,8 @@ func sum(counts map[string]int) int {
 	return n
 }
 
+func (r Report) analysisdStops() int { return r.Ills[analysisdDown] + r.Ills[socketMissing] }
+
 // Problems says what is not as it was promised.
 func (r Report) Problems() []string {
 	var problems []string
@@ -87,6 +89,8 @@ func (r Report) Problems() []string {
 	check(r.Alerts == 0, "there was no alert")
 	check(r.Seen != r.Alerts, "%d alerts were lost", r.Alerts-r.Seen)
 	check(r.Records.Unreported > 0, "%d audit records were lost without a report", r.Records.Unreported)
+	check(r.Records.InSocket > (leastReportedGap-1)*r.analysisdStops(),
+		"%d audit records were lost in analysisd's socket, more than its stops explain", r.Records.InSocket)
 	check(r.Records.DespiteSetup > 0, "%d audit records were lost with the settings of enrich setup", r.Records.DespiteSetup)
 	check(r.Repeats > sum(r.Kills), "%d repeats for %d kills", r.Repeats, sum(r.Kills))
 	check(r.Unknown > 0, "%d events are about no alert", r.Unknown)
@@ -138,8 +142,8 @@ func (r Report) Print(out io.Writer) {
 		fmt.Fprintf(out, "  at %s after %s: %s%s: %s\n", e.at.Format(time.TimeOnly), e.lived.Round(time.Millisecond), why, e.how, e.last)
 	}
 	fmt.Fprintf(out, "destroyed by truncation before anybody had read them: %d; events of ours %d; repeats where the echo was destroyed: %d\n", r.Destroyed, r.Events, r.Excused)
-	fmt.Fprintf(out, "audit records %d, lost %d, gaps reported %d, lost without a report %d\n",
-		r.Records.Written, r.Records.Lost, r.Records.Gaps, r.Records.Unreported)
+	fmt.Fprintf(out, "audit records %d, lost %d, gaps reported %d, lost without a report %d; left in the socket of a stopped analysisd %d\n",
+		r.Records.Written, r.Records.Lost, r.Records.Gaps, r.Records.Unreported, r.Records.InSocket)
 	if r.Fleet != nil {
 		fmt.Fprintln(out, r.Fleet)
 	} else {

@@ -28,10 +28,15 @@ type stream struct {
 	site   *site.Site
 	config string
 
-	mu      sync.Mutex
-	arrived map[string]bool
-	from    time.Time // of the records that are judged
-	rotated int
+	mu        sync.Mutex
+	forwarded map[string]bool // remoted has written them to analysisd's socket
+	arrived   map[string]bool // analysisd has read them
+	from      time.Time       // of the records that are judged
+	rotated   int
+}
+
+func newStream() *stream {
+	return &stream{forwarded: make(map[string]bool), arrived: make(map[string]bool)}
 }
 
 // auditRecord is what identifies a record.
@@ -50,8 +55,11 @@ func recordIn(line []byte) (record auditRecord, ok bool) {
 	return record, err == nil
 }
 
-// note is told each datagram that analysisd takes.
-func (s *stream) note(frame []byte) {
+func (s *stream) noteForwarded(frame []byte) { s.note(frame, s.forwarded) }
+
+func (s *stream) noteArrived(frame []byte) { s.note(frame, s.arrived) }
+
+func (s *stream) note(frame []byte, in map[string]bool) {
 	line, ok := bytes.CutPrefix(frame, []byte("1:["+site.Agent+"] ("+site.Node+") any->"+site.AuditLocation+":"))
 	if !ok {
 		return
@@ -59,7 +67,7 @@ func (s *stream) note(frame []byte) {
 	if record, ok := recordIn(line); ok {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.arrived[record.key()] = true
+		in[record.key()] = true
 	}
 }
 
@@ -145,7 +153,11 @@ func (s *stream) judge(ctx context.Context, report *Report) error {
 		defer s.mu.Unlock()
 		report.Records = Records{Written: len(written), Gaps: len(now.Gaps)}
 		for _, record := range written {
-			if !s.arrived[record.key()] {
+			switch key := record.key(); {
+			case s.arrived[key]:
+			case s.forwarded[key]:
+				report.Records.InSocket++
+			default:
 				report.Records.addLost(record.Time, now.Gaps, legacy)
 			}
 		}
@@ -188,7 +200,13 @@ type Records struct {
 	Unreported    int // lost, and in no gap that the product reports
 	DespiteSetup  int // lost while the agent had the settings of enrich setup
 	Gaps          int
+	// InSocket were still in analysisd's socket when it was stopped, and are not in Lost. The kernel queues about ten
+	// datagrams there, which is less than the smallest gap that the product promises to report.
+	InSocket int
 }
+
+// leastReportedGap is the size from which the product promises to report a gap, in records.
+const leastReportedGap = 20
 
 func (r *Records) addLost(at time.Time, gaps []gap, legacy time.Time) {
 	r.Lost++

@@ -80,7 +80,7 @@ type run struct {
 
 // Run tortures once. The error is about what could not be done; what the product did wrong is in the report.
 func Run(ctx context.Context, o Options) (report Report, err error) {
-	r := &run{o: o, bus: newBus(), began: time.Now(), stream: &stream{arrived: make(map[string]bool)}}
+	r := &run{o: o, bus: newBus(), began: time.Now(), stream: newStream()}
 	r.zone.Store(firstZone())
 	r.ledger = newLedger(r.bus)
 	r.hooks = &hooks{bus: r.bus, total: o.Hooks, rand: r.random(1), counts: make(map[string]int)}
@@ -120,7 +120,8 @@ func (r *run) set(ctx context.Context) (err error) {
 		Manager: manager.Config{
 			Now:        func() time.Time { return time.Now().In(r.zone.Load()) },
 			FlushEvery: 100 * time.Millisecond, IntegratorPoll: 100 * time.Millisecond,
-			OnEvent: r.event, OnAlert: r.ledger.wrote, OnOrder: r.ledger.ordered, OnProgram: r.hooks.started, OnProgramEnd: r.hooks.ended,
+			OnForward: r.stream.noteForwarded,
+			OnEvent:   r.event, OnAlert: r.ledger.wrote, OnOrder: r.ledger.ordered, OnProgram: r.hooks.started, OnProgramEnd: r.hooks.ended,
 		},
 	})
 	if err != nil {
@@ -174,7 +175,7 @@ func (r *run) set(ctx context.Context) (err error) {
 
 // event is told each datagram that analysisd takes.
 func (r *run) event(frame []byte) {
-	r.stream.note(frame)
+	r.stream.noteArrived(frame)
 	if bytes.Contains(frame, []byte(`{"integration":"custom-vault"`)) {
 		r.bus.tell(topicDatagram)
 	}

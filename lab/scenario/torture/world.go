@@ -45,6 +45,12 @@ type ill struct {
 	do    func(ctx context.Context) error
 }
 
+// The ills that stop analysisd.
+const (
+	analysisdDown = "analysisd down"
+	socketMissing = "socket missing"
+)
+
 func (w *world) ills() []ill {
 	return []ill{
 		{integratordsKilled, wholeIntegratord, w.killIntegratord},
@@ -54,8 +60,8 @@ func (w *world) ills() []ill {
 		{"truncated, all read", 3, w.truncateRead},
 		{"truncated behind the reader", 3, w.truncateUnread},
 		{"torn line in the journal", 8, w.tear},
-		{"analysisd down", 3, w.downAnalysisd},
-		{"socket missing", 2, w.missingSocket},
+		{analysisdDown, 3, w.downAnalysisd},
+		{socketMissing, 2, w.missingSocket},
 		{"daemon down for long", 2, w.downDaemon},
 		{"disk full", 4, w.fillDisk},
 		{"agent restarted", 6, w.stream.restartAgent},

@@ -79,6 +79,8 @@ type Config struct {
 	QueueDepth, Capacity int
 	// Log, if set, is told each line that goes to logs/ossec.log.
 	Log osseclog.Sink
+	// OnForward is told each event that remoted has written to analysisd's socket. It must not block.
+	OnForward func(frame []byte)
 	// OnEvent is told each event that analysisd takes from its queue, OnAlert each line that it appended to
 	// alerts.json, from analysisd's own goroutine; OnOrder each message for an agent's execd; OnProgram each
 	// integration that was started. They must not block.

@@ -32,20 +32,28 @@ func (m *Manager) forward(frame []byte) {
 		}
 	}
 	err := m.remoted.send(frame)
-	if err == nil {
-		return
+	if err != nil {
+		err = m.resend(frame, err)
 	}
+	if err == nil && m.cfg.OnForward != nil {
+		m.cfg.OnForward(frame)
+	}
+}
+
+// resend retries until analysisd is back, or the manager ends.
+func (m *Manager) resend(frame []byte, err error) error {
 	log := m.logger("wazuh-remoted")
 	log.Error("secure.c:700 at HandleSecureMessage()", "(1210): Queue '%s' not accessible: '%v'", queuePath, err)
 	for err != nil {
 		select {
 		case <-m.remoted.ended:
-			return
+			return err
 		case <-time.After(remotedRetry):
 			err = m.remoted.send(frame)
 		}
 	}
 	log.Info("secure.c:705 at HandleSecureMessage()", "Successfully reconnected to '%s'", queuePath)
+	return nil
 }
 
 func (r *remoted) send(frame []byte) (err error) {
