@@ -105,7 +105,16 @@ func (j *judge) mayNotEndLogin(g *goal) bool {
 func (j *judge) concerns(g *goal, p possession) bool {
 	account := j.w.tokens[g.token].account
 	accused := account != none && j.accused[account] && p.account == account
-	return accused || j.answersFor(g, p) || j.isBelowTarget(g, p)
+	return accused || j.answersFor(g, p) || j.isBelowTarget(g, p) || j.isOfTheftAbove(g, p)
+}
+
+// isOfTheftAbove reports whether the attacker has a possession by another theft: that of a credential from which the goal's token
+// comes. The log shows one attacker there, and no two thefts.
+func (j *judge) isOfTheftAbove(g *goal, p possession) bool {
+	if g.byHand || g.action != escalation.Revoke || p.theft == nil {
+		return false
+	}
+	return j.w.anySource(j.w.token(g.token), func(source possession) bool { return source.theft == p.theft })
 }
 
 // hasLeftovers reports whether there is something of a goal's attacker that the manual says no response can end.

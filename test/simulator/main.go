@@ -16,6 +16,7 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
+	"runtime/pprof"
 	"slices"
 	"testing"
 )
@@ -26,14 +27,39 @@ func main() {
 	runs := flag.Int("runs", 200_000, "how many histories to play")
 	planted := flag.String("break", "", "the name of a fault to plant, or all: then each has to be found")
 	file := flag.String("replay", "", "play the history in this file, and show all that happens")
+	from := flag.Int("survey-from", 0, "start at this history, counting from 1, and show each violation instead of stopping at the first")
+	profile := flag.String("cpuprofile", "", "write a CPU profile to this file")
 	flag.Parse()
 	debug.SetGCPercent(800) // the live heap is tiny
-	if err := command(os.Stdout, *seed, *runs, *planted, *file); err != nil {
+	err := withProfile(*profile, func() error {
+		if *from > 0 {
+			return survey(os.Stdout, *seed, *from, *runs)
+		}
+		return command(os.Stdout, *seed, *runs, *planted, *file)
+	})
+	if err != nil {
 		if !errors.Is(err, errFailed) {
 			fmt.Fprintln(os.Stderr, "simulate:", err)
 		}
 		os.Exit(1)
 	}
+}
+
+// withProfile runs a function, and writes its CPU profile to a file, if one is named.
+func withProfile(file string, run func() error) error {
+	if file == "" {
+		return run()
+	}
+	out, err := os.Create(file)
+	if err != nil {
+		return err
+	}
+	defer out.Close()
+	if err := pprof.StartCPUProfile(out); err != nil {
+		return err
+	}
+	defer pprof.StopCPUProfile()
+	return run()
 }
 
 // errFailed says that the output has the reason.

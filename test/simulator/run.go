@@ -50,7 +50,7 @@ func simulate(seed uint64, runs int, planted *plantedFault) (total result) {
 					return
 				}
 				for i := b * batch; i < min(runs, (b+1)*batch) && results[b].violation == nil; i++ {
-					results[b].play(w, generator, mix(mix(seed)+uint64(i))>>1|1)
+					results[b].play(w, generator, seedOf(seed, i))
 				}
 				failed.CompareAndSwap(false, results[b].violation != nil)
 			}
@@ -64,6 +64,9 @@ func simulate(seed uint64, runs int, planted *plantedFault) (total result) {
 	}
 	return total
 }
+
+// seedOf gives the seed of one history of a run. index counts from 0.
+func seedOf(seed uint64, index int) uint64 { return mix(mix(seed)+uint64(index))>>1 | 1 }
 
 func (r *result) play(w *world, generator *rapid.Generator[history], seed uint64) {
 	h := generator.Example(int(seed))
