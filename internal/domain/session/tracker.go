@@ -84,6 +84,11 @@ func (t *Tracker) Observe(cluster, subject string, record *alert.Record, revocat
 	if ended != 0 {
 		s.Reset = time.UnixMicro(ended)
 	}
+	// Unless its login has resumed a session, a token shares one only with its own descendants. It is older than their revocation,
+	// whatever the clocks and the whole seconds of its issue time say.
+	if !r.derived && used.Session == 0 {
+		return s
+	}
 	revokedAt := t.firstRevocation(r, current, ended, revocations)
 	s.Reminted = !revokedAt.IsZero()
 	if s.Reminted && !r.derived {
