@@ -1,13 +1,16 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"time"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
 )
@@ -71,15 +74,7 @@ func (s *Store) approvals(ctx context.Context, query string, args ...any) ([]app
 // ChangeApproval lets change decide about an approval, and keeps what it says, in one transaction.
 func (s *Store) ChangeApproval(ctx context.Context, id string, change func(approval.Approval) (approval.Change, error)) error {
 	return s.write(ctx, func(w *transaction) error {
-		rows, err := w.rows(`SELECT detail FROM approvals WHERE id=$1`, id)
-		details, err := scanned(rows, err, func(detail *string) []any { return []any{detail} })
-		switch {
-		case err != nil:
-			return fmt.Errorf("read approval %s: %w", id, err)
-		case len(details) == 0:
-			return approval.ErrUnknown
-		}
-		before, err := approval.Parse(details[0])
+		before, err := w.approval(id)
 		if err != nil {
 			return err
 		}
@@ -89,6 +84,41 @@ func (s *Store) ChangeApproval(ctx context.Context, id string, change func(appro
 		}
 		return w.change(after)
 	})
+}
+
+// approval reads one. The error is approval.ErrUnknown if there is none.
+func (w *transaction) approval(id string) (approval.Approval, error) {
+	rows, err := w.rows(`SELECT detail FROM approvals WHERE id=$1`, id)
+	details, err := scanned(rows, err, func(detail *string) []any { return []any{detail} })
+	switch {
+	case err != nil:
+		return approval.Approval{}, fmt.Errorf("read approval %s: %w", id, err)
+	case len(details) == 0:
+		return approval.Approval{}, approval.ErrUnknown
+	}
+	return approval.Parse(details[0])
+}
+
+// askAgain keeps a new question for each approval that its response has outgrown. One that is there stays as it is.
+func (w *transaction) askAgain(outgrown []response.Outgrown) error {
+	for _, o := range outgrown {
+		before, err := w.approval(o.Approval)
+		if errors.Is(err, approval.ErrUnknown) { // the store was restored; the plan's event says that nothing was done
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		again := before.AskedAgain(o)
+		message, err := again.Event(before.ID)
+		if err != nil {
+			return err
+		}
+		if err := cmp.Or(w.ask(again), w.events([]event.Message{message}, o.At)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (w *transaction) change(c approval.Change) error {

@@ -76,7 +76,7 @@ func (s *Store) SaveGoals(ctx context.Context, c response.Change) error {
 		if err := cmp.Or(errs...); err != nil {
 			return err
 		}
-		return cmp.Or(w.holds(c.Holds), w.record(c.Entries...), w.events(c.Events, c.At))
+		return cmp.Or(w.holds(c.Holds), w.record(c.Entries...), w.events(c.Events, c.At), w.askAgain(c.Outgrown))
 	})
 	if err != nil {
 		return fmt.Errorf("store responses (%d): %w", len(c.Plans), err)

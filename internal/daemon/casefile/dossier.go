@@ -99,7 +99,7 @@ func (b *Browser) Dossier(ctx context.Context, id string, usual Usual, now time.
 		d.Certificate = certificate.Text
 	}
 	d.Checklist, err = checklistOf(ctx, b.from, m, func(_ string, item Item) (bool, error) {
-		if confirms(m.goals, "token "+item.Name) {
+		if confirms(m.goals, response.TokenID(item.Name)) {
 			return true, nil
 		}
 		return false, errors.New("nobody has asked Vault yet")

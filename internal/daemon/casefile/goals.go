@@ -80,24 +80,24 @@ func lastGoal(goals []goal, action escalation.Action) *goal {
 }
 
 // confirms reports whether Vault has confirmed that a token or an entity is stopped, and nobody has undone that.
-func confirms(goals []goal, thing string) bool {
+func confirms(goals []goal, thing response.ThingID) bool {
 	return slices.ContainsFunc(goals, func(g goal) bool {
-		return !g.over && slices.ContainsFunc(g.Nodes, func(n response.NodeStanding) bool { return n.Name == thing && n.Ended() })
+		return !g.over && slices.ContainsFunc(g.Nodes, func(n response.NodeStanding) bool { return n.Thing == thing && n.Ended() })
 	})
 }
 
 // remainingOf lists what the goals about access have left alive. The latest word about a credential counts.
 func remainingOf(goals []goal) (all []Remaining) {
-	seen := make(map[string]bool)
+	seen := make(map[response.ThingID]bool)
 	for _, g := range slices.Backward(goals) {
 		if g.Action != escalation.Revoke && g.Action != escalation.Disable {
 			continue
 		}
 		for _, thing := range g.Nodes {
-			if !seen[thing.Name] && !thing.Ended() {
+			if !seen[thing.Thing] && !thing.Ended() {
 				all = append(all, Remaining{Name: thing.Name, Reason: thing.Detail, Command: thing.Command})
 			}
-			seen[thing.Name] = true
+			seen[thing.Thing] = true
 		}
 		seen[response.FurtherTokens] = true // each goal traces all again
 	}

@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 )
 
 // stepsOf takes what an event says is to be done apart: each step ends with its commands, which stand in backticks.
@@ -181,7 +182,7 @@ var whose = regexp.MustCompile(`^vault (token revoke .*-accessor|write .*identit
 func (n *Incident) withoutDone(steps []Step, goals []goal) []Step {
 	isDone := func(command string) bool {
 		about := whose.FindStringSubmatch(command)
-		return about != nil && (confirms(goals, "token "+about[2]) || confirms(goals, "entity "+about[2]))
+		return about != nil && (confirms(goals, response.TokenID(about[2])) || confirms(goals, response.EntityID(about[2])))
 	}
 	var left []Step
 	for _, step := range steps {
@@ -191,7 +192,7 @@ func (n *Incident) withoutDone(steps []Step, goals []goal) []Step {
 		}
 	}
 	disabled := func(g goal) bool {
-		return g.Action == escalation.Disable && len(g.Nodes) > 0 && confirms([]goal{g}, g.Nodes[0].Name)
+		return g.Action == escalation.Disable && len(g.Nodes) > 0 && confirms([]goal{g}, g.Nodes[0].Thing)
 	}
 	if slices.ContainsFunc(goals, disabled) && n.ID != "" {
 		left = append(left, Step{Text: "When the attacker has no login of this user any more, enable the user again, on the Wazuh manager", Commands: []string{"enrich undo " + n.ID}})

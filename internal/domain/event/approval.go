@@ -100,7 +100,11 @@ func (q Question) account() account {
 	if q.Unread {
 		a.lead += ". " + UnreadAlerts
 	}
-	if q.Instead != "" {
+	switch {
+	case q.Instead == "":
+	case q.Act == escalation.Revoke:
+		a.did = fmt.Sprintf("This replaces approval %s, because more tokens would end now", q.Instead)
+	default:
 		a.did = fmt.Sprintf("This replaces approval %s, because the configuration of the cluster has changed", q.Instead)
 	}
 	return a

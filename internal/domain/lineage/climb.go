@@ -121,14 +121,16 @@ func (t *tracer) makerAt(e Edge, standing Standing) Member {
 // from there down to the evidence. adjoins says that the child of the edge is compromised.
 func (t *tracer) judgeMaker(e Edge, below []Edge, adjoins bool) Standing {
 	origin := t.originOf(e)
-	forAnother := t.wasHandedOn(e) && (e.Narrowed || e.Kind.LogsIn() || origin != fromSuspect)
+	copiedBySuspect := origin == fromSuspect && !e.Narrowed && !e.Kind.LogsIn()
+	forAnother := t.wasHandedOn(e) && !copiedBySuspect
 	stays := t.staysWithin(below, e.Address)
+	recentChain := t.isRecent(e.At) && !slices.ContainsFunc(below, Edge.FromLogin)
 	switch {
 	case forAnother, origin == fromHome:
 		return Owned
 	case origin == fromShared:
 		return t.judgeMakerAtSharedAddress(e, stays, adjoins)
-	case origin == fromSuspect && (stays || (t.isRecent(e.At) && !slices.ContainsFunc(below, Edge.FromLogin))):
+	case origin == fromSuspect && (stays || recentChain):
 		return Stolen
 	case e.Narrowed, !stays, origin == fromSuspect:
 		return Owned
@@ -146,8 +148,10 @@ func (t *tracer) judgeMakerAtSharedAddress(e Edge, stays, adjoins bool) Standing
 	located, inside := t.Networks.locate(e.Address)
 	telling := located && (t.Certain || !inside) // the address says something, although the token was never seen elsewhere
 	during := t.isRecent(e.At) || telling
+	onlyWithSuspect := telling && stays && t.appearedWithSuspect(e.Parent)
+	byAdministrator := e.ByRoot && inside
 	switch {
-	case telling && stays && t.appearedWithSuspect(e.Parent) && !e.Narrowed && (!e.ByRoot || !inside):
+	case onlyWithSuspect && !e.Narrowed && !byAdministrator:
 		return Stolen
 	case !adjoins, !e.Kind.IsToken(), e.ByRoot:
 		return Owned
@@ -162,7 +166,10 @@ func (t *tracer) judgeMakerAtSharedAddress(e Edge, stays, adjoins bool) Standing
 // appearedWithSuspect reports whether the log knows a token only since the attack, and only from the suspect's address.
 func (t *tracer) appearedWithSuspect(id string) bool {
 	uses := t.uses[id]
-	return len(t.makers[id]) == 0 && len(uses) > 0 && uses[0].Address == t.Address && t.isRecent(uses[0].At)
+	if len(t.makers[id]) > 0 || len(uses) == 0 {
+		return false
+	}
+	return uses[0].Address == t.Address && t.isRecent(uses[0].At)
 }
 
 // hasReachedSuspect reports whether a token has left its owner for the suspect's address.

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// descend adds the tops and, generation by generation, what was made with them.
-func (t *tracer) descend(ctx context.Context, tops []Member) error {
+// descend adds the tops and, generation by generation, what was made with them or with the tokens of an entity.
+func (t *tracer) descend(ctx context.Context, tops []Member, entity string) error {
 	var generation []string
 	for _, top := range tops {
 		if t.add(top) {
 			generation = append(generation, top.Child)
 		}
 	}
-	for entity := t.Entity; len(generation) > 0 || entity != ""; entity = "" {
+	for ; len(generation) > 0 || entity != ""; entity = "" {
 		edges, err := t.edgesFrom(ctx, generation, entity)
 		if err != nil {
 			return err
@@ -97,6 +97,9 @@ func (t *tracer) addGeneration(edges []Edge) (next []string) {
 		_, isMember := t.index[e.Parent]
 		parentEnds := isMember && (parent.Standing.Compromised() || parent.Falls)
 		m := Member{Edge: e, Standing: t.judge(e, parent, habits[habit{e.Parent, e.Kind}]), Falls: parentEnds && e.Bond != BondOrphan}
+		if t.isOldSetting(m) {
+			continue
+		}
 		if m.Standing > Owned || m.Falls {
 			members = append(members, m)
 		}
@@ -113,7 +116,16 @@ func (t *tracer) addGeneration(edges []Edge) (next []string) {
 	return next
 }
 
-func (k Kind) makesOthers() bool { return k.IsToken() || k.LogsIn() || k == Wrapping || k == Role }
+func (k Kind) makesOthers() bool {
+	presented := k.IsToken() || k.LogsIn()
+	return presented || k == Wrapping || k == Role
+}
+
+// isOldSetting reports whether a member is a change from before the attack that nothing ties to the attacker. An administrator's token
+// has made many.
+func (t *tracer) isOldSetting(m Member) bool {
+	return m.Kind == Setting && m.Standing == Doubtful && !t.isRecent(m.At)
+}
 
 // habit is that a token makes credentials of one kind for others, as a broker or a deployment job does.
 type habit struct {
@@ -142,8 +154,9 @@ func (t *tracer) habitsIn(edges []Edge) map[habit]bool {
 
 // judge says whose the child of an edge is. habitual says that its maker issues such credentials for others.
 func (t *tracer) judge(e Edge, parent Member, habitual bool) Standing {
+	issuedByLogin := parent.Standing != Stolen && parent.FromLogin()
 	switch {
-	case t.onPath[e.Child].Compromised():
+	case t.isOnPath(e):
 		return t.onPath[e.Child]
 	case t.Scope == Everything:
 		return Presumed
@@ -153,7 +166,7 @@ func (t *tracer) judge(e Edge, parent Member, habitual bool) Standing {
 		return t.judgeAdmitted(e, parent)
 	case parent.Standing == Doubtful:
 		return t.judgeBelowDoubt(e, parent)
-	case parent.Standing != Stolen && parent.FromLogin() && e.Narrowed && t.wasHandedOn(e): // another user of the login may have made it
+	case issuedByLogin && e.Narrowed && t.wasHandedOn(e): // another user of the login may have made it
 		return Doubtful
 	case parent.Standing != Stolen:
 		return parent.Standing
@@ -163,6 +176,15 @@ func (t *tracer) judge(e Edge, parent Member, habitual bool) Standing {
 		return t.judgeIssued(e)
 	}
 	return t.judgeMade(e, habitual)
+}
+
+// isOnPath reports whether the climb has come through an edge. Of several writes to a password or a role it takes one.
+func (t *tracer) isOnPath(e Edge) bool {
+	if !t.onPath[e.Child].Compromised() {
+		return false
+	}
+	made, _ := t.makerOf(e.Child)
+	return !e.Kind.isRewritable() || made.Request == e.Request
 }
 
 // judgeMade judges what was made with a stolen token.
@@ -248,7 +270,7 @@ func (t *tracer) judgeAdmitted(e Edge, role Member) Standing {
 }
 
 // passwordChanged reports whether a login used another password than the one that the attacker has: the owner's before he set
-// his own, or one that was set later with a token outside the compromised part.
+// his own, or one that another has set later, and he has not replaced.
 func (t *tracer) passwordChanged(password Member, login Edge) bool {
 	known := t.At
 	if password.Standing != Stolen {
@@ -257,9 +279,21 @@ func (t *tracer) passwordChanged(password Member, login Edge) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(t.makers[password.Child], func(set Edge) bool {
-		i, isMember := t.index[set.Parent]
-		byAttacker := isMember && t.part.Members[i].Standing.Compromised()
-		return !byAttacker && set.At.After(known) && set.At.Before(login.At)
-	})
+	for _, set := range slices.Backward(t.makers[password.Child]) {
+		if set.At.Before(login.At) {
+			return set.At.After(known) && !t.mayBeAttackers(set)
+		}
+	}
+	return false
+}
+
+// mayBeAttackers reports whether a compromised token has made an edge, and not at its owner's address.
+func (t *tracer) mayBeAttackers(e Edge) bool {
+	i, isMember := t.index[e.Parent]
+	if !isMember {
+		return false
+	}
+	standing := t.part.Members[i].Standing
+	byOwner := standing == Stolen && t.originOf(e) == fromHome
+	return standing.Compromised() && !byOwner
 }

@@ -1,7 +1,7 @@
 // Package lineage is the credential graph: which credential produced which, as Vault's own records prove it.
 //
 //	password, secret id, other login ─▶ token ─▶ child, orphan, batch or wrapping token
-//	                                      └────▶ lease, certificate, identity token, secret id, password, role
+//	                                      └────▶ lease, certificate, identity token, secret id, password, role, setting
 //
 // Read turns an audit record into edges and uses. Trace finds the compromised part of the graph. An edge never comes from an
 // address or a name. Addresses only tell apart what the owner and the attacker have made with the same stolen credential.
@@ -31,6 +31,8 @@ const (
 	Role          Kind = "role"  // of an auth method
 	Certificate   Kind = "certificate"
 	IdentityToken Kind = "identity-token"
+	Setting       Kind = "setting" // one write to a policy, an entity, a group or an auth method, which may have granted access
+	Write         Kind = "write"   // one write of a password or a role; see writes.go
 	Unknown       Kind = "unknown" // whatever a request has made whose record was cut
 	Lost          Kind = "lost"    // whatever was made in a gap of the log; it is never stored
 )
@@ -48,7 +50,7 @@ func (k Kind) id(key string) string { return string(k) + ":" + key }
 func kindOf(id string) Kind {
 	prefix, _, _ := strings.Cut(id, ":")
 	kind := Kind(prefix)
-	if kind.LogsIn() || kind == Batch || kind == Wrapping || kind == Role {
+	if kind != Token && kind.makesOthers() {
 		return kind
 	}
 	return Token
@@ -100,6 +102,10 @@ type Detail struct {
 	// Path is that of the user, of the role of a secret id or a login, of the mount of a certificate, or else of the request.
 	Path    string `json:"path,omitempty"`
 	Request string `json:"request,omitempty"` // id of the request, for a child without an accessor
+
+	// Of the two edges of a Write: the token, and the password or role.
+	Writer  string `json:"writer,omitempty"`
+	Written string `json:"written,omitempty"`
 }
 
 // Use says that a credential was presented from an address.

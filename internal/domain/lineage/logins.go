@@ -28,8 +28,9 @@ func (t *tracer) judgeLoginOfMovedToken(login Edge) Standing {
 	suspectLogsIn := used && t.isRecent(first) && !t.homeOf(login.Parent).has(t.Address)
 	origin := t.originOf(login)
 	unusual := t.isRecent(login.At) && (origin == fromStranger || origin == fromSecondPlace)
+	strange := unusual && t.isOutside(login.Address)
 	switch {
-	case suspectLogsIn && kindOf(login.Parent) == Password, suspectLogsIn && unusual && t.isOutside(login.Address):
+	case suspectLogsIn && (kindOf(login.Parent) == Password || strange):
 		return Stolen
 	case unusual:
 		return Doubtful
@@ -49,10 +50,11 @@ func (t *tracer) judgeLoginAtSuspect(ctx context.Context, login Edge, certain bo
 		return t.judgeFirstLogin(ctx, login, certain)
 	}
 	newNetwork := !slices.Contains(before.networks, t.Networks.Of(t.Address))
+	settledInside := !t.isRecent(first) && !t.isOutside(t.Address)
 	switch {
-	case !t.isRecent(first) && !t.isOutside(t.Address) && t.Certain && newNetwork:
+	case settledInside && t.Certain && newNetwork:
 		return Doubtful, nil
-	case !t.isRecent(first) && !t.isOutside(t.Address):
+	case settledInside:
 		return Owned, nil
 	case newNetwork && (t.Certain || len(before.networks) < roamingNetworks):
 		return Stolen, nil
@@ -70,12 +72,13 @@ func (t *tracer) judgeFirstLogin(ctx context.Context, login Edge, certain bool) 
 	made, _ := t.makerOf(login.Parent)
 	madeThere := made.Address == t.Address && kindOf(made.Parent) != Role
 	located, _ := t.Networks.locate(t.Address)
+	provedAndMoved := certain && located && !madeThere
 	switch {
 	case t.isOutside(t.Address) && t.Certain:
 		return Stolen, nil
 	case !t.isRecent(first):
 		return Owned, nil
-	case t.isOutside(t.Address), certain && located && !madeThere:
+	case t.isOutside(t.Address), provedAndMoved:
 		return Stolen, nil
 	case kindOf(login.Parent) != SecretID:
 		return Owned, nil

@@ -128,7 +128,9 @@ func (r reading) userOf(issued alert.Auth) string {
 
 // unknown stands for what a request may have made whose record was cut.
 func (r reading) unknown(maker string, key alert.Key) []Edge {
-	mayMake := r.Path == "" || r.CreatesToken() || r.secretIDRole() != "" || r.account() != ""
+	makesLogin := r.secretIDRole() != "" || r.account() != ""
+	mayGrant := r.CreatesToken() || makesLogin || r.changesSetting()
+	mayMake := r.Path == "" || mayGrant
 	if !mayMake || r.Outcome() == alert.Denied || r.Outcome() == alert.Failed {
 		return nil
 	}
@@ -148,7 +150,7 @@ var renewals = []string{"auth/token/renew", "auth/token/renew-self", "auth/token
 // made gives the edges of a request that has succeeded.
 func (r reading) made(maker string) []Edge {
 	handsOut := r.Response.WrapAccessor != "" || r.Response.LeaseID != "" || r.MountType == "identity"
-	if (!r.writes() && !handsOut) || slices.Contains(renewals, alert.CleanPath(r.Path)) {
+	if (!r.changes() && !handsOut) || slices.Contains(renewals, alert.CleanPath(r.Path)) {
 		return nil
 	}
 	if r.Unwraps != "" { // not the token that opens it: a wrapped renewal would make any token its child
@@ -161,9 +163,11 @@ func (r reading) madeBy(maker string) []Edge {
 	var edges []Edge
 	for _, read := range [...]func(reading, string) (Edge, bool){
 		reading.token, reading.wrapping, reading.lease, reading.secretID, reading.user, reading.role, reading.certificate, reading.identityToken,
+		reading.setting,
 	} {
 		if e, ok := read(r, maker); ok {
 			edges = append(edges, e)
+			edges = append(edges, writeOf(e)...)
 		}
 	}
 	return edges

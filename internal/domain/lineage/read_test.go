@@ -41,6 +41,9 @@ func TestEachWayToGetACredentialIsAnEdge(t *testing.T) {
 		}
 		edges, _ := lineage.Read("prod", read.Alert(alert.Rule{}, evidence))
 		for _, e := range edges {
+			if e.Written != "" { // see writes_test.go
+				continue
+			}
 			got = append(got, strings.TrimSpace(fmt.Sprint(names.name(e.Parent), " > ", names.name(e.Child), " ", e.Bond, " ", e.Path)))
 		}
 	}

@@ -71,7 +71,7 @@ const MaxMembers = 20_000
 // Trace finds the compromised part: up to the credential that was stolen, and down to all that was made with it.
 func Trace(ctx context.Context, source Source, s Suspicion) (Part, error) {
 	t := &tracer{
-		Suspicion: s, source: source,
+		Suspicion: s, source: everyWrite{source},
 		makers: make(map[string][]Edge), uses: make(map[string][]Use), homes: make(map[string]*home),
 		index: make(map[string]int), onPath: make(map[string]Standing),
 	}
@@ -85,7 +85,14 @@ func Trace(ctx context.Context, source Source, s Suspicion) (Part, error) {
 	for _, id := range s.Found {
 		tops = append(tops, Member{Edge: Edge{Cluster: s.Cluster, Child: id, Kind: Token}, Standing: Attackers})
 	}
-	if err := t.descend(ctx, tops); err != nil {
+	if err := t.descend(ctx, tops, t.Entity); err != nil {
+		return Part{}, err
+	}
+	aliases, err := t.possibleAliases(ctx)
+	if err != nil {
+		return Part{}, err
+	}
+	if err := t.descend(ctx, aliases, ""); err != nil {
 		return Part{}, err
 	}
 	return t.part, nil
@@ -142,7 +149,7 @@ func (t *tracer) makerOf(id string) (Edge, bool) {
 	}
 	made := edges[0]
 	for _, e := range edges[1:] {
-		changed := (e.Kind == Password || e.Kind == Role) && !e.At.After(t.At)
+		changed := e.Kind.isRewritable() && !e.At.After(t.At)
 		if changed || kindOf(made.Parent) == Role {
 			made = e
 		}
@@ -165,6 +172,10 @@ func (t *tracer) add(m Member) bool {
 		old := &t.part.Members[i]
 		old.Falls = old.Falls || m.Falls
 		raised := m.Standing > old.Standing
+		if raised && m.Kind.isRewritable() { // the write that counts is the more suspicious one
+			m.Entity = cmp.Or(m.Entity, old.Entity)
+			old.Edge = m.Edge
+		}
 		old.Standing = max(old.Standing, m.Standing)
 		return raised
 	}
@@ -186,8 +197,8 @@ func (m *Member) completeLogin(login Edge) {
 
 // Radius is the blast radius of a response: the tokens that end besides the one of the evidence.
 type Radius struct {
-	Tokens int
-	Shared int // those of them that may be in other hands than the attacker's
+	Tokens int `json:"tokens"`
+	Shared int `json:"shared"` // those of them that may be in other hands than the attacker's
 }
 
 // Radius counts by the log, so it includes tokens that have ended since. token has the ids of the token of the evidence.
@@ -195,7 +206,8 @@ func (p Part) Radius(token []string) Radius {
 	var r Radius
 	for _, m := range p.Members {
 		ends := m.Standing.Compromised() || m.Falls
-		if !ends || (m.Kind != Token && m.Kind != Wrapping) || slices.Contains(token, m.Child) {
+		revocable := m.Kind == Token || m.Kind == Wrapping
+		if !ends || !revocable || slices.Contains(token, m.Child) {
 			continue
 		}
 		r.Tokens++

@@ -77,6 +77,17 @@ func New(target response.Target, trigger response.Trigger, terms Terms, now time
 	}
 }
 
+// AskedAgain is the question that follows an approved revocation which was not sent, because its blast radius has grown. It has the
+// same terms, and no answers.
+func (a Approval) AskedAgain(o response.Outgrown) Approval {
+	trigger := a.triggerAt(o.At)
+	trigger.Made, trigger.Shared = o.Radius.Tokens, o.Radius.Shared
+	terms := Terms{Needed: a.Needed, Within: a.Deadline.Sub(a.Asked)}
+	again := New(response.Target{Name: a.Proposal.Cluster}, trigger, terms, o.At) // a revocation names no node
+	again.AskedBy = a.AskedBy
+	return again
+}
+
 // Question is the approval as later decisions see it.
 func (a Approval) Question() escalation.Question {
 	q := escalation.Question{ID: a.ID, Action: a.Proposal.Action, Subject: a.Proposal.Subject, Seen: a.Trigger.Evidence.Time(), Until: a.Deadline}
@@ -148,7 +159,7 @@ var (
 	ErrOwn      = errors.New("nobody approves what he has asked for himself")
 	ErrNameless = errors.New("this takes different people, and the daemon cannot see which one you are: log in as yourself, and use sudo if you have to be root")
 	ErrHalted   = errors.New("all responses are halted, so nothing would follow; the approval still waits. To approve it, first run enrich resume")
-	ErrReplaced = errors.New("the configuration of the cluster has changed, so other nodes or agents would be told than you were shown")
+	ErrReplaced = errors.New("the response is not what you were shown: the configuration of the cluster has changed, or more tokens would end")
 )
 
 // answer is the approval with one more answer. Any no ends it, also from somebody who has said yes before. A yes
@@ -206,6 +217,9 @@ func (a Approval) outcome() string {
 	case Lapsed:
 		return "nobody answered before " + at
 	case Replaced:
+		if a.Proposal.Action == escalation.Revoke {
+			return "the blast radius or the configuration has changed"
+		}
 		return "the configuration has changed, and another approval has taken its place"
 	case Moot:
 		return "somebody has sealed the cluster meanwhile"

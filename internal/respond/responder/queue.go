@@ -96,6 +96,7 @@ func merged(a, b response.Change) response.Change {
 	}
 	a.Fence, a.Intents, a.Dropped = max(a.Fence, b.Fence), append(a.Intents, b.Intents...), append(a.Dropped, b.Dropped...)
 	a.Entries, a.Events = append(a.Entries, b.Entries...), append(a.Events, b.Events...)
+	a.Outgrown = append(a.Outgrown, b.Outgrown...)
 	return a
 }
 

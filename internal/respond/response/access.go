@@ -275,6 +275,9 @@ func (s *State) prove(g *Goal, c *credential) {
 	if !g.running() {
 		return
 	}
+	if c.Standing.Compromised() && c.Kind != lineage.Unknown { // it may have worked after the last marker
+		g.log.reset()
+	}
 	g.outdated = g.outdated || c.Tried || c == g.root
 	if c.Tried {
 		s.markEffect(g)

@@ -68,7 +68,7 @@ func (s *State) used(asking *Goal, action escalation.Action, within time.Duratio
 // a stolen secret id.
 type Charge struct {
 	Action escalation.Action `json:"action"`
-	Name   string            `json:"name"`
+	For    ThingID           `json:"for"`
 	At     time.Time         `json:"at"`
 }
 
@@ -80,40 +80,40 @@ func (w *Work) readOldCharges() {
 	for i := range w.Acted.Things {
 		thing := &w.Acted.Things[i]
 		if thing.Charged && thing.Tried && !thing.Proved.IsZero() {
-			w.Charges = append(w.Charges, Charge{Action: escalation.Revoke, Name: thing.Name, At: thing.Proved})
+			w.Charges = append(w.Charges, Charge{Action: escalation.Revoke, For: thing.ID, At: thing.Proved})
 		}
 		thing.Charged = false
 	}
 }
 
-// charged names the charges within a time, each once however many goals have taken it: true where the goal has had an effect,
+// charged gives the charges within a time, each once however many goals have taken it: true where the goal has had an effect,
 // false where it may yet have one.
-func (s *State) charged(cluster string, action escalation.Action, within time.Duration) map[string]bool {
-	var names map[string]bool
+func (s *State) charged(cluster string, action escalation.Action, within time.Duration) map[ThingID]bool {
+	var things map[ThingID]bool
 	for _, g := range s.goals {
 		if len(g.Work.Charges) == 0 || g.Cluster != cluster || (g.Effect.IsZero() && !g.running()) {
 			continue
 		}
-		if names == nil {
-			names = make(map[string]bool)
+		if things == nil {
+			things = make(map[ThingID]bool)
 		}
 		for _, charge := range g.Work.Charges {
 			took := g.took(charge)
 			if charge.Action == action && s.now.Sub(charge.At) < within && (took || g.running()) {
-				names[charge.Name] = names[charge.Name] || took
+				things[charge.For] = things[charge.For] || took
 			}
 		}
 	}
-	return names
+	return things
 }
 
-// took reports whether what a goal was charged for has happened. The charge for a secret id has that one's name.
+// took reports whether what a goal was charged for has happened.
 func (g *Goal) took(charge Charge) bool {
 	if charge.Action == escalation.Revoke || g.Work.Acted == nil {
 		return !g.Effect.IsZero()
 	}
 	return slices.ContainsFunc(g.Work.Acted.Things, func(t Thing) bool {
-		return t.Name == charge.Name && t.Tried && (!t.Proved.IsZero() || !g.running())
+		return t.ID == charge.For && t.Tried && (!t.Proved.IsZero() || !g.running())
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/respond/ledger"
 )
 
@@ -50,6 +51,15 @@ type Change struct {
 	Fence   int64
 	Entries []ledger.Entry
 	Events  []event.Message
+
+	Outgrown []Outgrown `json:",omitempty"`
+}
+
+// Outgrown says that an approved revocation was not sent, because its blast radius has grown. Approvers are to be asked again.
+type Outgrown struct {
+	Approval string // its id
+	Radius   lineage.Radius
+	At       time.Time
 }
 
 // Dropped is why an intent gets no plan.
@@ -79,6 +89,9 @@ func (o Output) Change(at time.Time) (Change, error) {
 		if note.Kind == NoteBegan || note.Kind == NoteHeld { // a person's order comes past the store
 			c.Intents = append(c.Intents, note.Goal.intent)
 		}
+		if g := note.Goal; note.Kind == NoteEnded && g.awaitsNewApproval() {
+			c.Outgrown = append(c.Outgrown, Outgrown{g.Work.Trigger.Consent.Approval, g.Work.Outgrown, g.Ended})
+		}
 		if entry, ok := note.Entry(at); ok {
 			c.Entries = append(c.Entries, entry)
 		}
@@ -91,6 +104,10 @@ func (o Output) Change(at time.Time) (Change, error) {
 		}
 	}
 	return c, nil
+}
+
+func (g *Goal) awaitsNewApproval() bool {
+	return g.Work.Outgrown.Tokens > 0 && g.Work.Ending == Withdrawn
 }
 
 // Event is what Wazuh is told of a note; ok is false where that is nothing. Its id depends on what it tells, not on when.

@@ -219,6 +219,7 @@ func (s *State) disable(e *entity, g *Goal, seen EntitySeen) {
 		s.giveUp(g, g.root, seen.Spared)
 		return
 	case h != nil && !h.Ended.IsZero() && h.How != endNever,
+		!g.byHand() && slices.Contains(t.GivenBack, e.id), // the goal can outlive the hold
 		!g.byHand() && slices.ContainsFunc(e.holds, func(h *Hold) bool { return h.Lifted.After(t.Evidence.Time()) }):
 		s.giveUp(g, g.root, enabledSince)
 		return

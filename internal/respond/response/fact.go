@@ -148,6 +148,7 @@ type Problem struct {
 	Lasts    Lasting
 	NoEffect bool // the act surely had none
 	Sealed   bool // Vault says that it is sealed
+	Denied   bool // Vault has denied the request, so it serves
 }
 
 // Lasting is how long a problem lasts.

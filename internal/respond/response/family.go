@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
@@ -17,8 +16,8 @@ type family struct {
 	root      *credential   // the token of the evidence, or the entity
 	members   []*credential // a maker before what it has made
 	byID      map[string]*credential
-	witnesses []*credential    // tokens that may end with a member, and whose end needs a decision of its own
-	stored    map[string]Thing // by name: what the store had when the pursuit began, or at the goal's end
+	witnesses []*credential     // tokens that may end with a member, and whose end needs a decision of its own
+	stored    map[ThingID]Thing // what the store had when the pursuit began, or at the goal's end
 
 	tracing, traced bool
 	tracedAt        time.Time
@@ -30,8 +29,9 @@ type family struct {
 	log   logCheck
 	sweep sweep
 
-	leader       *Goal // see follows
-	soughtLeader time.Time
+	leader        *Goal // see follows
+	finishesAlone bool
+	soughtLeader  time.Time
 
 	progressed bool // since it was saved
 	saved      time.Time
@@ -89,11 +89,13 @@ func (s *State) prepareAccess(g *Goal) {
 	whom, things := t.Whom, g.Work.Acted.Things
 	g.root = &credential{id: cmp.Or(whom.Token(), whom.Batch), owed: g.running()}
 	g.root.Standing, g.root.Kind, g.root.Name = lineage.Stolen, lineage.Token, aToken+whom.Token()
+	g.root.ID = TokenID(whom.Token())
 	switch {
 	case g.Action == escalation.Disable:
-		g.root.Name = anEntity + whom.Entity
+		g.root.ID, g.root.Name = EntityID(whom.Entity), anEntity+whom.Entity
 	case whom.Token() == "" && whom.Batch != "":
 		g.root.Kind, g.root.Name, g.root.owed = lineage.Batch, aBatchToken, false
+		g.root.ID = ThingID{lineage.Batch, whom.Batch}
 	}
 	g.members, g.byID = []*credential{g.root}, map[string]*credential{g.root.id: g.root}
 	if whom.AccessorHash != "" {
@@ -121,9 +123,9 @@ func (s *State) prepareAccess(g *Goal) {
 }
 
 func (g *Goal) remember() {
-	g.stored = make(map[string]Thing, len(g.Work.Acted.Things))
+	g.stored = make(map[ThingID]Thing, len(g.Work.Acted.Things))
 	for _, thing := range g.Work.Acted.Things {
-		g.stored[thing.Name] = thing
+		g.stored[thing.ID] = thing
 	}
 }
 
@@ -134,7 +136,7 @@ func (g *Goal) inheritThings(repeated *Goal) {
 	}
 	for _, thing := range repeated.Work.Acted.Things {
 		if !thing.Proved.IsZero() {
-			g.stored[thing.Name] = Thing{Name: thing.Name, Proved: thing.Proved, Detail: thing.Detail}
+			g.stored[thing.ID] = Thing{ID: thing.ID, Name: thing.Name, Proved: thing.Proved, Detail: thing.Detail}
 		}
 	}
 }
@@ -227,7 +229,7 @@ func (s *State) adoptAll(g *Goal, f Traced) {
 			g.witnesses = append(g.witnesses, c)
 		}
 		g.members, current[c] = append(g.members, c), true
-		grown = grown || (!known && g.outruns(c))
+		grown = grown || (!known && g.outruns(c) && !c.fellToOurRequest())
 	}
 	for _, c := range former {
 		if current[c] {
@@ -259,7 +261,7 @@ func (s *State) adopt(g *Goal, m lineage.Member) *credential {
 	case c == nil:
 		c = &credential{id: m.Child, Member: m}
 		g.byID[c.id] = c
-		g.name(c, nameOf(m))
+		g.name(c, idOf(m), nameOf(m))
 		if s.followsEnabling(g, m) {
 			c.stage = stageExempt
 		}
@@ -308,10 +310,10 @@ func (s *State) recordEnabled(g *Goal) {
 	}
 }
 
-// name names a credential, and takes up what was stored under that name.
-func (g *Goal) name(c *credential, name string) {
-	c.Name = name
-	was, stored := g.stored[name]
+// name names a credential, and takes up what was stored under its id.
+func (g *Goal) name(c *credential, id ThingID, name string) {
+	c.ID, c.Name = id, name
+	was, stored := g.stored[id]
 	if !stored || c == g.root {
 		return
 	}
@@ -360,8 +362,8 @@ func (g *Goal) Revocation(at time.Time) (r observe.Revocation, ok bool) {
 	t, first := &g.Work.Trigger, g.Work.Acted.Things[0]
 	r = observe.Revocation{Cluster: g.Cluster, Subject: t.Subject, From: t.From, At: cmp.Or(first.Proved, at), Failed: first.Proved.IsZero()}
 	for _, thing := range g.Work.Acted.Things {
-		if accessor, is := strings.CutPrefix(thing.Name, aToken); is && (thing == first || !thing.Proved.IsZero()) {
-			r.Accessors = append(r.Accessors, accessor)
+		if thing.ID.Kind == lineage.Token && (thing == first || !thing.Proved.IsZero()) {
+			r.Accessors = append(r.Accessors, thing.ID.Key)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(g.byID)) { // as the audit log has them

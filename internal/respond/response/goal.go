@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/lineage"
 )
 
 // Goal is one state of affairs that somebody with authority wants, until it expires. Its Plan is the row in the store,
@@ -39,6 +40,8 @@ type Work struct {
 	Acted          *Progress `json:"acted,omitempty"` // nil: the goal is about nodes
 	Charges        []Charge  `json:"charges,omitempty"`
 	Paused         time.Time `json:"paused,omitzero"` // up to when Deadline allows for Vault being sealed; zero: it is not
+
+	Outgrown lineage.Radius `json:"outgrown,omitzero"` // the blast radius, if it has stopped the goal for being larger than approved
 }
 
 const workVersion = 1
@@ -122,6 +125,7 @@ func (s *State) admit(g *Goal) {
 	s.prepare(g, target)
 	g.inheritNodes(repeated)
 	g.inheritThings(repeated)
+	s.recallGivenBack()
 	s.note(NoteBegan, g)
 }
 
@@ -243,6 +247,7 @@ func decode(kept Plan) (*Goal, error) {
 		return g, fmt.Errorf("plan %s cannot be read: %w", g.ID, err)
 	}
 	g.Work.Reached = g.Work.Reached || g.Work.V == 0 && g.Work.Ordered // which 0.1.0 said of removed nodes
+	g.Work.readOldThings()
 	g.Work.readOldCharges()
 	g.Work.Ordered = g.Work.Ordered || slices.ContainsFunc(g.Work.Nodes, func(n Node) bool { return !n.OrderedAt.IsZero() })
 	return g, nil

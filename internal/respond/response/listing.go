@@ -12,7 +12,7 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// How things are named. The names are stored.
+// How things are named.
 const (
 	aToken      = "token "
 	aBatchToken = "batch token"
@@ -21,9 +21,6 @@ const (
 	maxName     = 60  // bytes of a stranger's name
 	maxPath     = 300 // bytes of a path in a name
 )
-
-// FurtherTokens is the name of the thing that stands for credentials which are not known.
-const FurtherTokens = "further tokens"
 
 // nameOf names a member by what a person can find it with: its accessor, its path, or the request that made it.
 func nameOf(m lineage.Member) string {
@@ -49,6 +46,8 @@ func nameOf(m lineage.Member) string {
 		return "login of entity " + display.Word(m.Entity, maxName)
 	case lineage.Role:
 		return "settings of " + path
+	case lineage.Setting:
+		return "change to " + path + request
 	case lineage.Certificate:
 		return "certificate" + request
 	case lineage.IdentityToken:
@@ -64,8 +63,8 @@ func nameOf(m lineage.Member) string {
 func (g *Goal) identify(c *credential, seen CredentialSeen) {
 	if seen.Accessor != "" && c.accessor == "" {
 		c.accessor = seen.Accessor
-		if c.hasAccessor() && c.Name != aToken+seen.Accessor {
-			g.name(c, aToken+seen.Accessor)
+		if c.hasAccessor() && c.ID != TokenID(seen.Accessor) {
+			g.name(c, TokenID(seen.Accessor), aToken+seen.Accessor)
 		}
 	}
 	switch {
@@ -120,6 +119,8 @@ func unendable(c *credential) string {
 		return "custom-vault may not revoke certificates, and it is valid " + until
 	case c.Kind == lineage.IdentityToken:
 		return "it cannot be revoked, and is valid " + until + " unless its signing key is rotated"
+	case c.Kind == lineage.Setting:
+		return "it was made with a compromised token and may grant access, and custom-vault may not undo it: check it, and undo it"
 	case c.Created:
 		return "it was created with a compromised token, and custom-vault may not delete it"
 	}
@@ -190,7 +191,7 @@ func (g *Goal) listThings(end bool) {
 	g.inheritAll()
 	things := []Thing{g.root.thing()}
 	for _, c := range g.members {
-		_, was := g.stored[c.Name]
+		_, was := g.stored[c.ID]
 		ended := c.stage == stageGone && (c.Tried || was || c.Command != "" || c.Kind == lineage.Unknown)
 		listed := c.stage == stageLeft && !c.exempt
 		pending := g.concerns(c) && !c.exempt && c.Standing > lineage.Owned && (all || c.Tried)
@@ -200,10 +201,10 @@ func (g *Goal) listThings(end bool) {
 	}
 	if !g.traced && len(g.members) == 1 && len(g.Work.Acted.Things) > 1 { // a restart has not met them again yet
 		stored := slices.Clone(g.Work.Acted.Things[1:])
-		things = append(things, slices.DeleteFunc(stored, func(t Thing) bool { return t.Name == FurtherTokens })...)
+		things = append(things, slices.DeleteFunc(stored, func(t Thing) bool { return t.ID == FurtherTokens })...)
 	}
 	if why := g.whyIncomplete(end, all); why != "" {
-		things = append(things, Thing{Name: FurtherTokens, Detail: why})
+		things = append(things, Thing{ID: FurtherTokens, Name: "further tokens", Detail: why})
 	}
 	g.Work.Acted = &Progress{Things: things}
 	if end {
@@ -241,7 +242,7 @@ func (g *Goal) whyIncomplete(end, all bool) string {
 
 // isNews reports whether a member calls for another goal, after the goal has ended. If not, it settles the member.
 func (s *State) isNews(g *Goal, c *credential) bool {
-	was, told := g.stored[c.Name]
+	was, told := g.stored[c.ID]
 	endable := c.Standing.Compromised() && (c.hasAccessor() || c.Kind.LogsIn() || c.Kind == lineage.Unknown)
 	changed := was.Doubted || (was.Unused && c.Entity != "")
 	switch {

@@ -116,9 +116,11 @@ func (s *State) reopenLogins(g *Goal) {
 		if login == nil || !c.FromLogin() || !c.Standing.Compromised() || login.Kind == lineage.SecretID {
 			continue
 		}
-		if login.stage == stageGone && c.At.Sub(login.Proved) > requestTime && !s.staysDisabled(g.Cluster, login.Entity) {
+		// A token that has been dealt with is no news, although a wrong clock can make it look younger than the disable.
+		issuedSince := c.stage != stageGone && c.At.Sub(login.Proved) > requestTime
+		if login.stage == stageGone && issuedSince && !s.staysDisabled(g.Cluster, login.Entity) {
 			login.stage, login.Proved, login.Tried = stageUnseen, time.Time{}, false
-			delete(g.stored, login.Name)
+			delete(g.stored, login.ID)
 		}
 	}
 }
@@ -141,17 +143,26 @@ func (s *State) endWatchAbove(part *Goal) {
 	}
 }
 
-// noteGivenBack tells the revocations of a cluster that a person has enabled an entity. They can outlive the hold that knows it.
+// noteGivenBack tells the goals of a cluster that a person has enabled an entity. They can outlive the hold that knows it.
 func (s *State) noteGivenBack(h *Hold) {
 	if h.Lifted.IsZero() {
 		return
 	}
 	for _, g := range s.goals {
 		t := &g.Work.Trigger
-		pursued := g.Action == escalation.Revoke && g.Cluster == h.Cluster && (g.running() || s.watched(g))
+		pursued := takesAccess(g.Action) && g.Cluster == h.Cluster && (g.running() || s.watched(g))
 		if pursued && h.Lifted.After(t.Evidence.Time()) && !slices.Contains(t.GivenBack, h.Entity) {
 			t.GivenBack = append(slices.Clip(t.GivenBack), h.Entity)
 			s.save(g)
+		}
+	}
+}
+
+// recallGivenBack tells a goal that begins about the entities that a person has enabled between its evidence and now.
+func (s *State) recallGivenBack() {
+	for _, e := range s.entities {
+		for _, h := range e.holds {
+			s.noteGivenBack(h)
 		}
 	}
 }

@@ -21,7 +21,7 @@ func (s *State) notePause(g *Goal, p Problem) {
 		return
 	}
 	paused := !g.Work.Paused.IsZero()
-	outage := p.Text != "" && p.Lasts == Passing
+	outage := p.Text != "" && p.Lasts == Passing && !p.Denied
 	sealed := p.Sealed || (outage && (paused || s.isBeingSealed(g)))
 	switch {
 	case sealed && !paused && (g.Work.Ordered || !g.byHand()):
@@ -37,8 +37,11 @@ func (s *State) notePause(g *Goal, p Problem) {
 // isBeingSealed reports whether a goal's cluster was sealed since the goal began. Its nodes may be stopped, and not say so.
 func (s *State) isBeingSealed(g *Goal) bool {
 	return slices.ContainsFunc(s.goals, func(seal *Goal) bool {
-		holds := seal.running() || (seal.Ended.After(g.Started) && seal.Reopened.IsZero())
-		return seal.Action == escalation.Seal && seal.Cluster == g.Cluster && seal.Work.Ordered && holds
+		if seal.Action != escalation.Seal || seal.Cluster != g.Cluster || !seal.Work.Ordered {
+			return false
+		}
+		endedSince := seal.Ended.After(g.Started) && !seal.Ended.After(s.now) // or the clock was set back
+		return seal.running() || (endedSince && seal.Reopened.IsZero())
 	})
 }
 

@@ -33,10 +33,11 @@ func (c *credential) fallsWith(other *credential) bool {
 // will, it lists the credential or stops the goal.
 func (s *State) admitsRadius(g *Goal, c *credential) bool {
 	t := &g.Work.Trigger
-	if t.Consent != nil && g.Action == escalation.Revoke && !g.Work.Ordered && t.Again == "" && g.radius.Shared > t.Shared {
-		g.stop(Withdrawn, fmt.Sprintf("%s would end with it now, and the approval was for %d",
+	if g.hasOutgrownApproval() {
+		g.stop(Withdrawn, fmt.Sprintf("%s would end with it now, and the approval was for %d, so approvers are asked again",
 			display.Count(g.radius.Tokens, "token"), t.Made))
-		g.Work.Held = true
+		g.Work.Held, g.Work.Outgrown = true, g.radius
+		s.save(g)
 		return false
 	}
 	if t.unarmed(*g.guards, escalation.Revoke) != "" { // under a goal to disable
@@ -44,9 +45,9 @@ func (s *State) admitsRadius(g *Goal, c *credential) bool {
 		return false
 	}
 	if c.Kind == lineage.SecretID && c.Standing == lineage.Stolen {
-		return s.admitsStolenLogin(g, c) && s.charge(g, c, escalation.Disable, []string{c.Name})
+		return s.admitsStolenLogin(g, c) && s.charge(g, c, escalation.Disable, []ThingID{c.ID})
 	}
-	var entities []string
+	var entities []ThingID
 	for _, w := range g.witnesses {
 		switch {
 		case !w.fallsWith(c):
@@ -55,12 +56,22 @@ func (s *State) admitsRadius(g *Goal, c *credential) bool {
 		case w.protected, w.spared:
 			s.list(g, c, "it has made one of custom-vault's own tokens or a protected one, which would end with it: make that one an orphan")
 			return false
-		default:
-			entities = append(entities, anEntity+w.Entity)
+		case !slices.Contains(entities, EntityID(w.Entity)):
+			entities = append(entities, EntityID(w.Entity))
 		}
 	}
-	slices.Sort(entities)
-	return g.byHand() || t.Consent != nil || s.charge(g, c, escalation.Revoke, slices.Compact(entities))
+	return g.byHand() || t.Consent != nil || s.charge(g, c, escalation.Revoke, entities)
+}
+
+// hasOutgrownApproval reports whether a revocation would end more of others' tokens than people have approved. Once a request may have
+// had its effect, the rest of the family must end too.
+func (g *Goal) hasOutgrownApproval() bool {
+	t := &g.Work.Trigger
+	approved := g.Action == escalation.Revoke && t.Consent != nil && t.Again == ""
+	if !approved || g.radius.Shared <= t.Shared {
+		return false
+	}
+	return g.Effect.IsZero() && !slices.ContainsFunc(g.members, func(c *credential) bool { return c.Tried })
 }
 
 // admitsStolenLogin reports whether a login that has an owner may be ended. That stops the owner too, so disabling must be armed.
@@ -72,25 +83,25 @@ func (s *State) admitsStolenLogin(g *Goal, c *credential) bool {
 	return armed
 }
 
-// charge takes a unit of an action's budget for each of some names. If the budget is spent, it lists the credential.
-func (s *State) charge(g *Goal, c *credential, action escalation.Action, names []string) bool {
+// charge takes a unit of an action's budget for each of some things. If the budget is spent, it lists the credential.
+func (s *State) charge(g *Goal, c *credential, action escalation.Action, things []ThingID) bool {
 	paid := s.charged(g.Cluster, action, Remembered)
-	names = slices.DeleteFunc(names, func(name string) bool {
-		_, taken := paid[name]
+	things = slices.DeleteFunc(things, func(thing ThingID) bool {
+		_, taken := paid[thing]
 		return taken
 	})
-	if len(names) == 0 {
+	if len(things) == 0 {
 		return true
 	}
-	spent, free := s.room(g, action, len(names))
+	spent, free := s.room(g, action, len(things))
 	if spent != "" {
 		s.list(g, c, "its end would stop others too, and "+spent)
 	}
 	if !free {
 		return false
 	}
-	for _, name := range names {
-		g.Work.Charges = append(g.Work.Charges, Charge{Action: action, Name: name, At: s.now})
+	for _, thing := range things {
+		g.Work.Charges = append(g.Work.Charges, Charge{Action: action, For: thing, At: s.now})
 	}
 	s.save(g)
 	return true

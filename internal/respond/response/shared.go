@@ -22,8 +22,10 @@ func (s *State) follows(g *Goal) bool {
 	if g.leader != nil && s.leads(g.leader, g) {
 		return true
 	}
+	// Once a leader has caught up with the log, little is left to do, and its followers need not wait for each other.
+	g.finishesAlone = g.finishesAlone || (g.leader != nil && g.leader.log.caughtUp && !g.leader.running())
 	g.leader = nil
-	if s.since(g.soughtLeader) < busyPace {
+	if (g.finishesAlone && g.running()) || s.since(g.soughtLeader) < busyPace {
 		return false
 	}
 	g.soughtLeader = s.now

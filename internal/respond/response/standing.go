@@ -37,7 +37,8 @@ type NodeStanding struct {
 	State  NodeState `json:"state"`
 	Detail string    `json:"detail,omitempty"`
 
-	Command string `json:"command,omitempty"` // with which a person ends a credential
+	Command string  `json:"command,omitempty"` // with which a person ends a credential
+	Thing   ThingID `json:"-"`                 // zero for a node
 
 	Proved  time.Time     `json:"proved,omitzero"`     // when it was last known to be sealed or stopped
 	By      wazuh.AgentID `json:"proved_by,omitempty"` // the agent that says so; empty: the witness, or the node itself

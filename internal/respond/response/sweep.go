@@ -31,6 +31,11 @@ func (g *Goal) outruns(c *credential) bool {
 	return c.At.After(g.Started) && c.Kind == lineage.Token && c.Standing.Compromised() && !c.FromLogin()
 }
 
+// fellToOurRequest reports whether a token is the child of one that the goal has revoked. The attacker has not got away with it.
+func (c *credential) fellToOurRequest() bool {
+	return c.Bond == lineage.BondChild && c.parent != nil && c.parent.Tried && c.parent.stage == stageGone
+}
+
 // chase sweeps while the attacker moves from orphan to orphan faster than the log arrives. It reports whether it is doing so.
 func (s *State) chase(g *Goal) bool {
 	w := &g.sweep
@@ -212,7 +217,8 @@ func (s *State) adoptSwept(g *Goal, token Unlogged, standing lineage.Standing) {
 	}
 	c := &credential{id: token.ID, accessor: token.Accessor, swept: true, seen: s.now, inspected: true, orphan: token.Orphan}
 	c.Child, c.Kind, c.At, c.Policies, c.Standing = token.ID, lineage.Token, token.Created, token.Policies, standing
-	c.Name = aToken + cmp.Or(token.Accessor, token.ID)
+	c.ID = TokenID(cmp.Or(token.Accessor, token.ID))
+	c.Name = aToken + c.ID.Key
 	at := max(0, slices.IndexFunc(g.members, func(m *credential) bool { return !m.swept || m.stage != stageAlive }))
 	g.members, g.byID[c.id] = slices.Insert(g.members, at, c), c
 	s.sortAlive(g, c, CredentialSeen{Spared: token.Spared, Entity: token.Entity}, false)

@@ -19,7 +19,8 @@ type Progress struct {
 
 // Thing is what is acted on: a token, an entity, a lease.
 type Thing struct {
-	Name    string    `json:"name"`
+	ID      ThingID   `json:"id,omitzero"`
+	Name    string    `json:"name"`              // for people
 	Proved  time.Time `json:"proved,omitzero"`   // when Vault was asked last, and said that it is done
 	Tried   bool      `json:"tried,omitempty"`   // something was asked of Vault that may have had its effect
 	Charged bool      `json:"charged,omitempty"` // only in what 0.2.0 has written; see Charge
@@ -49,7 +50,7 @@ func (n NodeStanding) Ended() bool { return n.State == thingDone }
 func (p *Progress) things() []NodeStanding {
 	all := make([]NodeStanding, len(p.Things))
 	for i, t := range p.Things {
-		all[i] = NodeStanding{Name: t.Name, State: thingDone, Detail: t.Detail, Command: t.Command}
+		all[i] = NodeStanding{Thing: t.ID, Name: t.Name, State: thingDone, Detail: t.Detail, Command: t.Command}
 		if t.Proved.IsZero() {
 			all[i].State = thingUnproved
 		}

@@ -88,6 +88,7 @@ func (d *Driver) checkLog(ctx context.Context, task response.CheckLog) response.
 func problemOf(err error) (p response.Problem) {
 	if err != nil {
 		p.Text, p.Sealed = err.Error(), errors.Is(err, vaultcluster.ErrSealed)
+		p.Denied = errors.Is(err, vaultcluster.ErrNotPermitted)
 	}
 	return p
 }
