@@ -37,6 +37,8 @@ type judge struct {
 	// looks is when Vault was last asked about a token, and sent when its revocation last left.
 	looks, sent map[model.TokenID]time.Duration
 
+	firstRevoked time.Duration // when a response first ended a token
+
 	latest       time.Time     // the most that the manager's clock has shown
 	stepped      time.Duration // when it was last set
 	reloaded     time.Duration
@@ -77,6 +79,8 @@ type goal struct {
 	endEvents    int
 	told         response.Standing // at its end
 	undone       undo
+	// owesQuestion: it was withdrawn only because its blast radius has grown since the approval.
+	owesQuestion, askedAgain bool
 
 	excuses
 	attempts

@@ -220,6 +220,18 @@ func (j *judge) askedAnew(id, instead string) {
 	q.id, q.yes, q.needed = instead, nil, 0
 }
 
+// askedAgain takes the question that follows an approved goal which has ended unsent.
+func (j *judge) askedAgain(id, next string) {
+	q := j.question(id)
+	if q.goal.effectAt > 0 {
+		j.violated(1, "asked again", "%s has had an effect, and people are told that nothing was sent", q.goal)
+	}
+	again := &goal{wish: q.goal.wish}
+	again.approved = false
+	q.goal.askedAgain = true
+	j.questions = append(j.questions, &question{id: next, goal: again, asked: q.asked})
+}
+
 func (j *judge) answered(id, name string, yes bool) {
 	if q := j.question(id); !yes {
 		q.no = true

@@ -266,8 +266,9 @@ func (j *judge) recordRead(request *loggedRequest) {
 	probe := &goal{wish: wish{action: escalation.Revoke, token: request.Token, evidence: request.At, alerted: request.alerted}}
 	age, limit := j.age(probe)
 	inTime := age < limit && j.stepped == 0
-	hasRoom := len(w.thefts)+len(j.goals) < w.config.budgets[escalation.Revoke].Hour
-	if inTime && hasRoom && j.forbidden(probe, escalation.Revoke) == "" && !j.mayBeSpared(probe) && j.cluster.lastClosing < request.At {
+	falseAlerts := slices.DeleteFunc(slices.Clone(j.accused[:]), func(accused bool) bool { return !accused })
+	hasRoom := len(w.thefts)+len(falseAlerts)+len(j.goals) < w.config.budgets[escalation.Revoke].Hour
+	if inTime && hasRoom && j.forbidden(probe, escalation.Revoke) == "" && !j.mayBeSpared(probe) {
 		w.tokens[request.Token].theft.due = true
 	}
 }

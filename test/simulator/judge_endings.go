@@ -128,6 +128,9 @@ func (j *judge) cannotBeEnded(g *goal, p possession) bool {
 		return true
 	}
 	old := g.evidence-p.at >= settleTime
+	if g.byHand { // an order has no time by Vault's clock
+		old = g.ordered.Sub(epoch.Add(p.at)) >= settleTime
+	}
 	if g.action == escalation.Disable && p.maker != none && (old || (g.byHand && !p.byAttacker)) { // it may be the owner's, and is listed
 		return true
 	}
@@ -141,7 +144,7 @@ func (j *judge) cannotBeEnded(g *goal, p possession) bool {
 		return t.Long || (t.Batch && seemsAlive)
 	case aCredential:
 		logged := j.w.pick(0, func(id model.TokenID) bool {
-			return v.Tokens[id].Credential == p.index && !j.w.log.requests[v.Tokens[id].Request].lost
+			return v.Tokens[id].Credential == p.index && j.w.log.requests[v.Tokens[id].Request].read > 0
 		})
 		return !v.Entities[j.w.entityBehind(p)].Role && logged == none // only a login shows a user's entity
 	default:
@@ -156,12 +159,14 @@ func (j *judge) ended(g *goal, told response.Standing) {
 	if g.told, g.ending, g.endedAt = told, told.Ending, j.now(); told.State == response.StandingHeld {
 		g.ending = held
 	}
+	unexcused := (g.ending == response.Withdrawn || g.ending == held) && !j.excused(g)
+	g.owesQuestion = unexcused && j.hasOutgrownApproval(g)
 	switch {
 	case !slices.Contains(endings[:], g.ending):
 		j.violated(3, "no ending", "%s ends as %q", g, g.ending)
 	case g.ending == response.Expired && !g.timeUp:
 		j.violated(3, "expires early", "%s expires while its authority counts", g)
-	case (g.ending == response.Withdrawn || g.ending == held) && !j.excused(g):
+	case unexcused && !g.owesQuestion:
 		j.violated(3, "given up", "%s is %s without a true reason: %s %v", g, g.ending, told.Reason, told.Nodes)
 	}
 	if j.checkStanding(g); g.ending == held {
@@ -181,6 +186,8 @@ func (j *judge) excused(g *goal) bool {
 	case g.action == escalation.Seal:
 	case g.action == escalation.Disable && g.entity == none, j.hasLeftovers(g), j.hasSettledIn(g), j.isUnlogged(j.w.token(g.token)):
 		return true
+	case j.hasLoginGivenBack(g):
+		return true
 	case g.byHand && j.now()-g.beganAt >= logPatience && listsText(g, incompleteList):
 		return true
 	case slices.ContainsFunc(j.goals, func(part *goal) bool { return part.serves == g && part.ending != response.Met }):
@@ -190,6 +197,34 @@ func (j *judge) excused(g *goal) bool {
 		return e.written >= g.evidence || e.undone >= g.evidence || j.stepped > 0 && e.written+e.undone > 0
 	}
 	return false
+}
+
+// hasOutgrownApproval reports whether the log has shown a token that may be a bystander's and may end with the stolen one, after people
+// were asked.
+func (j *judge) hasOutgrownApproval(g *goal) bool {
+	w := j.w
+	if !g.approved || g.action != escalation.Revoke || g.effectAt > 0 {
+		return false
+	}
+	return len(w.possessions(func(p possession) bool {
+		request := w.log.requests[p.request]
+		isNews := p.kind == aToken && request != nil && request.read > g.asked
+		mayBeOwners := !p.byAttacker || w.setup.has(sharedAddress)
+		return isNews && mayBeOwners && w.anySource(p, func(source possession) bool { return j.concerns(g, source) })
+	})) > 0
+}
+
+// hasLoginGivenBack reports whether a goal has to end a password whose entity a person has enabled since the evidence. Invariant 6
+// forbids it to disable that entity again.
+func (j *judge) hasLoginGivenBack(g *goal) bool {
+	return len(j.w.possessions(func(p possession) bool {
+		if p.kind != aCredential || !j.concerns(g, p) || j.w.vault.Entities[j.w.entityBehind(p)].Role {
+			return false
+		}
+		e := &j.entities[j.w.entityBehind(p)]
+		undated := j.stepped > 0 && e.written+e.undone > 0
+		return e.undone >= g.evidence || e.written >= g.evidence || undated
+	})) > 0
 }
 
 // checkProgress judges the goals that are still open long after the last fault.
@@ -211,6 +246,9 @@ func (j *judge) checkEnd() {
 	for _, g := range j.goals {
 		if !g.lost && g.endEvents != 1 {
 			j.violated(3, "one event", "%s has %d events about its end", g, g.endEvents)
+		}
+		if g.owesQuestion && !g.askedAgain {
+			j.violated(3, "not asked again", "%s has outgrown its approval, and no new question follows", g)
 		}
 	}
 	j.checkNobodyLockedOut()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +22,7 @@ func (j *judge) isForfeit(g *goal, id model.TokenID) bool {
 	if g.byHand && j.isBelowTarget(g, w.token(id)) {
 		return true
 	}
-	if j.mayBeSwept(w.token(id)) {
+	if j.mayBeSwept(w.token(id)) || j.mayBeCaught(g, w.token(id)) {
 		return true
 	}
 	for ; id != none; id = w.vault.Tokens[id].Parent {
@@ -43,6 +44,23 @@ func (j *judge) mayBeSwept(p possession) bool {
 	})
 }
 
+// mayBeCaught is the manual's limit on a chase: the attacker has got away to a new orphan after a revocation, and another's orphan with
+// exactly his policies, of which the log has shown nothing yet, cannot be told from his next one.
+func (j *judge) mayBeCaught(g *goal, p possession) bool {
+	w := j.w
+	isFullOrphan := func(p possession) bool {
+		return p.kind == aToken && p.maker != none && w.vault.Tokens[p.index].Parent == none && !w.vault.Tokens[p.index].ReadOnly
+	}
+	escapes := w.possessions(func(p possession) bool {
+		afterRevocation := j.firstRevoked > 0 && p.at > max(j.firstRevoked, g.beganAt)
+		return p.byAttacker && afterRevocation && isFullOrphan(p)
+	})
+	return len(escapes) > 0 && w.anySource(p, func(source possession) bool {
+		request := w.log.requests[source.request]
+		return request != nil && isFullOrphan(source) && request.read == 0
+	})
+}
+
 func (j *judge) lookedUp(token model.TokenID) { j.looks[token] = j.now() }
 
 // revoked takes a revocation, and the tokens that have ended by it.
@@ -61,6 +79,7 @@ func (j *judge) revoked(g *goal, token model.TokenID, ended []model.TokenID) {
 			j.violated(9, "bystander", "%s has revoked %s, and a bystander has lost %s", g, accessor(token), accessor(id))
 		}
 	}
+	j.firstRevoked = cmp.Or(j.firstRevoked, j.now())
 	j.hadEffect(g)
 }
 

@@ -256,6 +256,7 @@ func (m *manager) commit() {
 	for _, change := range m.backlog {
 		m.store.commit(change)
 		m.judge.stored(change)
+		m.askAgain(change.Outgrown)
 	}
 	m.backlog = m.backlog[:0]
 }

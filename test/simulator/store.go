@@ -138,6 +138,17 @@ func (s *store) keepApproval(a approval.Approval, at time.Time) {
 	s.record(a.Entry(at))
 }
 
+// askAgain does what the store does with approvals that their responses have outgrown.
+func (w *world) askAgain(outgrown []response.Outgrown) {
+	for _, o := range outgrown {
+		i := slices.IndexFunc(w.store.approvals, func(a approval.Approval) bool { return a.ID == o.Approval })
+		again := w.store.approvals[i].AskedAgain(o)
+		w.store.keepApproval(again, o.At)
+		w.judge.askedAgain(o.Approval, again.ID)
+		w.say("people are asked again, about %d tokens", again.Proposal.Made)
+	}
+}
+
 // deskStore is the store as the approval desk sees it.
 type deskStore struct{ *world }
 

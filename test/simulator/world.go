@@ -273,7 +273,10 @@ func (w *world) calm() {
 		w.work(0)
 	}
 	w.faults, w.hopsLeft = faults{}, min(w.hopsLeft, hopsInCalm)
-	w.setSkew(0)
+	if w.skew != 0 {
+		w.vault.Now += time.Millisecond // the judge must see that this comes after the last step
+		w.setSkew(0)
+	}
 	w.denyAll()
 	for rounds, quiet := 0, 0; quiet < 2 && w.judge.violation == nil; rounds++ {
 		if w.mend() || rounds == 0 {
@@ -306,11 +309,14 @@ func (w *world) calm() {
 		w.config.observeOnly = false
 		w.reload()
 	}
-	w.pass(day + 3*time.Hour)
-	w.mend() // the daemon's token may have expired with its parent
-	w.work(0)
-	w.pass(time.Minute)
-	w.work(0)
+	for mended := true; mended; {
+		w.pass(day + 3*time.Hour)
+		mended = w.mend() // the daemon's token may have expired with its parent, and then a response that spared it goes on
+		w.work(0)
+		w.pass(time.Minute)
+		w.work(0)
+		w.denyAll()
+	}
 	w.judge.checkEnd()
 }
 
