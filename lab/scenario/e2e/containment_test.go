@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
@@ -149,6 +150,73 @@ func TestSlowAThiefWhoOutrunsTheLogIsCaughtBeforeAnythingIsCalledDone(t *testing
 	w.wantReads(false, clients{"his newest orphan": head})
 }
 
+// The log stops after the evidence, and the thief moves on to orphans of which the manager knows nothing.
+func TestSlowNothingIsCalledDoneWhileTheLogIsBehind(t *testing.T) {
+	t.Parallel()
+	w := newTheft(t, "revoke: approve")
+	takeBaitOnce(t, w.thief)
+	question := w.question(t)
+	agent := w.Manager.Agent("001")
+	agent.SuspendAgentd()
+	defer agent.ContinueAgentd()
+	head := w.thief
+	for range 3 {
+		head = w.makes(head, "create-orphan", nil)
+	}
+	w.enrich(t, 0, "approve", question)
+	if first := w.revocationIs("stuck", "proved", "partly"); first.Get("response.state").String() != "stuck" {
+		t.Fatalf("his newest orphan reads a secret: %t; %s", w.reads(head), first.Get("sentence"))
+	}
+	agent.ContinueAgentd()
+	w.revocationEnds("proved")
+	w.wantReads(false, clients{"his newest orphan": head})
+}
+
+func TestWhatTheThiefHasChangedIsListed(t *testing.T) {
+	t.Parallel()
+	w := newTheft(t)
+	must(t, w.root.WritePolicy(t.Context(), "maker", makerPolicy+`
+path "identity/group*" { capabilities = ["update"] }
+path "identity/lookup/*" { capabilities = ["update"] }
+path "sys/policies/acl/*" { capabilities = ["update"] }
+path "auth/token/roles/*" { capabilities = ["create", "update"] }`))
+	policy := map[string]any{"policy": `path "secret/*" { capabilities = ["read"] }`}
+	w.write(w.owner, "sys/policies/acl/owners", policy)
+	w.write(w.owner, "auth/userpass/users/carol", map[string]any{"password": "hers"})
+	changes := map[string]map[string]any{
+		"sys/policies/acl/his": policy, "identity/group/name/his": {"policies": "his"}, "auth/token/roles/his": {"orphan": true},
+		"auth/userpass/users/carol/policies": {"token_policies": "his"}, "auth/userpass/users/carol/password": {"password": "his"},
+	}
+	for path, body := range changes {
+		w.write(w.thief, path, body)
+	}
+	w.write(w.thief, "identity/lookup/group", map[string]any{"name": "his"})
+	takeBait(t, w.thief)
+	remaining := w.revocationEnds("partly")
+	for path := range changes {
+		wantText(t, remaining, path)
+	}
+	for _, harmless := range []string{"acl/owners", "identity/lookup", "vault delete"} {
+		if strings.Contains(remaining, harmless) {
+			t.Errorf("%s is listed: %s", harmless, remaining)
+		}
+	}
+}
+
+func TestALoginWithAPaddedSecretIDIsListed(t *testing.T) {
+	t.Parallel()
+	w := newTheft(t)
+	w.addRole()
+	stolen := w.secretID(w.root)
+	w.tryLogin(ownersAddress, "auth/approle/login", stolen)
+	padded := map[string]any{"role_id": stolen["role_id"], "secret_id": fmt.Sprint(stolen["secret_id"], " ")}
+	aside, err := w.root.WithToken("").From(thiefsAddress).Issue(t.Context(), "auth/approle/login", padded)
+	must(t, err)
+	takeBait(t, w.tryLogin(thiefsAddress, "auth/approle/login", stolen))
+	wantText(t, w.revocationEnds("partly"), "enrich revoke "+aside.Accessor)
+	w.wantReads(false, clients{"the padded secret id": w.tryLogin(thiefsAddress, "auth/approle/login", padded)})
+}
+
 func TestAProtectedEntitysTokenShieldsItsParent(t *testing.T) {
 	t.Parallel()
 	w := newTheft(t)
@@ -192,23 +260,24 @@ func TestPeopleAreAskedAgainWhenTheRadiusHasGrown(t *testing.T) {
 	w.revocationEnds("proved")
 }
 
+// That the goal lasts through a seal of hours is in the simulator's revocations-outlast-a-seal.txt.
 func TestSlowRevocationsOutlastASeal(t *testing.T) {
 	t.Parallel()
-	w := newTheft(t, "revoke: armed", "stale_after: 1m")
+	w := newTheft(t, "revoke: approve")
 	orphans := make(clients)
 	for _, name := range []string{"a", "b", "c"} {
 		orphans[name] = w.makes(w.thief, "create-orphan", nil)
 	}
-	w.write(w.root, "sys/policies/acl/wazuh-respond", map[string]any{"policy": `path "auth/token/lookup-self" { capabilities = ["read"] }`})
-	takeBait(t, w.thief)
-	w.responded(t, "dispatched")
-	must(t, w.Daemon.Stop())
-	w.writeResponderPolicy(t)
+	takeBaitOnce(t, w.thief)
+	question := w.question(t)
 	if status, err := w.root.Seal(t.Context()); err != nil || status != http.StatusNoContent {
 		t.Fatal(status, err)
 	}
+	w.enrich(t, 0, "approve", question)
+	waiting := w.revocationIs("stuck", "partly", "failed", "held")
+	wantText(t, waiting.Get("sentence").String(), "goes on trying until Vault is unsealed")
+	must(t, w.Daemon.Stop())
 	must(t, w.Daemon.Start(t.Context()))
-	sleep(t.Context(), 70*time.Second) // longer than the goal lasts
 	must(t, w.Vault.Unseal(t.Context()))
 	w.revocationEnds("proved")
 	w.wantReads(false, orphans)

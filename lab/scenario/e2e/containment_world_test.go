@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -140,20 +141,25 @@ func (w *theft) wantReads(want bool, clients map[string]*vault.Client) {
 	}
 }
 
-// revocationEnds waits for the end of the revocation, which must be in a state, and returns what the incident lists as remaining.
-func (w *theft) revocationEnds(state string) (remaining string) {
+// revocationIs waits for the first event of a revocation that has one of some states.
+func (w *theft) revocationIs(states ...string) (found gjson.Result) {
 	w.t.Helper()
-	var end gjson.Result
-	awaitFor(w.t, patience, "the revocation ends", func() bool {
+	awaitFor(w.t, patience, "the revocation is "+strings.Join(states, " or "), func() bool {
 		for _, e := range w.All() {
-			action, is := e.Ours().Get("response.action").String(), e.Ours().Get("response.state").String()
-			if action == "revoke" && slices.Contains([]string{"proved", "partly", "failed", "held"}, is) {
-				end = e.Ours()
+			found = e.Ours()
+			if found.Get("response.action").String() == "revoke" && slices.Contains(states, found.Get("response.state").String()) {
 				return true
 			}
 		}
 		return false
 	})
+	return found
+}
+
+// revocationEnds waits for the end of the revocation, which must be in a state, and returns what the incident lists as remaining.
+func (w *theft) revocationEnds(state string) (remaining string) {
+	w.t.Helper()
+	end := w.revocationIs("proved", "partly", "failed", "held")
 	if end.Get("response.state").String() != state {
 		w.t.Fatalf("want %s: %s", state, end)
 	}
