@@ -146,7 +146,10 @@ func (j *judge) cannotBeEnded(g *goal, p possession) bool {
 		logged := j.w.pick(0, func(id model.TokenID) bool {
 			return v.Tokens[id].Credential == p.index && j.w.log.requests[v.Tokens[id].Request].read > 0
 		})
-		return !v.Entities[j.w.entityBehind(p)].Role && logged == none // only a login shows a user's entity
+		if v.Entities[j.w.entityBehind(p)].Role { // without its making, a secret id looks like another one with blanks, and is listed
+			return logged != none && j.w.log.requests[p.request].lost
+		}
+		return logged == none // only a login shows a user's entity
 	default:
 		return g.action == escalation.Disable
 	}
