@@ -42,6 +42,10 @@ func (s *sighting) judgeSession(id session.ID, before token, repeated bool, ofVi
 		own.count()
 	}
 	hands := own.hands(counted.risk)
+	// A machine that logs in from a new network and makes its first change may only have moved.
+	if own.machine && hands.points <= strong && !counted.moved && !counted.otherClient {
+		counted.novel = nil
+	}
 	deed := own.deed(hands.points)
 	facts.Hands = hands.points
 	facts.Deed = deed.points

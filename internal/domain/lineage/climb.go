@@ -36,6 +36,30 @@ func (t *tracer) climb(ctx context.Context) ([]Member, error) {
 	return append(tops, makers...), err
 }
 
+// climbDetour finds the stolen credential if the attacker has reached an entity through another account that this entity has
+// made. Descending from the entity would stop at that account, because its owner made it.
+func (t *tracer) climbDetour(ctx context.Context) ([]Member, error) {
+	if err := t.load(ctx, t.Witness); err != nil {
+		return nil, err
+	}
+	for _, id := range t.Witness {
+		ancestry, err := t.ancestry(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		if returnsTo(t.Entity, ancestry) {
+			return t.topsOf(ctx, id, ancestry)
+		}
+	}
+	return nil, nil
+}
+
+// returnsTo reports whether an ancestry has a token of another entity, and above it one of this entity.
+func returnsTo(entity string, ancestry []Edge) bool {
+	detour := slices.IndexFunc(ancestry, func(e Edge) bool { return e.ParentEntity != "" && e.ParentEntity != entity })
+	return detour >= 0 && slices.ContainsFunc(ancestry[detour:], func(e Edge) bool { return e.ParentEntity == entity })
+}
+
 // ancestry gives the edges from a credential upwards.
 func (t *tracer) ancestry(ctx context.Context, id string) ([]Edge, error) {
 	var edges []Edge

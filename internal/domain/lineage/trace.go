@@ -14,6 +14,7 @@ type Suspicion struct {
 	// Token has the ids under which the log may know the token that is judged compromised: its accessor, raw and hashed.
 	Token   []string
 	Entity  string    // all of whose tokens are judged compromised; empty: none
+	Witness []string  // with Entity: the ids of the token that the evidence is about
 	Found   []string  // tokens of the attacker whose making the log does not show
 	Address string    // of the suspect; empty: it is not known
 	At      time.Time // of the evidence
@@ -82,6 +83,11 @@ func Trace(ctx context.Context, source Source, s Suspicion) (Part, error) {
 	if err != nil {
 		return Part{}, err
 	}
+	detour, err := t.climbDetour(ctx)
+	if err != nil {
+		return Part{}, err
+	}
+	tops = append(tops, detour...)
 	for _, id := range s.Found {
 		tops = append(tops, Member{Edge: Edge{Cluster: s.Cluster, Child: id, Kind: Token}, Standing: Attackers})
 	}

@@ -145,17 +145,20 @@ func (g *Goal) inheritThings(repeated *Goal) {
 func (t *Trigger) Suspicion(cluster string, action escalation.Action) lineage.Suspicion {
 	s := lineage.Suspicion{Cluster: cluster, Found: t.Found, Address: t.From, At: t.Evidence.Time(), Certain: t.Certain}
 	s.Issued, s.Policies = t.Issued, t.Policies
+	token := slices.DeleteFunc([]string{t.Whom.Accessor, t.Whom.AccessorHash, t.Whom.Batch}, func(id string) bool { return id == "" })
 	switch {
 	case action == escalation.Disable:
 		s.Entity = t.Whom.Entity
-		if t.Command != nil && t.Decision.For > 0 {
+		if t.Command == nil {
+			s.Witness = token
+		} else if t.Decision.For > 0 {
 			s.Scope = lineage.Precaution
 		}
 		return s
 	case t.Command != nil:
 		s.Scope = lineage.Everything
 	}
-	s.Token = slices.DeleteFunc([]string{t.Whom.Accessor, t.Whom.AccessorHash, t.Whom.Batch}, func(id string) bool { return id == "" })
+	s.Token = token
 	return s
 }
 
