@@ -268,7 +268,7 @@ func (j *judge) recordRead(request *loggedRequest) {
 	inTime := age < limit && j.stepped == 0
 	falseAlerts := slices.DeleteFunc(slices.Clone(j.accused[:]), func(accused bool) bool { return !accused })
 	hasRoom := len(w.thefts)+len(falseAlerts)+len(j.goals) < w.config.budgets[escalation.Revoke].Hour
-	if inTime && hasRoom && j.forbidden(probe, escalation.Revoke) == "" && !j.mayBeSpared(probe) {
+	if inTime && hasRoom && j.forbidden(probe, escalation.Revoke) == "" && !j.mayBeSpared(probe) && j.cluster.lastClosing < request.At {
 		w.tokens[request.Token].theft.due = true
 	}
 }

@@ -46,11 +46,12 @@ func movedOnGuard() Guard {
 // with the keys can have opened it again. To seal it once more for the same evidence would undo that decision. Evidence
 // that is younger says that the attack goes on, and does not hold.
 //
-// Only a seal is held. A seal ends no token, so a stolen one works again after the unseal.
+// A stolen token works again after the unseal. So the other acts are held only for an alert that is first read when
+// people have unsealed already: what was asked for before that goes on.
 func holdMovedOn(in Input, action Action) (string, bool) {
 	closed, seen := in.State.Closed, EvidenceTime(in.Alert)
 	switch {
-	case action != Seal, !closed.Covers(in.Alert):
+	case !closed.Covers(in.Alert), action != Seal && (!closed.Open || in.Asking == nil || in.Again != nil):
 		return "", false
 	case !closed.Open:
 		return fmt.Sprintf("this happened at %s, before Vault was sealed at %s (%s). It is still sealed",

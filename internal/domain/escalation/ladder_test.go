@@ -514,3 +514,20 @@ func TestALowerActStaysHeldWhenAnAlertIsDecidedAgain(t *testing.T) {
 		t.Errorf("%+v", d)
 	}
 }
+
+func TestOnlyPeopleWhoHaveUnsealedHoldARevocationBack(t *testing.T) {
+	t.Parallel()
+	set, in := compiledRules(t, Rule{Name: "r", When: "true", Action: Revoke}), everythingArmed()
+	in.State.Closed = Closure{At: now}
+	sealed := Decide(set, in)
+	in.State.Closed.Open = true
+	unsealed := Decide(set, in)
+	if sealed.Action != Revoke || unsealed.Action != Notify || len(StillHeld(in, Revoke)) > 0 {
+		t.Errorf("sealed: %+v; unsealed: %+v; decided before that: %+v", sealed, unsealed, StillHeld(in, Revoke))
+	}
+	for before, want := range map[*Decision]Action{&sealed: Revoke, &unsealed: Notify} {
+		if in.Again = before; Decide(set, in).Action != want {
+			t.Errorf("after %+v: %+v", before, Decide(set, in))
+		}
+	}
+}

@@ -118,8 +118,8 @@ func (s *State) held(g *Goal) (how Ending, reason string) {
 		return Withdrawn, noCarrier
 	}
 	state.SealBudget, state.SealedLately = 1, false // see budgetFor
-	if g.running() && !state.Closed.Open {
-		state.Closed = escalation.Closure{} // this goal may be what closes the cluster
+	if takesAccess(g.Action) || g.running() && !state.Closed.Open {
+		state.Closed = escalation.Closure{} // a seal ends no token, and this goal may be what closes the cluster
 	}
 	held := escalation.StillHeld(escalation.Input{
 		Alert: t.Evidence.alert(), State: state, Now: s.now, Approved: t.Consent != nil, Waited: t.Evidence.waited(),
