@@ -321,7 +321,8 @@ func (n *night) tidy(t *testing.T) {
 	ann.fill("of", "dmitri")
 	ann.press("Revoke…")
 	ann.sign("Disable", "he has made himself an orphan token")
-	ann.sees("Done, and Vault confirms it")
+	ann.sees("Not confirmed")
+	ann.sees("change to sys/policies/acl/default-extra") // the policy that he wrote is left to a person
 	if _, _, err := n.Work(t.Context(), "dmitri"); vault.StatusOf(err) != http.StatusForbidden {
 		t.Errorf("dmitri works: %v", err)
 	}
