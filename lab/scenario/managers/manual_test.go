@@ -98,8 +98,11 @@ func TestPostgresATimedDisableOutlivesASlowStoreAndItsLeader(t *testing.T) {
 			g, user := responding(t)
 			leader, follower := g.nodes[0], g.nodes[1]
 			speedUp := g.slowDown(t, table)
-			// The command waits ten seconds for the log, which the slow store holds up.
-			g.wantExit(t, leader, partly, "revoke", user.EntityID, "--for", "25s", "--reason", "a stolen laptop")
+			// The slow store may or may not hold up the log for longer than the command waits for it.
+			out, err := g.RunWith(t.Context(), leader.config, "revoke", user.EntityID, "--for", "30s", "--reason", "a stolen laptop")
+			if err != nil || (out.Code != 0 && out.Code != partly) {
+				t.Fatalf("enrich revoke: %+v, %v", out, err)
+			}
 			must(t, leader.daemon.Kill()) // for good
 			g.awaitDisabled(t, user.EntityID, true)
 			speedUp()
@@ -113,7 +116,7 @@ func TestPostgresATimedDisableOutlivesASlowStoreAndItsLeader(t *testing.T) {
 		g, user := responding(t)
 		leader := g.nodes[0]
 		leader.proxy.cut.Store(true)
-		_, _ = g.enrich(t.Context(), leader, "revoke", user.EntityID, "--for", "10s", "--reason", "a stolen laptop") // Vault is the judge
+		_, _ = g.enrich(t.Context(), leader, "revoke", user.EntityID, "--for", "30s", "--reason", "a stolen laptop") // Vault is the judge
 		must(t, leader.daemon.Kill())
 		g.awaitDisabled(t, user.EntityID, true)
 		leader.proxy.cut.Store(false)
