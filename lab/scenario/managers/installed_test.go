@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/tidwall/gjson"
+
 	"custom-vault/lab/testbed"
 )
 
@@ -81,6 +83,13 @@ func TestPostgresCommandsWorkForThePackagesUsersOnBothStores(t *testing.T) {
 				must(t, n.daemon.Start(ctx))
 			}
 			last := nodes[len(nodes)-1]
+			// With PostgreSQL a daemon is ready before any manager leads, and only a leader has sources.
+			if !within(ctx, patience, func() bool {
+				status, _ := g.enrich(ctx, last, "status", "--json")
+				return gjson.Get(status, "sources.#").Int() > 0
+			}) {
+				t.Fatalf("no manager leads: %s", last.daemon.LastWords())
+			}
 			tryCommands(t, g, last)
 			must(t, last.daemon.Kill())
 			if _, err := g.enrich(ctx, last, "halt", "a test"); err != nil {
