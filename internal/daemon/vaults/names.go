@@ -40,6 +40,9 @@ const (
 	resolveDeadline = time.Minute
 )
 
+// lastFlushTime bounds how long a daemon that ends goes on storing pins.
+const lastFlushTime = 2 * time.Second
+
 // nameCache holds what one cluster last answered about the declared names. It is safe for concurrent use.
 type nameCache struct {
 	cluster   string
@@ -94,6 +97,7 @@ func (c *nameCache) learnPins(found vaultlookup.Found) (complete bool) {
 
 // run keeps the cache fresh until ctx ends. While Vault does not answer, the last answers stay, and it backs off.
 func (c *nameCache) run(ctx context.Context, d declared.Declared) {
+	defer c.flushAtEnd(ctx)
 	backoff := resolvePause
 	for refs := declared.Refs(d.Names(time.Now())); len(refs) > 0 && ctx.Err() == nil; refs = declared.Refs(d.Names(time.Now())) {
 		asking, cancel := context.WithTimeout(ctx, resolveDeadline)
@@ -117,6 +121,16 @@ func (c *nameCache) run(ctx context.Context, d declared.Declared) {
 		}
 		wait.For(ctx, min(pause, resolveEvery))
 		c.changed.Within(ctx, again)
+	}
+}
+
+// flushAtEnd stores the pins that the end of ctx has left unstored. The next daemon would pin those names again, to all
+// identities that have taken them since.
+func (c *nameCache) flushAtEnd(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastFlushTime)
+	defer cancel()
+	if err := c.book.Flush(ctx); err != nil {
+		c.log.WithError(err).Warn("keep: a pin is not stored; the next start pins that name again")
 	}
 }
 
