@@ -25,8 +25,9 @@ const agentOptions = "logcollector.state_interval=1\nlogcollector.vcheck_files=1
 // stream restarts and reloads the Vault node's agent and rotates its log. It then compares Vault's own files with what reached
 // analysisd: each record must have arrived, or lie in a gap that enrich status reports.
 type stream struct {
-	site   *site.Site
-	config string
+	site     *site.Site
+	config   string
+	patience time.Duration // how long the product has to report a gap
 
 	mu        sync.Mutex
 	forwarded map[string]bool // remoted has written them to analysisd's socket
@@ -127,18 +128,27 @@ func (s *stream) status(ctx context.Context) auditStream {
 	return status.Stream
 }
 
-// streamPatience is how long the product has to report a gap, with statistics each second.
-const streamPatience = 20 * time.Second
+// How long the product has to report a gap, with statistics each second. A broken one may use all of it.
+const (
+	streamPatience       = time.Minute
+	brokenStreamPatience = 20 * time.Second
+)
 
-// judge first restarts the agent with the settings of release 0.2.0, which loses records for certain.
-func (s *stream) judge(ctx context.Context, report *Report) error {
+// judge first restarts the agent with the settings of release 0.2.0, which loses records for certain. A sealed Vault writes
+// none, so it is unsealed while the agent is down: until then, the answer to the last theft can still arrive.
+func (s *stream) judge(ctx context.Context, report *Report, unseal func(context.Context) error) error {
 	s.await(ctx, func(now auditStream) bool { return len(now.Agents) > 0 && now.Agents[0].Measured })
 	agent, legacy := s.site.Manager.Agent(site.Agent), time.Now()
 	if err := agent.Collect(ctx); err != nil {
 		return err
 	}
 	agent.SetResume(false)
-	if err := s.restartAgent(ctx); err != nil {
+	var unsealErr error
+	restartErr := agent.Restart(func() {
+		unsealErr = unseal(ctx)
+		s.requests(ctx)
+	})
+	if err := errors.Join(unsealErr, restartErr); err != nil {
 		return err
 	}
 	written, err := s.written()
@@ -170,7 +180,7 @@ func (s *stream) judge(ctx context.Context, report *Report) error {
 }
 
 func (s *stream) await(ctx context.Context, done func(auditStream) bool) {
-	deadline := time.Now().Add(streamPatience)
+	deadline := time.Now().Add(s.patience)
 	for !done(s.status(ctx)) && time.Now().Before(deadline) {
 		if !pause.For(ctx, 500*time.Millisecond) {
 			return

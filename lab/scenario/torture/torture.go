@@ -153,6 +153,10 @@ func (r *run) set(ctx context.Context) (err error) {
 	}
 	r.daemon = &daemon{command: []string{r.site.Enrich()}, config: config, log: log, bus: r.bus}
 	r.stream.site, r.stream.config, r.stream.from = r.site, config, time.Now()
+	r.stream.patience = streamPatience
+	if r.o.Break != "" {
+		r.stream.patience = brokenStreamPatience
+	}
 	if r.o.Break != "" && r.o.Break != breakStream {
 		r.tell("building the daemon broken: %s", r.o.Break)
 		if r.daemon.command, err = buildBroken(ctx, r.o.Repository, r.o.Break, r.site.Path("brokenserve")); err != nil {
@@ -274,7 +278,7 @@ func (r *run) play(ctx context.Context) (err error) {
 	if err := r.thefts.open(hurting); err != nil {
 		return err
 	}
-	if err := r.stream.judge(hurting, &r.report); err != nil {
+	if err := r.stream.judge(hurting, &r.report, r.thefts.open); err != nil {
 		return err
 	}
 	r.drain(hurting)
