@@ -55,6 +55,24 @@ log: {file: ""}
 	return cluster, w, bob
 }
 
+// deadlockedAfter is ten times what the slowest seal of a raft node takes.
+const deadlockedAfter = 30 * time.Second
+
+// sealActive seals the active node of a raft cluster. Vault 1.21.4 can deadlock in that: RaftBackend.StopAutopilot holds the
+// backend's lock while it waits for autopilot, whose update under way needs the same lock. Such a node is restarted, which seals it.
+func sealActive(ctx context.Context, t *testing.T, node *vault.Server) {
+	t.Helper()
+	sealing, cancel := context.WithTimeout(ctx, deadlockedAfter)
+	defer cancel()
+	_, err := node.Root().Seal(sealing)
+	if err != nil && sealing.Err() != nil {
+		t.Logf("Vault hangs in sys/seal, and is restarted: %v", err)
+		node.Kill()
+		err = node.Restart(ctx)
+	}
+	must(t, err)
+}
+
 // TestSlowIdentityOutlivesFailover asks a raft cluster of three while its nodes are sealed one after the other.
 func TestSlowIdentityOutlivesFailover(t *testing.T) {
 	t.Parallel()
@@ -72,15 +90,11 @@ func TestSlowIdentityOutlivesFailover(t *testing.T) {
 	must(t, cluster.WaitVoters(ctx))
 	active, err := cluster.WaitActive(ctx)
 	must(t, err)
-	if _, err := active.Root().Seal(ctx); err != nil {
-		t.Fatal(err)
-	}
+	sealActive(ctx, t, active)
 	active, err = cluster.WaitActive(ctx)
 	must(t, err)
 	asks("one is sealed")
-	if _, err := active.Root().Seal(ctx); err != nil {
-		t.Fatal(err)
-	}
+	sealActive(ctx, t, active)
 	// The third is a standby without a quorum: it redirects to the sealed one, for ever.
 	if id, code := w.lookup(t, bob.Accessor); code != 5 {
 		t.Errorf("two are sealed: exit code %d, %+v", code, id)

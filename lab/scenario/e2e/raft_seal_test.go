@@ -58,9 +58,7 @@ func TestSlowAFailoverIsNoSealOfTheCluster(t *testing.T) {
 	first, err := cluster.WaitActive(ctx)
 	must(t, err)
 	before := time.Now()
-	if _, err := first.Root().Seal(ctx); err != nil {
-		t.Fatal(err)
-	}
+	sealActive(ctx, t, first)
 	second, err := cluster.WaitActive(ctx)
 	must(t, err)
 	if said := s.burst(t, bob.Accessor, before); !strings.Contains(said, armed) {
@@ -68,9 +66,7 @@ func TestSlowAFailoverIsNoSealOfTheCluster(t *testing.T) {
 	}
 
 	before = time.Now()
-	if _, err := second.Root().Seal(ctx); err != nil {
-		t.Fatal(err)
-	}
+	sealActive(ctx, t, second)
 	await(t, "the daemon's look at a closed cluster", func() bool { return strings.Contains(s.logged(), `"closed":true`) })
 	must(t, first.Unseal(ctx))
 	must(t, second.Unseal(ctx))
