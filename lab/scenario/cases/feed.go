@@ -107,6 +107,9 @@ func (f *feed) do(ctx context.Context, p *stage) error {
 	if err != nil {
 		return err
 	}
+	if hasQueues := len(p.c.Logcollector) > 0; hasQueues && f.Into == "" && f.Pace == (Pace{}) {
+		return f.flood(ctx, p, lines)
+	}
 	write, err := f.writer(p)
 	if err != nil {
 		return err
@@ -129,6 +132,20 @@ func (f *feed) do(ctx context.Context, p *stage) error {
 				return err
 			}
 		}
+	}
+	return p.Judged(ctx)
+}
+
+// flood appends all lines with one write. What an agent's queue drops depends on how many lines one poll finds.
+func (f *feed) flood(ctx context.Context, p *stage, lines []fed) error {
+	texts := make([]string, len(lines))
+	for i, line := range lines {
+		texts[i] = line.text
+	}
+	p.fed = append(p.fed, lines...)
+	write := appendTo(p.collected(f.agent(), f.location()))
+	if err := write(fed{text: strings.Join(texts, "\n")}); err != nil {
+		return fmt.Errorf("feed %s: %w", f.File, err)
 	}
 	return p.Judged(ctx)
 }
