@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/respond/sealer"
+	"custom-vault/test/testbed"
 )
 
 func (s *serving) useAppRole(t *testing.T) {
@@ -107,6 +108,7 @@ func TestReportsHaveReasonCodes(t *testing.T) {
 	wantReason := func(reason, line string) {
 		t.Helper()
 		s.run(t, line)
+		testbed.Until(t, "no process goes on", func() bool { return !s.goesOn() })
 		if report := s.lastReport(t); !strings.Contains(report, " reason="+reason+" ") {
 			t.Errorf("want %s, got %s", reason, report)
 		}

@@ -158,7 +158,11 @@ func disableEntity(t *testing.T) {
 		t.Errorf("undo: exit code %d: %s", code, out)
 	}
 
-	if out, code := w.run(t, "revoke", "userpass/dave", "--for", "3s", "--reason", "a test"); code != 0 || w.works(t, batch) {
+	const disabledFor = 10 * time.Second // as long as the command may wait for the log
+	began := time.Now()
+	out, code := w.run(t, "revoke", "userpass/dave", "--for", disabledFor.String(), "--reason", "a test")
+	worksTooEarly := w.works(t, batch) && time.Since(began) < disabledFor
+	if code != 0 || worksTooEarly {
 		t.Errorf("disable: exit code %d: %s", code, out)
 	}
 	s.stop(t)
