@@ -3,6 +3,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,7 @@ func Start(ctx context.Context, cfg Config) (*Service, error) {
 	s := &Service{Events: new(Events)}
 	bin := filepath.Join(cfg.Repository, "build", "bin")
 	c := cfg.Site
-	c.Dir, c.Repository, c.Bin, c.AgentPoll = cfg.Dir, cfg.Repository, bin, agentPoll
+	c.Dir, c.Repository, c.Bin, c.AgentPoll = cfg.Dir, cfg.Repository, bin, cmp.Or(c.AgentPoll, agentPoll)
 	c.Manager.FlushEvery, c.Manager.IntegratorPoll = flush, agentPoll
 	if c.Manager.OnEvent, c.Manager.OnAlert = s.taken, s.alerted; cfg.OnAlert != nil {
 		c.Manager.OnAlert = func(line []byte) { s.alerted(line); cfg.OnAlert(line) }
