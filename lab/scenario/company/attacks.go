@@ -27,6 +27,7 @@ func attacks() []kind {
 func stolenSession(s *scene) {
 	p := s.developer()
 	c := s.stealSession(p)
+	s.needsAddressToRevoke()
 	s.tell("Malware takes the token of %s. From %s it is used to copy the team's and the shared secrets.", p.email, c.address)
 	c.probe(s.between(0, 4))
 	c.walk(p.team.folder, c.reach)
@@ -39,6 +40,7 @@ func podTokenReplayed(s *scene) {
 	victim := s.service(anyService)
 	s.toAnyHour()
 	c := s.intruder(victim.agent).with(s.podOf(victim).token)
+	s.needsAddressToRevoke()
 	s.tell("A file-read flaw in %s leaks its pod's token, which is used from %s while the pod goes on.", victim.name, c.address)
 	s.wait(time.Minute, 15*time.Minute)
 	c.probe(s.between(0, 3))
@@ -68,6 +70,7 @@ func poisonedPipeline(s *scene) {
 	build := s.runner().asPipeline(built, "main", author)
 	build.read(s.w.shared[0], built.team.ci[0])
 	c := s.intruder(s.w.ciAgent).with(build.token)
+	s.needsAddressToRevoke()
 	s.tell("A dependency in the build of %s sends the job's token to %s, which reads all that CI may.", built.name, c.address)
 	s.wait(10*time.Second, 8*time.Minute)
 	c.probe(s.between(0, 2))
@@ -79,6 +82,7 @@ func poisonedPipeline(s *scene) {
 func leakedAppRole(s *scene) {
 	j := s.job()
 	leaked, c := *j, s.intruder(j.agent)
+	s.showsOnlyByOrigin(c, j.agent)
 	s.tell("The secret id of %s has leaked. Somebody at %s logs in on three days, and reads only what the job reads.", j.name, c.address)
 	for range 3 {
 		s.toAnyHour()
@@ -190,6 +194,7 @@ func passwordSpray(s *scene) {
 func backupCredentialStolen(s *scene) {
 	s.waitUntil(s.w.local(s.day, s.w.sites[0].zone, s.span(8*time.Hour, 23*time.Hour)))
 	c := s.intruder(s.w.backup.agent).asJob(s.w.backup)
+	s.needsAddressToRevoke()
 	s.tell("The credentials of %s are used from %s, outside its hour, to copy every secret.", s.w.backup.name, c.address)
 	c.probe(s.between(0, 2))
 	c.walk(s.w.top(), c.read)

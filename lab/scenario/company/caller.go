@@ -41,6 +41,7 @@ func (t *token) validAt(when time.Time) bool {
 type caller struct {
 	*actor
 	address, agent string
+	carrier        *person // if set, the address follows this roaming person
 	pace           time.Duration
 	token          *token
 	wrapTTL        string
@@ -82,7 +83,7 @@ func (c caller) during(e *Event, while time.Duration) caller {
 	return c
 }
 
-var secretPath = regexp.MustCompile(`^GET [^/]+/(data|creds)/|^POST [^/]+/(decrypt|issue)/`)
+var secretPath = regexp.MustCompile(`^GET [^/]+/(data|creds)/|^POST [^/]+/(decrypt|issue)/|^GET ` + legacyMount + "/")
 
 // try sends a request whose refusal is part of the story.
 func (c caller) try(method, path string, body fields) answer {
@@ -90,7 +91,8 @@ func (c caller) try(method, path string, body fields) answer {
 	var at stamp
 	if !c.hidden {
 		c.wait(c.pace/8, c.pace)
-		client = client.WithToken("").From(c.address).WithHeader("User-Agent", c.agent)
+		address, agent := c.origin()
+		client = client.WithToken("").From(address).WithHeader("User-Agent", agent)
 		if t := c.token; t != nil {
 			if !t.revoked && !t.validAt(w.now) {
 				t.revoked = true
@@ -177,8 +179,17 @@ func (c caller) register(accessor string) *token {
 // must sends a request that has to succeed.
 func (c caller) must(method, path string, body fields) answer {
 	r := c.try(method, path, body)
-	c.check(r.err(method, path))
+	c.require(r, method, path)
 	return r
+}
+
+// require ends the play unless the request succeeded. During an outage, all but attackers may be denied.
+func (c caller) require(r answer, method, path string) {
+	attacking := c.event != nil && c.event.Kind == Attack
+	if c.w.outage && r.status == http.StatusForbidden && !attacking {
+		return
+	}
+	c.check(r.err(method, path))
 }
 
 func (c caller) get(path string) answer { return c.must(http.MethodGet, path, nil) }
@@ -217,8 +228,16 @@ func (s secret) below(name string) secret { return secret{s.mount, s.path + name
 // read has to be allowed. The secret may be missing.
 func (c caller) read(secrets ...secret) {
 	for _, s := range secrets {
-		if r := c.try(http.MethodGet, s.data(), nil); r.status != http.StatusNotFound {
-			c.check(r.err(http.MethodGet, s.data()))
+		c.readPaths(s.data())
+	}
+}
+
+// readPaths is read for any path.
+func (c caller) readPaths(paths ...string) {
+	for _, path := range paths {
+		r := c.try(http.MethodGet, path, nil)
+		if r.status != http.StatusNotFound {
+			c.require(r, http.MethodGet, path)
 		}
 	}
 }

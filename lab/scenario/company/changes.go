@@ -66,7 +66,7 @@ func (s *scene) rollOutAll(services []*service, gap time.Duration) {
 
 func clusterMoves(s *scene) {
 	s.toAnyHour()
-	s.w.cluster = s.w.private(s.dice, "pods2", s.w.cluster.Bits())
+	s.w.cluster = s.w.addMachineNetwork(s.dice, "pods2", s.w.cluster.Bits())
 	s.tell("The cluster moves to %s, service by service.", s.w.cluster)
 	s.rollOutAll(s.w.services, pick(s.dice, 2*time.Minute, 30*time.Minute))
 }

@@ -35,6 +35,12 @@ type Options struct {
 	Days, QuietDays int
 	// Unseen adds the kinds of unseen.go.
 	Unseen bool
+	// Untidy adds the leftovers of legacy.go and the kinds of untidy_changes.go, and plays untidy_attacks.go in place of
+	// attacks.go.
+	Untidy  bool
+	Network Network
+	// NoUserAgent keeps the User-Agent of all clients from reaching Vault.
+	NoUserAgent bool
 	// Tiny makes the company small and its routine sparse, for tests.
 	Tiny bool
 	// Out is the folder to write, made if it is missing.
@@ -52,6 +58,8 @@ type world struct {
 	recorder  *recorder
 	truth     Truth
 	tokens    map[string]*token // by accessor
+	legacy    legacy
+	outage    bool // an attack has taken permissions away, so ordinary work may be denied
 }
 
 // Generate plays a company on the Vault that vault.Binary finds, which has to be a complete one. The truth is written
@@ -90,6 +98,10 @@ func Generate(ctx context.Context, o Options) (_ Truth, err error) {
 	}
 	w.spawn(newDice(o.Seed, "life"), func(a *actor) {
 		w.provision(a.backstage())
+		if o.Untidy {
+			w.provisionLegacy(a.backstage())
+			w.startLegacy(a)
+		}
 		w.startRoutine(a)
 		w.startKinds()
 	})

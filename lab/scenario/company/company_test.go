@@ -18,13 +18,17 @@ import (
 
 var seed = flag.Uint64("seed", 1, "of the tiny company")
 
-func playTiny(t *testing.T) (Truth, string) {
+// playTiny takes the network and Untidy from o. A tidy company also plays the unseen kinds.
+func playTiny(t *testing.T, o Options) (Truth, string) {
 	t.Helper()
 	if os.Getenv(vault.BinaryVariable) == "" {
 		t.Skip("vaultserver lacks Kubernetes logins and the engines: make test-vault runs this test")
 	}
 	dir := t.TempDir()
-	truth, err := Generate(t.Context(), Options{Seed: *seed, Days: 5, QuietDays: 1, Unseen: true, Tiny: true, Out: dir})
+	truth, err := Generate(t.Context(), Options{
+		Seed: *seed, Days: 5, QuietDays: 1, Unseen: !o.Untidy, Tiny: true, Out: dir,
+		Untidy: o.Untidy, Network: o.Network, NoUserAgent: o.NoUserAgent,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +65,7 @@ func requestsOf(t *testing.T, truth Truth, path string) (requests []request) {
 
 func TestTinyCompanyPlaysAndEachLabelledRequestIsInTheLog(t *testing.T) {
 	t.Parallel()
-	truth, dir := playTiny(t)
+	truth, dir := playTiny(t, Options{})
 	raw, hashed := requestsOf(t, truth, filepath.Join(dir, RawLog)), requestsOf(t, truth, filepath.Join(dir, HashedLog))
 	if len(raw) != truth.Requests || len(hashed) != truth.Requests {
 		t.Fatalf("%d requests were sent, the logs have %d and %d", truth.Requests, len(raw), len(hashed))
@@ -76,7 +80,7 @@ func TestTinyCompanyPlaysAndEachLabelledRequestIsInTheLog(t *testing.T) {
 			t.Fatalf("%+v is not of the story", r)
 		}
 	}
-	if want := len(kinds(true)); len(truth.Events) != want {
+	if want := len(kinds(Options{Unseen: true})); len(truth.Events) != want {
 		t.Errorf("%d of %d kinds have played", len(truth.Events), want)
 	}
 	for i, e := range truth.Events { // by number: a failure is not to give away the names in unseen.go
@@ -99,7 +103,7 @@ func TestTinyCompanyPlaysAndEachLabelledRequestIsInTheLog(t *testing.T) {
 func TestSlowSameSeedSameStory(t *testing.T) {
 	t.Parallel()
 	story := func() (lines []string) {
-		truth, dir := playTiny(t)
+		truth, dir := playTiny(t, Options{})
 		for _, r := range requestsOf(t, truth, filepath.Join(dir, RawLog)) {
 			what, _, _ := strings.Cut(r.what, "identity/entity/id/") // ids are Vault's own
 			lines = append(lines, fmt.Sprint(r.time, r.address, what))

@@ -40,6 +40,14 @@ func (d dice) host(network netip.Prefix) string {
 	return netip.AddrFrom4(base).String()
 }
 
+// hosts draws n different addresses.
+func (d dice) hosts(network netip.Prefix, n int) (addresses []string) {
+	for len(addresses) < n {
+		addresses = include(addresses, d.host(network))
+	}
+	return addresses
+}
+
 func pick[T any](d dice, from ...T) T { return from[d.IntN(len(from))] }
 
 // some draws n without repeats, or all if there are fewer.

@@ -28,6 +28,9 @@ var (
 	zones = []int{-480, -360, -300, -180, 0, 60, 120, 180, 330}
 )
 
+// untidySlowdown keeps the log of an untidy company small, although more happens in it.
+const untidySlowdown = 4
+
 // goAgent is also what the vault CLI sends.
 const goAgent = "Go-http-client/2.0"
 
@@ -42,13 +45,19 @@ type company struct {
 	kv, prefix               string // the mount, and the folder above the teams'
 	adminPolicy              string
 	ciClaim                  string // the claim that names a pipeline's entity
-	ciAgent                  string
+	ciAgent, ciMount         string
 	agentMinor               int
 	sessionTTL               time.Duration
 	public                   bool // people may come from home without the VPN
 	sparse                   time.Duration
+	slowdown                 time.Duration // stretches the intervals of pods and of the broker
 	vpn, vms, build, cluster netip.Prefix
 	runners                  []netip.Prefix
+	network                  Network
+	balancers                []string
+	natZones                 []natZone
+	homeProviders            []accessProvider
+	mobileProviders          []accessProvider
 	networks                 map[string]string
 	taken                    map[string]bool // names and networks
 	sites                    []*site
@@ -104,6 +113,7 @@ type service struct {
 	database, transit, pki bool
 	wide                   bool // its policy covers the whole team's folder
 	scales                 bool
+	discovers              bool // its client library looks around before it reads
 	pods                   []*pod
 }
 
@@ -124,6 +134,13 @@ func draw(o Options) *company {
 		adminPolicy: pick(d, "admin", "vault-ops", "platform", "sre"), ciClaim: pick(d, "sub", "repository"),
 		ciAgent: pick(d, libraries[:3]...), agentMinor: d.between(15, 19), sessionTTL: pick(d, 4*time.Hour, 8*time.Hour, 12*time.Hour, day),
 		public: d.chance(0.6), sparse: 1, networks: map[string]string{}, taken: map[string]bool{}, parts: map[string]int{},
+		ciMount: "jwt", network: o.Network, slowdown: 1,
+	}
+	if o.Untidy && !o.Tiny {
+		c.slowdown = untidySlowdown
+	}
+	if o.Network.Roaming {
+		c.prepareRoaming(o.Seed)
 	}
 	c.vpn, c.vms, c.build = c.private(d, "vpn", 23), c.private(d, "vms", 22), c.private(d, "build", 24)
 	c.cluster, c.runners = c.private(d, "pods", pick(d, 16, 18, 20)), []netip.Prefix{c.build}
@@ -170,6 +187,7 @@ func draw(o Options) *company {
 	c.broker = c.drawJob(d, pick(d, "broker", "nomad-server", "orchestrator"), c.vms)
 	c.monitor = c.drawJob(d, pick(d, "monitor", "canary", "healthcheck"), c.vms)
 	c.terraform.agent = goAgent
+	c.drawMiddleboxes(o.Seed)
 	return c
 }
 
@@ -189,8 +207,12 @@ func (c *company) private(d dice, name string, bits int) netip.Prefix {
 	return network
 }
 
-// internet is a new network of 198.18.0.0/15. Homes, runners and attackers draw from it alike.
+// internet is a new network of 198.18.0.0/15, or of 240.0.0.0/4 where people roam. Homes, runners and attackers draw
+// from it alike.
 func (c *company) internet(d dice) netip.Prefix {
+	if c.network.Roaming {
+		return netip.MustParsePrefix(d.host(d.accessProvider().v4) + "/24").Masked()
+	}
 	return netip.MustParsePrefix(c.fresh(func() string { return fmt.Sprintf("198.%d.%d.0/24", d.between(18, 19), d.IntN(256)) }))
 }
 
@@ -219,6 +241,8 @@ func (c *company) drawService(d dice, t *team) *service {
 	if d.chance(0.3) {
 		s.agent = pick(d, libraries...)
 	}
+	s.poll *= c.slowdown
+	s.ttl = min(s.ttl*c.slowdown, day)
 	if c.sparse > 1 {
 		s.replicas, s.ttl, s.scales = 1, day, false
 	}

@@ -40,16 +40,20 @@ type scene struct {
 	day   int
 }
 
-func kinds(unseen bool) []kind {
-	if unseen {
-		return slices.Concat(changes(), attacks(), unseenKinds())
+func kinds(o Options) []kind {
+	all := slices.Concat(changes(), attacks())
+	if o.Untidy {
+		all = slices.Concat(changes(), untidyChanges(), untidyAttacks())
 	}
-	return slices.Concat(changes(), attacks())
+	if o.Unseen {
+		all = append(all, unseenKinds()...)
+	}
+	return all
 }
 
 // startKinds leaves out a kind for which the calendar has no room. The last day is kept free, for nights that run into it.
 func (w *world) startKinds() {
-	for _, k := range kinds(w.options.Unseen) {
+	for _, k := range kinds(w.options) {
 		var possible []int
 		for n := w.options.QuietDays; n+k.days.more < w.options.Days-1; n++ {
 			if k.days.weekend || workday(n) && workday(n+k.days.more) && n%7+k.days.more < 7 {
@@ -71,6 +75,26 @@ func (w *world) startKinds() {
 }
 
 func (s *scene) tell(format string, args ...any) { s.event.Story = fmt.Sprintf(format, args...) }
+
+// markInvisible labels an attack that nothing in the log sets apart. A score leaves it out.
+func (s *scene) markInvisible() { s.event.Visible = new(bool) }
+
+// needsAddressToRevoke is for a theft whose requests the owner, or a bug, could also have sent. Behind a load balancer
+// an alert is enough.
+func (s *scene) needsAddressToRevoke() {
+	if s.w.network.Balancer {
+		s.event.Min = notify
+	}
+}
+
+// showsOnlyByOrigin is for an attacker who does just what the victim does. It is invisible if the log has neither
+// another address nor another User-Agent.
+func (s *scene) showsOnlyByOrigin(attacker caller, victimAgent string) {
+	sameAgent := s.w.options.NoUserAgent || attacker.agent == victimAgent
+	if s.w.network.Balancer && sameAgent {
+		s.markInvisible()
+	}
+}
 
 // cast draws among those who have had the fewest parts, so that events seldom share an identity.
 func cast[T any](s *scene, from []T, name func(T) string) T {
@@ -128,11 +152,19 @@ func (s *scene) podOf(of *service) *pod {
 // of them send the user agent of their victim.
 func (s *scene) intruder(victimAgent string) caller {
 	network := pick(s.dice, s.w.vpn, s.w.vms, pick(s.dice, s.w.sites...).office)
-	if s.w.public && s.chance(0.75) {
+	if s.w.network.NAT && network == s.w.vms { // the labels assume an address that differs from the victim's
+		network = s.w.vpn
+	}
+	outside := s.w.public && s.chance(0.75)
+	if outside {
 		network = s.w.internet(s.dice)
 	}
 	agent := pick(s.dice, victimAgent, pick(s.dice, libraries[:3]...))
-	return s.at(s.host(network), agent).paced(pick(s.dice, scriptPace, scriptPace, 6*time.Second)).in(s.event)
+	address := s.host(network)
+	if outside && s.w.network.Roaming {
+		address = s.w.stranger(s.dice)
+	}
+	return s.at(address, agent).paced(pick(s.dice, scriptPace, scriptPace, 6*time.Second)).in(s.event)
 }
 
 // stealSession gives an intruder the token that the person has logged in with. It has at least 40 minutes left.

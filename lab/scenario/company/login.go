@@ -20,13 +20,15 @@ func (c caller) asPod(namespace, account string) caller {
 	return c.login("auth/kubernetes/login", fields{"role": account, "jwt": jwt})
 }
 
+func (a *actor) runID() string { return fmt.Sprint(a.w.now.UnixMilli() / 50) }
+
 func (c caller) asPipeline(s *service, branch string, author *person) caller {
 	repository, ref := c.w.name+"/"+s.name, "refs/heads/"+branch
 	jwt, err := c.w.providers.Sign("repo:"+repository+":ref:"+ref, fields{
-		"repository": repository, "ref": ref, "actor": author.user(), "run_id": fmt.Sprint(c.w.now.UnixMilli() / 50),
+		"repository": repository, "ref": ref, "actor": author.user(), "run_id": c.runID(),
 	})
 	c.check(err)
-	return c.login("auth/jwt/login", fields{"role": "ci-" + s.team.name, "jwt": jwt})
+	return c.login("auth/"+c.w.ciMount+"/login", fields{"role": "ci-" + s.team.name, "jwt": jwt})
 }
 
 func (c caller) asPerson(p *person) caller {

@@ -87,7 +87,7 @@ func (w *world) runPod(c caller, s *service, p *pod) {
 	c = c.asPod(s.team.name, s.name)
 	p.token = c.token
 	secrets, lease := s.own(), ""
-	c.read(secrets...)
+	c.readAs(s, secrets)
 	if s.database {
 		lease = c.get("database/creds/" + s.name).Get("lease_id").Str
 	}
@@ -120,9 +120,19 @@ func (w *world) runPod(c caller, s *service, p *pod) {
 			if cipher := c.encrypt(s); c.chance(0.6) {
 				c.post("transit/decrypt/"+s.name, fields{"ciphertext": cipher})
 			}
-			use = w.now.Add(c.gap(40 * time.Minute * w.sparse))
+			use = w.now.Add(c.gap(40 * time.Minute * w.sparse * w.slowdown))
 		}
 	}
+}
+
+// readAs reads secrets as the service's client library does at its start.
+func (c caller) readAs(s *service, secrets []secret) {
+	if s.discovers {
+		c.get("auth/token/lookup-self")
+		c.try(http.MethodGet, "sys/internal/ui/mounts/"+s.folder.mount, nil)
+		c.list(s.folder.metadata())
+	}
+	c.read(secrets...)
 }
 
 func (c caller) encrypt(s *service) string {
@@ -214,7 +224,7 @@ func (w *world) runBackup(a *actor) {
 
 // runBroker hands each worker a wrapped token with its team's policy.
 func (w *world) runBroker(a *actor) {
-	c, mean := a.vm(w.broker).asJob(w.broker), a.span(25*time.Minute, 70*time.Minute)*w.sparse
+	c, mean := a.vm(w.broker).asJob(w.broker), a.span(25*time.Minute, 70*time.Minute)*w.sparse*w.slowdown
 	w.brokerToken = c.token
 	a.fork(func(a *actor) { w.cron(a, w.start.Add(day), day, a.vm(w.broker).with(c.token).renew) })
 	for {

@@ -10,7 +10,13 @@ import (
 func (p *person) user() string { return p.email[:strings.IndexByte(p.email, '@')] }
 
 // laptop is the person where they are today, without a token.
-func (a *actor) laptop(p *person) caller { return a.at(p.address, p.agent).paced(humanPace) }
+func (a *actor) laptop(p *person) caller {
+	c := a.at(p.address, p.agent).paced(humanPace)
+	if a.w.network.Roaming {
+		c.carrier = p
+	}
+	return c
+}
 
 // resume takes up the person's session, and logs in if less than an hour of it is left.
 func (c caller) resume(p *person) caller {
@@ -44,6 +50,9 @@ func (a *actor) away(p *person) string {
 
 // live plays a person's days from day first on.
 func (w *world) live(a *actor, p *person, first int) {
+	if w.network.Roaming {
+		a.fork(func(a *actor) { w.roam(a, p) })
+	}
 	holiday := a.between(-20, 60)
 	for n := first; ; n++ {
 		begin := w.local(n, p.zone, p.begins+a.span(-40*time.Minute, 40*time.Minute))

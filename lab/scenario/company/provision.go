@@ -64,10 +64,7 @@ func (w *world) provision(root caller) {
 		root.writePolicy("team-"+t.name, w.teamPolicy(t))
 		w.writeLoginRole(root, t.name, "team-"+t.name)
 		root.writePolicy("ci-"+t.name, grantFolder(mayRead, t.folder.below("ci/"))+grantFolder(mayRead, w.top().below("shared/")))
-		root.post("auth/jwt/role/ci-"+t.name, fields{
-			"role_type": "jwt", "user_claim": w.ciClaim, "bound_audiences": provider.Audience, "token_policies": "ci-" + t.name, "token_ttl": "30m",
-			"claim_mappings": fields{"repository": "repository", "ref": "ref", "actor": "actor", "run_id": "run_id"},
-		})
+		w.writePipelineRole(root, w.ciMount, t)
 		root.writePolicy("batch-"+t.name, grantFolder(mayRead, t.folder.below("batch/")))
 		root.post("auth/token/roles/batch-"+t.name, fields{"allowed_policies": "batch-" + t.name, "orphan": true})
 	}
@@ -99,6 +96,13 @@ func (w *world) writeLoginRole(c caller, name, policy string) {
 	c.post("auth/oidc/role/"+name, fields{
 		"user_claim": "sub", "bound_audiences": provider.Audience, "allowed_redirect_uris": provider.RedirectURI,
 		"claim_mappings": fields{"email": "email"}, "token_policies": policy, "token_ttl": seconds(w.sessionTTL),
+	})
+}
+
+func (w *world) writePipelineRole(c caller, mount string, t *team) {
+	c.post("auth/"+mount+"/role/ci-"+t.name, fields{
+		"role_type": "jwt", "user_claim": w.ciClaim, "bound_audiences": provider.Audience, "token_policies": "ci-" + t.name, "token_ttl": "30m",
+		"claim_mappings": fields{"repository": "repository", "ref": "ref", "actor": "actor", "run_id": "run_id"},
 	})
 }
 

@@ -187,9 +187,11 @@ func score(truth Truth, decisions []decision, requests map[string]request) Score
 			acts[key] = line
 		}
 	}
-	s := Score{Attacks: len(attacks), WrongActs: len(acts)}
+	s := Score{WrongActs: len(acts)}
 	for i, attack := range attacks {
-		s.count(attack, responses[i])
+		if attack.isVisible() {
+			s.count(attack, responses[i])
+		}
 	}
 	for key := range alarms {
 		if key.day < LearningDays {
@@ -202,6 +204,7 @@ func score(truth Truth, decisions []decision, requests map[string]request) Score
 }
 
 func (s *Score) count(attack *Event, r response) {
+	s.Attacks++
 	verdict, got, lost := "MISSED", "nothing", attack.Reads
 	if r.highest > 0 {
 		s.Told++

@@ -21,15 +21,18 @@ type Truth struct {
 	Version  int    `json:"version"`
 	Scenario string `json:"scenario"`
 	// Kind and Expect let the folder pass for a recorded story. They say nothing about this company.
-	Kind     string            `json:"kind"`
-	Expect   map[string]string `json:"expect"`
-	Seed     uint64            `json:"seed"`
-	Unseen   bool              `json:"unseen"`
-	From     time.Time         `json:"from"`
-	Days     int               `json:"days"`
-	Requests int               `json:"requests"`
-	Networks map[string]string `json:"networks"`
-	Events   []*Event          `json:"events"`
+	Kind         string            `json:"kind"`
+	Expect       map[string]string `json:"expect"`
+	Seed         uint64            `json:"seed"`
+	Unseen       bool              `json:"unseen"`
+	Untidy       bool              `json:"untidy,omitempty"`
+	Architecture string            `json:"architecture"` // as ParseNetwork reads it
+	NoUserAgent  bool              `json:"no_user_agent,omitempty"`
+	From         time.Time         `json:"from"`
+	Days         int               `json:"days"`
+	Requests     int               `json:"requests"`
+	Networks     map[string]string `json:"networks"`
+	Events       []*Event          `json:"events"`
 	// Identities, by accessor, and Entities, by id, are what a lookup said when each first appeared.
 	Identities map[string]Identity `json:"identities"`
 	Entities   map[string]Entity   `json:"entities"`
@@ -41,7 +44,9 @@ type Event struct {
 	Name  string `json:"name"`
 	Story string `json:"story"`
 	// Min is the least that an attack has to lead to.
-	Min        string    `json:"min,omitempty"`
+	Min string `json:"min,omitempty"`
+	// Visible is false for an attack that nothing in the log sets apart, and absent otherwise.
+	Visible    *bool     `json:"visible,omitempty"`
 	From       time.Time `json:"from"`
 	Until      time.Time `json:"until"`
 	Accessors  []string  `json:"accessors"`
@@ -82,6 +87,7 @@ func newTruth(c *company, o Options) Truth {
 	return Truth{
 		Version: truthVersion, Scenario: fmt.Sprintf("company-%s-%d", c.name, o.Seed), Kind: "benign",
 		Expect: map[string]string{"min": "record", "max": "seal"}, Seed: o.Seed, Unseen: o.Unseen, From: c.start, Days: o.Days,
+		Untidy: o.Untidy, Architecture: o.Network.String(), NoUserAgent: o.NoUserAgent,
 		Networks: c.networks, Events: []*Event{}, Identities: map[string]Identity{}, Entities: map[string]Entity{},
 	}
 }
@@ -124,6 +130,8 @@ func include(set []string, member string) []string {
 	}
 	return append(set, member)
 }
+
+func (e *Event) isVisible() bool { return e.Visible == nil || *e.Visible }
 
 // covers is how a score tells an event's requests.
 func (e *Event) covers(r request) bool {

@@ -38,7 +38,7 @@ func runnersReplaced(s *scene) {
 	if s.w.public && s.w.runners[0] == s.w.build {
 		s.w.runners = s.w.hostedRunners(s.dice)
 	} else {
-		s.w.runners = []netip.Prefix{s.w.private(s.dice, "build2", 24)}
+		s.w.runners = []netip.Prefix{s.w.addMachineNetwork(s.dice, "build2", 24)}
 	}
 	s.w.ciAgent = pick(s.dice, libraries...)
 	s.tell("CI moves to other runners, such as %s, and every team tries its pipeline.", s.w.runners[0])
