@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/response"
@@ -32,6 +33,7 @@ func acts() []act {
 		{"resume", access.Resume, nil, (*visit).planResume},
 		{"silence", access.Silence, []string{"cluster", "of", "hours"}, (*visit).planSilence},
 		{"unsilence", access.Silence, []string{"of"}, (*visit).planUnsilence},
+		{"teach", access.Close, []string{"of"}, (*visit).planTeach},
 		{"passkey", access.Read, nil, (*visit).planPasskey},
 	}
 }
@@ -178,6 +180,26 @@ func (v *visit) planUnsilence(r request) (plan, error) {
 		return said(done.Text, "/", err)
 	}
 	return p, err
+}
+
+// planTeach closes an incident as benign, and teaches the baseline. That hides the same activity from then on, so it is signed.
+func (v *visit) planTeach(r request) (plan, error) {
+	c, err := v.Service.Case(v.ctx, v.who, r["of"])
+	if err != nil {
+		return plan{}, err
+	}
+	p := plan{sum: c.Subject, cluster: c.Cluster, incident: c.ID, Plan: pages.Plan{
+		Title: "Close " + c.ID + " as harmless, and teach the baseline", Button: "Teach", NeedsWhy: true, Why: r["why"],
+		Effects: []string{
+			"What " + casefile.Called(c.Actor.Name, c.Subject) + " did on the days of this incident is usual from now on",
+			"The same activity then raises no alert, also if an attacker repeats it",
+		},
+	}}
+	p.do = func() (outcome, error) {
+		done, err := v.Service.CloseIncident(v.ctx, v.who, service.Closing{ID: c.ID, Verdict: incident.Benign, Why: r["why"]})
+		return said(done.Text, incidentPath(c.ID), err)
+	}
+	return p, nil
 }
 
 func (v *visit) planPasskey(request) (p plan, err error) {

@@ -25,6 +25,7 @@ var needs = map[string]string{
 	"/responses": "read", "/act/passkey": "read", "/incidents/{id}/close": "close", "/incidents/{id}/rotate": "close",
 	"/act/approve": "approve", "/act/deny": "approve", "/act/seal": "seal", "/act/release": "seal", "/act/revoke": "revoke",
 	"/act/undo": "revoke", "/act/halt": "halt", "/act/resume": "resume", "/act/silence": "silence", "/act/unsilence": "silence",
+	"/act/teach": "close",
 }
 
 func (r route) needs(t *testing.T) (method, path, right string) {

@@ -72,10 +72,13 @@ func (v *visit) closePage() error {
 	return v.show(pages.Closing{Case: c})
 }
 
+// closeIncident never teaches the baseline. A request for that goes on to the page that asks for the passkey.
 func (v *visit) closeIncident() error {
-	said, err := v.Service.CloseIncident(v.ctx, v.who, service.Closing{
-		ID: v.id(), Verdict: incident.Verdict(v.form("verdict")), Why: v.form("why"), Once: v.form("learn") == "",
-	})
+	verdict := incident.Verdict(v.form("verdict"))
+	if verdict == incident.Benign && v.form("learn") != "" {
+		return v.proceed("/act/teach?" + url.Values{"of": {v.id()}, "why": {v.form("why")}}.Encode())
+	}
+	said, err := v.Service.CloseIncident(v.ctx, v.who, service.Closing{ID: v.id(), Verdict: verdict, Why: v.form("why"), Once: true})
 	if err != nil {
 		return err
 	}

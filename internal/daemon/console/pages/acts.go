@@ -22,6 +22,7 @@ type Plan struct {
 	Button   string
 	Grave    bool
 	NeedsWhy bool
+	Why      string // a reason that the person has typed on the page before
 }
 
 // Seconds is how long the question lasts.
