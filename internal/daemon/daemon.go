@@ -21,6 +21,7 @@ import (
 	"custom-vault/internal/daemon/managers"
 	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/daemon/sidecar"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
@@ -59,6 +60,10 @@ type Seams struct {
 	Store func(pipeline.Store) pipeline.Store
 	// Engine wraps a database that managers share, at each term.
 	Engine func(store.Engine) store.Engine
+	// Revocations stands in for what the responder tells the pipeline.
+	Revocations func() []observe.Revocation
+	// ResumesAt is the time up to which a recorded log was read before this start. What rules found then is restored as recent.
+	ResumesAt time.Time
 }
 
 // ConfigError says that the configuration is wrong, or a file that it names.

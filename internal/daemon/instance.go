@@ -23,6 +23,7 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
@@ -116,7 +117,7 @@ func (inst *instance) assemble() (err error) {
 		Meaning: inst.rules.Meaning, Tuned: inst.rules.Tuned, Directory: inst.vaults.Directory, Unhide: inst.vaults.Unhide,
 		Store: inst.pipelineStore(), Resolver: inst.vaults, Screen: inst.screen, Rules: set.RuleSet, Report: inst.report,
 		RetryLookups: inst.vaults.Retry, Memory: inst.memory,
-		Unable: inst.vaults.Unable, Revocations: inst.revocations.All, HostAt: inst.hosts.At,
+		Unable: inst.vaults.Unable, Revocations: inst.knownRevocations, HostAt: inst.hosts.At,
 	}
 	if inst.store != nil {
 		deps.Unaccepted = inst.arming.Unaccepted
@@ -291,4 +292,11 @@ func (inst *instance) close() error {
 	}
 	inst.closers = nil
 	return errors.Join(errs...)
+}
+
+func (inst *instance) knownRevocations() []observe.Revocation {
+	if inst.seams.Revocations != nil {
+		return inst.seams.Revocations()
+	}
+	return inst.revocations.All()
 }

@@ -176,12 +176,20 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	if unread != nil {
 		log.WithError(unread).Error("keep: some counts of repeats or of notifications cannot be read; they begin again")
 	}
+	meters, err := s.store.Memories(ctx, pipeline.MemoryOfCoverage, time.UnixMilli(1))
+	if err != nil {
+		return err
+	}
+	if unread := s.memory.RestoreCoverage(meters); unread != nil {
+		log.WithError(unread).Warn("keep: the coverage of a cluster cannot be read; it is measured again")
+	}
 	ends, err := s.store.Memories(ctx, pipeline.MemoryOfSessionEnds, now.Add(-observe.Memory))
 	if err != nil {
 		return err
 	}
 	s.memory.RestoreSessionEnds(ends)
-	findings, err := s.store.Memories(ctx, pipeline.MemoryOfFindings, now.Add(-observe.Memory))
+	resumesAt := cmp.Or(s.seams.ResumesAt, now)
+	findings, err := s.store.Memories(ctx, pipeline.MemoryOfFindings, resumesAt.Add(-observe.Memory))
 	if unread := s.memory.RestoreFindings(findings); unread > 0 {
 		log.WithField("subjects", unread).Error("rules: earlier signals about some actors cannot be read; the rules decide without them")
 	}

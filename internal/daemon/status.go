@@ -98,6 +98,7 @@ func (inst *instance) status(ctx context.Context) service.Status {
 		s.Sources = append(s.Sources, service.Source{Name: source.Name, Unread: source.Unread})
 	}
 	inst.memory.Baselines(func(b *baseline.Baselines) { s.Learning = b.Progress() })
+	s.Coverage = inst.lacks(s.Learning, f.At)
 	for _, worker := range inst.monitor.watchdog.Workers() {
 		s.Workers[worker.Name] = time.Since(worker.Last).Milliseconds()
 	}

@@ -76,6 +76,7 @@ func (p *Pipeline) keepBaselines(ctx context.Context) {
 	}
 	c := store.Commit{At: p.deps.Now()}
 	p.addBaselines(&c, math.MaxInt)
+	p.addCoverage(&c, 0)
 	if err := p.commit(ctx, c); err != nil {
 		p.report(report.Failure("keep: the baselines could not be stored; what was learned in the last minutes may be lost", err, nil))
 	}

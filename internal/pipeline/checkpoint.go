@@ -52,6 +52,7 @@ func (p *Pipeline) takeCheckpoint(unstored *checkpoint) *checkpoint {
 		c.commit.Memories = unstored.commit.Memories
 	}
 	p.addBaselines(&c.commit, math.MaxInt)
+	p.addCoverage(&c.commit, 0)
 	next := p.Copy()
 	for part, err := next(); err == nil; part, err = next() {
 		c.parts = append(c.parts, part)

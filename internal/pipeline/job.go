@@ -130,6 +130,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		default:
 			*d = p.decide(p.observe(in), snap)
 			p.addDecided(j, d, snap)
+			p.measureCoverage(d, snap.now)
 			p.addNewcomer(d, snap)
 			p.screenSeal(d, snap)
 			p.prove(j, d, snap)
@@ -147,6 +148,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	}
 	p.reportEvicted(j, snap.now)
 	p.addSummaries(j)
+	p.addCoverage(&j.commit, keepEvery)
 	p.addWaits(j)
 	p.addFindings(j)
 	p.addBaselines(&j.commit, baselinesAtOnce)

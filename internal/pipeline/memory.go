@@ -45,6 +45,7 @@ type Memory struct {
 	foreign   *screen.ForeignLines
 	newcomers map[string]*newcomers // by cluster
 	held      held
+	meters    meters
 
 	unstored []store.Commit // what the pipeline before could not store, in its order; see TakeOver
 	restored []store.Wait   // alerts that waited when the process before ended; taken by the first pipeline

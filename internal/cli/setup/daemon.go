@@ -141,6 +141,7 @@ func (s *Setup) clusterFiles(ctx context.Context, cfg config.Config, m manager.M
 			return nil, err
 		}
 		changes = append(append(changes, rights...), s.device...)
+		changes = append(changes, s.auditUserAgent(ctx)...)
 	}
 	responder, err := s.responderToken(ctx, clusters)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/domain/coverage"
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/wazuh/manager"
 )
@@ -42,6 +43,9 @@ func (s *Setup) vaultCommands(clusters []config.Cluster) string {
 			}
 		} else if usesOwnDevice(cluster) {
 			fmt.Fprintf(&out, "vault audit enable -path=%s file file_path=%s mode=0600 hmac_accessor=false elide_list_responses=true\n", ownDevice, s.auditLog(cluster))
+		}
+		if s.openBao { // Vault audits the header by default
+			fmt.Fprintf(&out, "vault write %s hmac=false\n", coverage.UserAgentPath)
 		}
 		out.WriteString(secrets)
 	}

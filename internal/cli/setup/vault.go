@@ -111,6 +111,9 @@ func vaultThing(client *vaultclient.Client, name string) (changeset.Thing, bool)
 	if rest, found := strings.CutPrefix(name, roleName); found {
 		return role{Client: client, name: rest}, true
 	}
+	if name == userAgentName {
+		return userAgentHeader{client}, true
+	}
 	return mount{client}, name == mountName
 }
 

@@ -8,6 +8,7 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/probe"
 	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/domain/coverage"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/terminal"
@@ -37,6 +38,9 @@ func (r Check) Write(w io.Writer) error {
 			text += fmt.Sprintf(", an event after %.1f s", float64(trip.EventMS)/1000)
 		}
 		out.lines("chain     ", "          ", text)
+	}
+	for _, lack := range r.Coverage {
+		out.lack(lack)
 	}
 	out.verdict(r)
 	_, err := io.WriteString(w, out.String())
@@ -82,6 +86,14 @@ func (p *checkPage) chain(c health.Chain) {
 	fmt.Fprintf(p, "  more    %s\n", c.Read)
 	p.follows(c.Follows, "  ")
 	p.WriteString("\n")
+}
+
+func (p *checkPage) lack(l coverage.Lack) {
+	const indent = "          "
+	p.lines("coverage  ", indent, lackHeadline(l))
+	p.lines("  cost    ", indent, l.Cost)
+	p.lines("  fix     ", indent, l.Fix)
+	fmt.Fprintf(p, "          %s\n", display.Visible("$ "+l.Command)) // in one line, to be copied
 }
 
 // follows names what will be over when the cause is.

@@ -3,7 +3,10 @@ package view
 import (
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 
+	"custom-vault/internal/domain/coverage"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/display"
@@ -42,6 +45,13 @@ func (s Scan) WriteText(w io.Writer) error {
 		p.line("")
 		p.line("and %s: --html and --json have them", display.Count(more, "lesser incident"))
 	}
+	for _, lack := range s.Coverage {
+		p.line("")
+		p.say("coverage", display.Visible(lackHeadline(lack)))
+		p.list(indent, "", lack.Cost)
+		p.list(indent, "", lack.Fix)
+		p.line("%*s$ %s", indent, "", lack.Command) // in one line, to be copied
+	}
 	for _, f := range s.overview(maxActorsShown) {
 		p.line("")
 		p.say(f.Name, display.Visible(f.Text))
@@ -69,15 +79,30 @@ func (s Scan) Headline() string {
 	}
 	text := fmt.Sprintf("%s; in %d an armed daemon would have acted", display.Count(len(s.Incidents), "incident"), acts)
 	switch {
+	case len(s.Incidents) == 0 && coverage.Has(s.Coverage, coverage.History):
+		text = "The log is too short to judge"
+	case len(s.Incidents) == 0 && len(s.Coverage) > 0:
+		text = "The log cannot be judged in full: " + s.lackTitles()
 	case len(s.Incidents) == 0:
 		text = "No rule found an incident"
 	case acts == 0:
 		text = display.Count(len(s.Incidents), "incident") + "; an armed daemon would only have told people"
 	}
+	if len(s.Incidents) > 0 && len(s.Coverage) > 0 {
+		text += ". There may be more: " + s.lackTitles()
+	}
 	if s.Unreadable > 0 {
 		text += ". Not everything could be read"
 	}
 	return text
+}
+
+func (s Scan) lackTitles() string {
+	var titles []string
+	for _, lack := range s.Coverage {
+		titles = append(titles, lack.Title())
+	}
+	return strings.Join(slices.Compact(titles), ", ")
 }
 
 // Span says what was scanned.
@@ -110,8 +135,8 @@ func (s Scan) overview(most int) []fact {
 	return []fact{
 		who,
 		actors("root", display.Count(o.RootTokens, "root token")+" in use", "no root token was used", o.Root, func(a scan.Actor) string {
-			return fmt.Sprintf("%s from %s to %s, the last from %s", display.Count(a.Requests, "request"), a.First.Format(dayAndMinute),
-				a.Last.Format(dayAndMinute), display.Word(a.Address, maxText))
+			return fmt.Sprintf("%s from %s to %s, the last from %s (accessor %s)", display.Count(a.Requests, "request"),
+				a.First.Format(dayAndMinute), a.Last.Format(dayAndMinute), display.Word(a.Address, maxText), display.Word(a.Accessor, maxText))
 		}),
 		actors("busiest", "identities with the most requests", "nobody", o.Busiest, func(a scan.Actor) string {
 			return fmt.Sprintf("%d (%s)", a.Requests, kindName(a.Kind))

@@ -78,6 +78,12 @@ func (s Status) Write(w io.Writer, now time.Time) error {
 	for _, p := range s.Learning {
 		say("learning", "%s", learningText(p))
 	}
+	for _, lack := range s.Coverage {
+		say("coverage", "%s", lackHeadline(lack))
+		say("", "%s", lack.Cost)
+		say("", "→ %s", lack.Fix)
+		say("", "$ %s", lack.Command)
+	}
 	say("store", "%.1f of %d MiB", float64(s.StoreBytes)/(1<<20), s.StoreMost>>20)
 	_, err := io.WriteString(w, out.String())
 	return err

@@ -18,6 +18,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/domain/coverage"
 )
 
 // probe looks at one thing. All probes run side by side, so none may wait for another.
@@ -39,6 +40,9 @@ type Report struct {
 	Unseen  []Unseen       `json:"unseen"`            // what could not be looked at
 	Skipped []Unseen       `json:"skipped,omitempty"` // what is not there to be looked at, in a sidecar
 	Trips   []Trip         `json:"trips"`             // the tests of the alarm chain that came back
+
+	// Coverage is the signals that the running daemon is missing. They do not fail the check.
+	Coverage []coverage.Lack `json:"coverage,omitempty"`
 }
 
 // Unseen is something that could not be looked at, and why.
@@ -83,6 +87,7 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 	return Report{
 		Skipped: skipped, Healthy: health.Healthy(faults), Things: len(probes) + len(trips), TookMS: time.Since(began).Milliseconds(),
 		Faults: append([]health.Chain{}, health.Chains(faults)...), Unseen: append(append([]Unseen{}, unseen...), unread...), Trips: append([]Trip{}, trips...),
+		Coverage: i.status.Coverage,
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/coverage"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/approval"
@@ -35,6 +36,7 @@ type Overview struct {
 	InForce   []Measure           `json:"in_force"`
 	Clusters  []Vitals            `json:"clusters"`
 	Faults    []health.Fault      `json:"faults"`
+	Coverage  []coverage.Lack     `json:"coverage,omitempty"` // missing signals
 	Modes     config.Modes        `json:"modes"`
 	Halted    bool                `json:"halted"`
 	Missing   string              `json:"missing,omitempty"` // why the store's part of this is not complete
@@ -80,6 +82,7 @@ func (s *Service) Overview(ctx context.Context, who access.Principal) (Overview,
 	}
 	status, now := s.deps.Status(ctx), time.Now()
 	o := Overview{Faults: status.Faults, Halted: status.Halted, Clusters: s.deps.Vitals(), InForce: []Measure{}}
+	o.Coverage = status.Coverage
 	o.Modes = s.deps.Config.Decide.Modes()
 	var approvals, open error
 	o.Approvals, approvals = s.deps.Approvals.Waiting(ctx)

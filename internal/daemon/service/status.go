@@ -9,6 +9,7 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/budget"
+	"custom-vault/internal/domain/coverage"
 )
 
 // Status looks at the daemon now.
@@ -40,6 +41,7 @@ type Status struct {
 	Responses  Responses           `json:"responses"`
 	Clusters   []Cluster           `json:"clusters"`
 	Learning   []baseline.Progress `json:"learning,omitempty"`
+	Coverage   []coverage.Lack     `json:"coverage"` // missing signals; they do not make the daemon unhealthy
 	StoreBytes int64               `json:"store_bytes"`
 	StoreMost  int64               `json:"store_max_bytes"`
 	Workers    map[string]int64    `json:"workers_ms"` // since each last showed that it goes on

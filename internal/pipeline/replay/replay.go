@@ -33,6 +33,9 @@ type Replay struct {
 	now      time.Time
 	past     *past
 	foreign  bool // the pipeline has set the last alert apart: it came from no source
+
+	onRevocation func(observe.Revocation)
+	revocations  []observe.Revocation // the oldest first
 }
 
 // Options is what a replay goes by.
@@ -51,6 +54,8 @@ type Options struct {
 	Compared bool
 	// OneCluster: every place counts as a source of the first cluster, whatever the configuration says.
 	OneCluster bool
+	// OnRevocation, if set, makes each decided revocation count as carried out, and is told of it.
+	OnRevocation func(observe.Revocation)
 }
 
 // guessed is the cluster of a configuration that has none.
@@ -59,6 +64,7 @@ const guessed = "vault"
 // New makes a pipeline that remembers nothing yet.
 func New(opts Options) *Replay {
 	r := &Replay{cfg: opts.Config, past: newPast(), learns: len(opts.Config.Clusters) == 0 || opts.OneCluster}
+	r.onRevocation = opts.OnRevocation
 	if opts.Armed {
 		r.cfg = armed(r.cfg)
 	}
@@ -72,6 +78,7 @@ func New(opts Options) *Replay {
 	r.deps = pipeline.Deps{
 		Store: r.past, Resolver: resolver{opts.Who}, Screen: screen.New(nobody, screen.NopRequestLog{}), Rules: opts.Rules, Meaning: opts.Meaning,
 		Now: func() time.Time { return r.now }, Memory: pipeline.NewMemory(), Hooks: pipeline.Hooks{Explain: opts.Explain},
+		Revocations: r.recentRevocations,
 	}
 	if opts.Recall != nil {
 		r.deps.Recall = opts.recall
@@ -82,6 +89,9 @@ func New(opts Options) *Replay {
 
 // Memory is what the pipeline remembers of the alerts so far.
 func (r *Replay) Memory() *pipeline.Memory { return r.deps.Memory }
+
+// Cluster is the name of the first cluster.
+func (r *Replay) Cluster() string { return r.cfg.Clusters[0].Name }
 
 // Next decides about an alert at the time that it has, and after all before it.
 func (r *Replay) Next(ctx context.Context, a *alert.Alert) ([]pipeline.Decided, error) {
@@ -101,7 +111,9 @@ func (r *Replay) NextInto(ctx context.Context, a *alert.Alert, room []pipeline.D
 	}
 	r.foreign = result.Foreign > 0
 	r.past.remember(a.Key)
-	for _, d := range result.Decided {
+	for i := range result.Decided {
+		d := &result.Decided[i]
+		r.modelRevocation(d)
 		if d.Decision.Action == escalation.Seal {
 			r.past.addSeal(d.Cluster, r.now)
 		}

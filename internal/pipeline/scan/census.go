@@ -48,8 +48,9 @@ func (v *volume) add(r *alert.Record, refused bool) {
 type actor struct {
 	Actor
 	volume
-	named  bool // by a login
-	judged int  // requests of which the record says which policies granted them
+	asRoot records // of its requests, those that carried the policy root
+	named  bool    // by a login
+	judged int     // requests of which the record says which policies granted them
 	held   []holding
 }
 
@@ -57,13 +58,16 @@ type actor struct {
 type census struct {
 	all       volume
 	actors    map[string]*actor
+	roots     map[string]*actor // by accessor: the tokens with the policy root
 	hours     map[int64]*volume // since 1970
 	rights    rights
 	uncounted int
 }
 
 func newCensus() *census {
-	return &census{actors: make(map[string]*actor), hours: make(map[int64]*volume), rights: newRights()}
+	return &census{
+		actors: make(map[string]*actor), roots: make(map[string]*actor), hours: make(map[int64]*volume), rights: newRights(),
+	}
 }
 
 func (c *census) add(d *pipeline.Decided) {
@@ -86,17 +90,47 @@ func (c *census) add(d *pipeline.Decided) {
 	if a := c.actorOf(d); a != nil {
 		a.add(r, refused)
 		a.Last, a.Address = d.Alert.Timestamp.UTC(), r.From()
+		if carriesRoot(r) {
+			a.asRoot.add(r)
+			c.addRoot(d, refused)
+		}
 		if outcome == alert.Done && !login {
 			c.rights.add(a, r)
 		}
 	}
 }
 
-// actorOf counts a token without an entity as its maker's.
+func carriesRoot(r *alert.Record) bool { return slices.Contains(r.Auth.Policies, "root") }
+
+// addRoot counts a record for the root token that it carries.
+func (c *census) addRoot(d *pipeline.Decided, refused bool) {
+	r, at := d.Alert.Record, d.Alert.Timestamp.UTC()
+	token := cmp.Or(r.Auth.Accessor, r.Auth.ClientToken, d.Seen.Subject)
+	root := c.roots[token]
+	if root == nil {
+		if len(c.roots) == maxActors {
+			c.uncounted++
+			return
+		}
+		root = &actor{Actor: Actor{Name: d.Identity.Name(), Subject: d.Seen.Subject, Kind: kindRoot, Accessor: r.Auth.Accessor, First: at}}
+		c.roots[token] = root
+	}
+	root.add(r, refused)
+	root.Last = at
+	root.Address = r.From()
+}
+
+// isRoot reports whether all requests of the actor carried the policy root.
+func (a *actor) isRoot() bool { return a.asRoot.count() > 0 && a.asRoot == a.requests }
+
+// actorOf counts a token without an entity as its maker's. A root token hands tokens out to others, so neither it nor they count
+// for another.
 func (c *census) actorOf(d *pipeline.Decided) *actor {
 	who, subject := &d.Identity, d.Seen.Subject
 	if maker := c.actors[d.Seen.Maker]; maker != nil && who.Entity == nil {
-		return maker
+		if !maker.isRoot() && !carriesRoot(d.Alert.Record) {
+			return maker
+		}
 	}
 	a := c.actors[subject]
 	switch {
@@ -116,8 +150,6 @@ func (c *census) actorOf(d *pipeline.Decided) *actor {
 	}
 	switch {
 	case a.Kind == kindAddress:
-	case slices.Contains(who.Policies.All, "root"):
-		a.Kind, a.named = kindRoot, true
 	case !a.named && who.Login != nil && who.Login.Method != "":
 		a.Name, a.Kind, a.named = who.Name(), who.Login.Method, !who.Login.Inherited
 	}

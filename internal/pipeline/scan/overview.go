@@ -14,8 +14,8 @@ type Overview struct {
 	Refused    int      `json:"refused" doc:"Number of those that Vault denied, and of failed logins."`
 	Identities int      `json:"identities" doc:"Number of entities, and of tokens that have neither an entity nor a known maker."`
 	Kinds      []Kind   `json:"kinds" doc:"The identities by kind, the most numerous first."`
-	RootTokens int      `json:"root_tokens" doc:"Number of identities that acted with the policy root."`
-	Root       []Actor  `json:"root" doc:"The 10 busiest of them."`
+	RootTokens int      `json:"root_tokens" doc:"Number of tokens that acted with the policy root."`
+	Root       []Actor  `json:"root" doc:"The 10 busiest of them, each with its own requests."`
 	Busiest    []Actor  `json:"busiest" doc:"The 10 identities with the most requests."`
 	MostDenied []Actor  `json:"most_refused" doc:"The 10 identities or addresses that were refused most often."`
 	Wide       []Right  `json:"wide_rights" doc:"At most 10 policies that allow an identity far more than it used, the widest first."`
@@ -36,6 +36,7 @@ type Kind struct {
 type Actor struct {
 	Name     string    `json:"name" doc:"Its name."`
 	Subject  string    `json:"subject" doc:"The entity, or else the accessor, or else the address."`
+	Accessor string    `json:"accessor,omitempty" doc:"Only of a root token: its accessor, as the log has it."`
 	Kind     string    `json:"kind" doc:"As in kinds; address for an address."`
 	Requests int       `json:"requests" doc:"Number of requests."`
 	Refused  int       `json:"refused" doc:"Number of those that were refused."`
@@ -71,21 +72,40 @@ func (c *census) overview() Overview {
 	actors, kinds := make([]Actor, 0, len(c.actors)), make(map[string]Kind)
 	for _, a := range c.actors {
 		a.Requests, a.Refused = a.requests.count(), a.refused.count()
+		if a.isRoot() {
+			a.Kind = kindRoot
+		}
 		if actors = append(actors, a.Actor); a.Kind != kindAddress {
 			kinds[a.Kind] = Kind{a.Kind, kinds[a.Kind].Identities + 1, kinds[a.Kind].Requests + a.Requests}
 			o.Identities++
 		}
 	}
-	o.Kinds, o.RootTokens = slices.AppendSeq(o.Kinds, maps.Values(kinds)), kinds[kindRoot].Identities
+	o.Kinds = slices.AppendSeq(o.Kinds, maps.Values(kinds))
 	slices.SortFunc(o.Kinds, func(a, b Kind) int { return cmp.Or(b.Identities-a.Identities, strings.Compare(a.Kind, b.Kind)) })
-	slices.SortFunc(actors, func(a, b Actor) int { return cmp.Or(b.Requests-a.Requests, strings.Compare(a.Subject, b.Subject)) })
-	o.Root = firstOf(actors, func(a Actor) bool { return a.Kind == kindRoot })
+	slices.SortFunc(actors, busiestFirst)
+	o.RootTokens = len(c.roots)
+	o.Root = c.busiestRoots()
 	o.Busiest = firstOf(actors, func(a Actor) bool { return a.Kind != kindAddress })
 	slices.SortStableFunc(actors, func(a, b Actor) int { return b.Refused - a.Refused })
 	o.MostDenied = firstOf(actors, func(a Actor) bool { return a.Refused > 0 })
 	o.Wide, o.Judged = c.rights.wide(c.actors)
 	o.Step, o.Activity = c.activity()
 	return o
+}
+
+func busiestFirst(a, b Actor) int {
+	return cmp.Or(b.Requests-a.Requests, strings.Compare(a.Subject, b.Subject), strings.Compare(a.Accessor, b.Accessor))
+}
+
+func (c *census) busiestRoots() []Actor {
+	roots := make([]Actor, 0, len(c.roots))
+	for _, root := range c.roots {
+		root.Requests = root.requests.count()
+		root.Refused = root.refused.count()
+		roots = append(roots, root.Actor)
+	}
+	slices.SortFunc(roots, busiestFirst)
+	return roots[:min(len(roots), maxListed)]
 }
 
 func firstOf(actors []Actor, wanted func(Actor) bool) []Actor {

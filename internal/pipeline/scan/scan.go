@@ -8,9 +8,12 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/coverage"
 	"custom-vault/internal/domain/detection"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/platform/exit"
@@ -26,6 +29,8 @@ type Options struct {
 	Rules      *escalation.RuleSet
 	OnDecision func(Decision) error // takes each decision of notify or higher; may be nil
 	Progress   io.Writer            // gets a bar if it is a terminal; may be nil
+
+	OnRevocation func(observe.Revocation) // takes each revocation that counts as carried out; may be nil
 }
 
 // Result is what a scan has found, and what the pipeline has learnt.
@@ -62,6 +67,7 @@ func Run(ctx context.Context, files []string, opts Options) (Result, error) {
 	}
 	report, err := s.tally.report()
 	report.Rules, report.Disordered, report.TimedOut = opts.Rules.Name(), lines.Early, p.matcher.TimedOut
+	report.Coverage = s.lacks(report)
 	return Result{Report: report, Memory: s.replay.Memory(), Unread: s.tally.unread}, exit.With(exit.Usage, err)
 }
 
@@ -74,10 +80,26 @@ type scanner struct {
 
 func newScanner(opts Options) *scanner {
 	as := replay.Options{Config: opts.Config, Rules: opts.Rules, Armed: true, OneCluster: true}
+	as.OnRevocation = opts.OnRevocation
+	if as.OnRevocation == nil {
+		as.OnRevocation = func(observe.Revocation) {}
+	}
 	as.Who = func(_ *alert.Alert, recorded identity.Identity) (identity.Identity, bool) {
 		return replay.Confirmed(recorded, true), true
 	}
 	return &scanner{replay: replay.New(as), tally: newTally(), onDecision: opts.OnDecision}
+}
+
+// lacks returns the signals that the log is missing.
+func (s *scanner) lacks(report Report) []coverage.Lack {
+	memory, cluster := s.replay.Memory(), s.replay.Cluster()
+	var learning []baseline.Progress
+	memory.Baselines(func(b *baseline.Baselines) { learning = b.Progress() })
+	gaps := len(memory.Losses.Between(cluster, report.From, report.To)) // that agents have reported
+	if s.tally.unread != nil {
+		gaps++
+	}
+	return memory.Lacks(cluster, coverage.Site{Gaps: gaps}, learning)
 }
 
 func (s *scanner) decide(ctx context.Context, b batch) error {

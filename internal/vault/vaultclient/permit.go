@@ -75,6 +75,8 @@ var ours = map[*regexp.Regexp][]string{
 	regexp.MustCompile(`^/v1/sys/policies/acl/wazuh-[a-z-]+$`):                              {http.MethodGet, http.MethodPut, http.MethodDelete},
 	regexp.MustCompile(`^/v1/sys/audit(/wazuh)?$`):                                          {http.MethodGet, http.MethodPut, http.MethodDelete},
 	regexp.MustCompile(`^/v1/sys/audit-hash/[^/]+$`):                                        {http.MethodPut},
+	regexp.MustCompile(`^/v1/sys/config/auditing/request-headers$`):                         {http.MethodGet},
+	regexp.MustCompile(`^/v1/sys/config/auditing/request-headers/user-agent$`):              {http.MethodPut, http.MethodDelete},
 	regexp.MustCompile(`^/v1/auth/token/(create-orphan|lookup|(lookup|revoke)-accessor)$`):  {http.MethodPut},
 	regexp.MustCompile(`^/v1/sys/auth(/wazuh)?$`):                                           {http.MethodGet, http.MethodPut, http.MethodDelete},
 	regexp.MustCompile(`^/v1/auth/wazuh/role/[\w.-]+(/role-id|/secret-id)?$`):               {http.MethodGet, http.MethodPut, http.MethodDelete},

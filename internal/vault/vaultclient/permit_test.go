@@ -65,6 +65,8 @@ func TestEachClientSendsOnlyWhatItIsFor(t *testing.T) {
 		{"sys/policies/acl/wazuh-seal", true, false, true},
 		{"sys/policies/acl/admin", true, false, false},
 		{"sys/audit/wazuh", true, false, true},
+		{"sys/config/auditing/request-headers/user-agent", true, false, true},
+		{"sys/config/auditing/request-headers/x-vault-token", true, false, false},
 		{"sys/audit/file", true, false, false},
 	} {
 		for _, of := range []struct {
