@@ -382,9 +382,9 @@ company-score: ## compare decisions with what happened in such a company: COMPAN
 	@$(BIN)/company -dir "$(COMPANY)" -score "$(DECISIONS)"
 
 .PHONY: parity
-parity: ## take a company's log through enrich scan, and through the lab's analysisd and the daemon, and compare the decisions: COMPANY=DIR
+parity: ## take a company's log through enrich scan, and through the lab's analysisd and the daemon, restarted once, and compare the decisions: COMPANY=DIR [SEED=]
 	@test -n "$(COMPANY)" || { echo 'usage: make parity COMPANY=DIR' >&2; exit 2; }
-	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)"'
+	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)" -restart $(or $(SEED),$(shell date +%s))'
 
 .PHONY: parity-cluster
 parity-cluster: lab-postgres ## the same with its alerts split at random over three managers on a real PostgreSQL: COMPANY=DIR

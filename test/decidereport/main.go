@@ -42,8 +42,11 @@ type options struct {
 	rules           *rules.Set
 	duel, busy      bool
 	// several, which a test sets, has several managers decide in place of one daemon.
-	several func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time) ([]scan.Decision, error)
+	several func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time, revoked revocations) ([]scan.Decision, error)
 	seed    uint64 // by which stories are changed
+	restart uint64 // with -parity: the seed of the point at which the daemon is restarted; 0: it is not
+	// revoked is what the scan has revoked. The daemon has no responder, and is told this instead.
+	revoked revocations
 	few     int
 	noise   int
 	article string // the pack of the published article
@@ -74,6 +77,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
 	flags.BoolVar(&opts.busy, "busy", false, "with -parity: Wazuh has the rules of the profile for busy sites, in place of -pack")
 	flags.StringVar(&opts.export, "export", "", "with -parity: `file` for all alerts and events, as alerts.json would have them")
+	flags.Uint64Var(&opts.restart, "restart", 0, "with -parity: stop and start the daemon once, at the alert that this `seed` chooses; 0: never")
 	names := flags.String("rules", rules.Default, "sets and files of rules, with commas between them")
 	if flags.Parse(args) != nil {
 		return 2

@@ -30,7 +30,7 @@ var company = flag.String("company", "", "a `folder` with a company's log, in pl
 func TestPostgresThreeManagersDecideAsOneScan(t *testing.T) {
 	database := postgrestest.Start(t).Database()
 	opts := options{alerts: alertsProgram(t), pack: "../../ossec-snippets"}
-	opts.several = func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time) ([]scan.Decision, error) {
+	opts.several = func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time, revoked revocations) ([]scan.Decision, error) {
 		managers, err := split(cfg, database)
 		if err == nil {
 			err = backdate(ctx, managers[0], since)
@@ -38,7 +38,7 @@ func TestPostgresThreeManagersDecideAsOneScan(t *testing.T) {
 		if err != nil {
 			return nil, err
 		}
-		return serveAll(ctx, managers, alerts, since)
+		return serveAll(ctx, managers, alerts, since, revoked)
 	}
 	scanned, served, err := decideTwice(t.Context(), opts, cmp.Or(*company, filepath.Join(stories, "insider-list-then-read")), nil)
 	if err != nil || len(scanned) == 0 {
@@ -72,7 +72,7 @@ func split(one config.Config, database config.Store) (managers []config.Config, 
 }
 
 // serveAll holds the lease until all managers have handed over their weeks: one that joins later would bring them late.
-func serveAll(ctx context.Context, managers []config.Config, alerts []alertLine, since time.Time) ([]scan.Decision, error) {
+func serveAll(ctx context.Context, managers []config.Config, alerts []alertLine, since time.Time, revoked revocations) ([]scan.Decision, error) {
 	kept := managers[0].Store
 	holder, err := postgres.Open(ctx, kept, postgres.Owner{Name: "the test", Unlock: func() error { return nil }})
 	if err != nil {
@@ -83,7 +83,7 @@ func serveAll(ctx context.Context, managers []config.Config, alerts []alertLine,
 	var committed atomic.Int64
 	running, ctx := errgroup.WithContext(ctx)
 	for _, cfg := range managers {
-		running.Go(func() error { return daemon.Serve(ctx, nil, optionsFor(cfg, since, &committed)) })
+		running.Go(func() error { return daemon.Serve(ctx, nil, optionsFor(cfg, since, revoked, &committed)) })
 	}
 	err = errors.Join(awaitHandover(ctx, kept, alerts), holder.Close())
 	for err == nil && committed.Load() < int64(len(alerts)) && wait.For(ctx, 100*time.Millisecond) {

@@ -13,12 +13,16 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/pipeline/scan"
 )
 
 // reportParity returns 0 if the daemon and a scan decide the same about the log in a folder, 1 if not, and 2 on an error.
 func reportParity(ctx context.Context, opts options, folder string, stdout, stderr io.Writer) int {
+	if opts.restart != 0 {
+		fmt.Fprintf(stdout, "the daemon is restarted once, by seed %d\n", opts.restart)
+	}
 	var cost costs
 	scanned, served, err := decideTwice(ctx, opts, folder, &cost)
 	if err == nil && len(scanned)+len(served) == 0 {
@@ -56,6 +60,7 @@ func decideTwice(ctx context.Context, opts options, folder string, cost *costs) 
 	}
 	result, err := scan.Run(ctx, []string{log}, scan.Options{
 		Config: config.Default(), Rules: set.RuleSet, OnDecision: func(d scan.Decision) error { scanned = append(scanned, d); return nil },
+		OnRevocation: func(r observe.Revocation) { opts.revoked = append(opts.revoked, r) },
 	})
 	if err != nil {
 		return nil, nil, err

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,6 +22,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/wait"
@@ -39,7 +41,7 @@ const serveTime = 30 * time.Minute
 //
 // The daemon acts on nothing that is older than a day, or than its first start. So it is told two things: that it first started before
 // the log began, and that each alert came on time and has waited since. Everything is armed, but it has neither a responder's token nor
-// an API: the log goes on as it was recorded.
+// an API: the log goes on as it was recorded. In place of a responder, the scan says which tokens were revoked.
 func serve(ctx context.Context, opts options, log string, known truth, begins time.Time, cost *costs) (_ []scan.Decision, err error) {
 	home, err := os.MkdirTemp("", "parity")
 	if err != nil {
@@ -61,13 +63,42 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	}
 	before := begins.Add(-time.Hour)
 	if opts.several != nil {
-		return opts.several(ctx, cfg, alerts, before)
+		return opts.several(ctx, cfg, alerts, before, opts.revoked)
 	}
 	if err := backdate(ctx, cfg, before); err != nil {
 		return nil, err
 	}
 	var committed atomic.Int64
-	o := optionsFor(cfg, before, &committed)
+	o := optionsFor(cfg, before, opts.revoked, &committed)
+	if opts.restart != 0 && len(alerts) > 0 {
+		first := alerts[:rand.New(rand.NewPCG(opts.restart, 0)).IntN(len(alerts))+1]
+		if err := serveFirstPart(ctx, o, first, &committed); err != nil {
+			return nil, fmt.Errorf("before the restart: %w", err)
+		}
+		o.Since = 0 // it goes on at its cursor
+		o.Seams.ResumesAt = first[len(first)-1].at
+	}
+	decisions, err := runDaemon(ctx, o, alerts, &committed)
+	if err != nil {
+		return nil, err
+	}
+	if opts.export != "" {
+		if err := export(context.WithoutCancel(ctx), opts, cfg); err != nil {
+			return nil, err
+		}
+	}
+	return decisions, cost.measure(context.WithoutCancel(ctx), cfg, fake, alerts)
+}
+
+// revocations are all that a scan has modelled. One counts only for tokens issued after it, so a daemon may know it early.
+type revocations = []observe.Revocation
+
+// runDaemon runs a daemon until it has decided about the alerts, stops it, and returns the decisions.
+func runDaemon(ctx context.Context, o daemon.Options, alerts []alertLine, committed *atomic.Int64) ([]scan.Decision, error) {
+	cfg, err := o.Load()
+	if err != nil {
+		return nil, err
+	}
 	d, err := daemon.New(ctx, o)
 	if err != nil {
 		return nil, err
@@ -79,24 +110,46 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	}
 	decisions, err := awaitDecisions(ctx, cfg.Store, alerts)
 	stop()
-	if err := errors.Join(err, <-ended, d.Close()); err != nil {
-		return nil, err
+	return decisions, errors.Join(err, <-ended, d.Close())
+}
+
+// serveFirstPart lets a daemon see alerts.json only up to the last of first. The rest is written once it has stopped.
+func serveFirstPart(ctx context.Context, o daemon.Options, first []alertLine, committed *atomic.Int64) error {
+	cfg, err := o.Load()
+	if err != nil {
+		return err
 	}
-	if opts.export != "" {
-		if err := export(context.WithoutCancel(ctx), opts, cfg); err != nil {
-			return nil, err
-		}
+	size := 0
+	for _, a := range first {
+		size += a.bytes
 	}
-	return decisions, cost.measure(context.WithoutCancel(ctx), cfg, fake, alerts)
+	name := cfg.Wazuh.AlertsFile()
+	whole, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	if err := os.Truncate(name, int64(size)); err != nil {
+		return err
+	}
+	if _, err := runDaemon(ctx, o, first, committed); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(whole[size:])
+	return errors.Join(err, file.Close())
 }
 
 // optionsFor are those of a daemon that reads all alerts since a time, and counts what it has committed.
-func optionsFor(cfg config.Config, since time.Time, committed *atomic.Int64) daemon.Options {
+func optionsFor(cfg config.Config, since time.Time, revoked revocations, committed *atomic.Int64) daemon.Options {
 	return daemon.Options{
 		Load: func() (config.Config, error) { return cfg, nil }, Version: "parity", Stderr: io.Discard, Since: time.Since(since),
 		Seams: daemon.Seams{
-			Sources: func(sources []source.Source) []source.Source { return []source.Source{backlog{sources[0], since}} },
-			Store:   func(s pipeline.Store) pipeline.Store { return counting{s, committed} },
+			Sources:     func(sources []source.Source) []source.Source { return []source.Source{backlog{sources[0], since}} },
+			Store:       func(s pipeline.Store) pipeline.Store { return counting{s, committed} },
+			Revocations: func() []observe.Revocation { return revoked },
 		},
 	}
 }

@@ -34,7 +34,7 @@ func (s *stopped) by(decided []pipeline.Decided, now time.Time) map[string]escal
 	hit := make(map[string]escalation.Action)
 	for _, d := range decided {
 		if d.Alert.Record != nil {
-			s.used[d.Identity.Accessor] = observe.Revocation{Subject: d.Seen.Subject, From: d.Alert.Record.From()}
+			s.used[d.Identity.Accessor] = d.Revocation(now)
 		}
 		if d.Decision.Takes(escalation.Revoke) {
 			for _, accessor := range s.revoke(d.Identity.Accessor, now) {
