@@ -45,6 +45,7 @@ type Memory struct {
 	foreign   *screen.ForeignLines
 	newcomers map[string]*newcomers // by cluster
 	held      held
+	digests   map[string]*dailyDigest // by cluster
 	meters    meters
 
 	unstored []store.Commit // what the pipeline before could not store, in its order; see TakeOver
@@ -82,6 +83,7 @@ func NewMemory() *Memory {
 		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
 		intruders: screen.NewIntruders(), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
 		pending: pending.New[*Decided](), baselines: baseline.New(), repeats: repeat.NewFolder(),
+		digests: make(map[string]*dailyDigest),
 	}
 }
 

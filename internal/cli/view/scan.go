@@ -45,6 +45,13 @@ func (s Scan) WriteText(w io.Writer) error {
 		p.line("")
 		p.line("and %s: --html and --json have them", display.Count(more, "lesser incident"))
 	}
+	if watched := s.watched(maxActorsShown); len(watched.List) > 0 {
+		p.line("")
+		p.say(watched.Name, watched.Text)
+		for _, item := range watched.List {
+			p.list(indent, "- ", display.Visible(item))
+		}
+	}
 	for _, lack := range s.Coverage {
 		p.line("")
 		p.say("coverage", display.Visible(lackHeadline(lack)))
@@ -81,6 +88,9 @@ func (s Scan) Headline() string {
 	switch {
 	case len(s.Incidents) == 0 && coverage.Has(s.Coverage, coverage.History):
 		text = "The log is too short to judge"
+		if s.AllWatched > 0 {
+			text += "; " + display.Count(s.AllWatched, "activity") + " to review"
+		}
 	case len(s.Incidents) == 0 && len(s.Coverage) > 0:
 		text = "The log cannot be judged in full: " + s.lackTitles()
 	case len(s.Incidents) == 0:
@@ -95,6 +105,20 @@ func (s Scan) Headline() string {
 		text += ". Not everything could be read"
 	}
 	return text
+}
+
+// watched lists the largest activities that would not have paged.
+func (s Scan) watched(most int) fact {
+	f := fact{Name: "watched", Text: display.Count(s.AllWatched, "activity") + " that would not have paged, the largest first"}
+	if coverage.Has(s.Coverage, coverage.History) {
+		f.Text += ". The log is too short to learn from, so it is ranked within itself"
+	}
+	for _, w := range s.Watched[:min(len(s.Watched), most)] {
+		f.List = append(f.List, fmt.Sprintf("%s at %s, from %s: %s (rule %s), and %s from then on", display.Word(w.Actor, maxText),
+			w.From.Format(dayAndMinute), display.Word(w.Address, maxText), strings.Join(w.Reasons, "; "), w.Rule,
+			display.Count(w.Requests, "request")))
+	}
+	return f
 }
 
 func (s Scan) lackTitles() string {

@@ -65,14 +65,16 @@ func (s Scan) Page(now time.Time) ([]byte, error) {
 	v := struct {
 		Scan
 		pageHead
-		Shown    []scanned
-		More     int
-		Timeline activityChart
-		Ranks    []ranking
-		Facts    []fact
-		Written  string
+		Shown       []scanned
+		More        int
+		OnlyWatched fact
+		Timeline    activityChart
+		Ranks       []ranking
+		Facts       []fact
+		Written     string
 	}{Scan: s, pageHead: headOf(s.Headline()), Timeline: s.timeline(), Shown: s.incidents(maxIncidentsDrawn)}
 	v.More, v.Written = len(s.Incidents)-len(v.Shown), now.UTC().Format(dayAndTime)
+	v.OnlyWatched = s.watched(len(s.Watched))
 	v.Ranks = []ranking{
 		ranked("Identities by kind", "request", o.Kinds, func(k scan.Kind) (string, int) { return kindName(k.Kind), k.Identities }),
 		ranked("Requests of the busiest identities", "request", o.Busiest, func(a scan.Actor) (string, int) { return a.Name, a.Requests }),

@@ -123,6 +123,7 @@ func (e Event) bounded() Event {
 		r.Actor, r.Rule, r.Targets, r.Addresses = item(r.Actor), item(r.Rule), items(r.Targets), items(r.Addresses)
 	})
 	e.OverBudget = changed(e.OverBudget, func(b *OverBudget) { b.Incidents = items(b.Incidents) })
+	e.Digest = changed(e.Digest, func(d *DailyDigest) { d.Date, d.Incidents = item(d.Date), items(d.Incidents) })
 	e.Undelivered = changed(e.Undelivered, func(u *Undelivered) { u.To = item(u.To) })
 	e.Fault = changed(e.Fault, func(f *Fault) { f.Code, f.Of, f.Run = item(f.Code), item(f.Of), text(f.Run) })
 	e.Gap = changed(e.Gap, func(g *Gap) { g.Source, g.File, g.Reason = item(g.Source), text(g.File), text(g.Reason) })

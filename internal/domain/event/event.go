@@ -93,6 +93,7 @@ type Event struct {
 
 	Repeats     *Repeats     `json:"repeats,omitempty"`
 	OverBudget  *OverBudget  `json:"over_budget,omitempty"`
+	Digest      *DailyDigest `json:"digest,omitempty"`
 	Undelivered *Undelivered `json:"undelivered,omitempty"`
 	Fault       *Fault       `json:"fault,omitempty"`
 

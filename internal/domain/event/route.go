@@ -11,12 +11,13 @@ type About struct {
 	Action string // that was decided, asked for or carried out; empty: none
 
 	Incident string
+	Digest   bool // the event is a daily digest
 
 	Undelivered Destination // that the event is about; empty: none
 }
 
 func aboutOf(e Event) About {
-	about := About{Kind: e.Kind, Level: e.WazuhLevel(), Incident: e.Incident}
+	about := About{Kind: e.Kind, Level: e.WazuhLevel(), Incident: e.Incident, Digest: e.Digest != nil}
 	switch {
 	case e.Decision != nil:
 		about.Action = e.Decision.Action
@@ -38,6 +39,8 @@ type Route struct {
 	Kinds    []Kind
 	Clusters []string // an event that is about no cluster is about each of them
 	Actions  []string
+	Digest   bool // it takes the daily digest, whatever Level, Kinds and Actions say
+	Pager    bool // it never takes that
 }
 
 // Takes reports whether a message is for the route's destination. told says that the destination was told of the same
@@ -45,6 +48,9 @@ type Route struct {
 func (r Route) Takes(m Message, notified bool) bool {
 	if m.About.Undelivered != "" && m.About.Undelivered == r.To { // it would wait with the others, and be given up with them
 		return false
+	}
+	if m.About.Digest && (r.Digest || r.Pager) {
+		return !r.Pager && has(r.Clusters, m.Cluster)
 	}
 	grave := m.About.Level >= r.Level || notified && m.Follows()
 	action := has(r.Actions, m.About.Action) || notified && m.About.Kind == KindClosed // a verdict has no action

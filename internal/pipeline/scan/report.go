@@ -22,6 +22,8 @@ type Report struct {
 	Records    int             `json:"records" doc:"Number of audit records and other alerts about Vault. One that stands in two files counts once."`
 	Rules      string          `json:"rules" doc:"Names of the sets and files of rules."`
 	Incidents  []Incident      `json:"incidents" doc:"The incidents with a decision of notify or higher, the gravest first."`
+	Watched    []Watched       `json:"watched" doc:"The 100 largest activities that would only have been watched, the largest first."`
+	AllWatched int             `json:"watched_total" doc:"Number of such activities, counted up to 10,000."`
 	Coverage   []coverage.Lack `json:"coverage" doc:"The signals that the log is missing, and what could not be judged without them."`
 	Overview   Overview        `json:"overview" doc:"Who uses this Vault."`
 	Omitted    int             `json:"omitted,omitempty" doc:"Number of decisions that are not listed, because there are more than 10,000 incidents."`
@@ -74,11 +76,12 @@ type tally struct {
 	Report
 	incidents map[string]*Incident
 	census    *census
+	watchlist *watchlist
 	unread    error
 }
 
 func newTally() *tally {
-	return &tally{Report: Report{V: 1}, incidents: make(map[string]*Incident), census: newCensus()}
+	return &tally{Report: Report{V: 1}, incidents: make(map[string]*Incident), census: newCensus(), watchlist: newWatchlist()}
 }
 
 func (t *tally) note(faults []recorded.Fault) {
@@ -93,6 +96,7 @@ func (t *tally) add(d *pipeline.Decided, first bool) {
 	if first {
 		t.Records++
 		t.census.add(d)
+		t.watchlist.add(d)
 		if at := d.Alert.Timestamp.UTC(); !at.IsZero() {
 			if t.From.IsZero() || at.Before(t.From) {
 				t.From = at
@@ -157,6 +161,7 @@ func (t *tally) report() (Report, error) {
 		}
 		return r, errors.New(text)
 	}
+	r.Watched, r.AllWatched = t.watchlist.report(t.incidents)
 	r.Overview = t.census.overview()
 	r.Incidents = make([]Incident, 0, len(t.incidents))
 	for _, n := range t.incidents {
