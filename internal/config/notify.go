@@ -38,6 +38,8 @@ type Notify struct {
 	Clusters []string `yaml:"clusters" doc:"Only events about these Vault clusters, and about none. Empty: all."`
 	Actions  []string `yaml:"actions" doc:"Only events about one of these decisions or responses: record, watch, notify, revoke, disable, seal. Empty: all."`
 
+	DailyDigest bool `yaml:"daily_digest" doc:"Also send the daily digest of activity that was only watched, whatever level, events and actions say. Not for pagers."`
+
 	Timeout   time.Duration `yaml:"timeout" doc:"Deadline of one request; 10s if it is 0."`
 	PerMinute int           `yaml:"per_minute" doc:"Most messages in a minute. 0: as many as the kind of destination bears."`
 	Keep      time.Duration `yaml:"keep" doc:"How long an event waits for a destination that takes none; 24h if it is 0."`
@@ -204,8 +206,14 @@ func CheckURL(address string) error {
 	return nil
 }
 
+// IsPager reports whether each message to the destination can wake a person.
+func (n *Notify) IsPager() bool { return n.kind().Pager }
+
 func (n *Notify) checkFilter(c *checker, at string, clusters []Cluster) {
 	c.count(at+".level", n.Level, 1, 15)
+	if n.DailyDigest && n.IsPager() {
+		c.fail(at+".daily_digest", "%s is a pager, and the digest must not page", n.Kind)
+	}
 	for i, action := range n.Actions {
 		if _, known := escalation.ParseAction(action); !known {
 			c.fail(fmt.Sprintf("%s.actions[%d]", at, i), "%q is none of record, watch, notify, revoke, disable and seal", action)

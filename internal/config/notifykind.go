@@ -15,6 +15,7 @@ type NotifyKind struct {
 	// Needs and Takes name its required and its optional keys, among Keys, token_file and sign_key_files. It is refused
 	// the others.
 	Needs, Takes []string
+	Pager        bool // each message can wake a person
 
 	DefaultURL func(Notify) string        // nil or empty: url or url_file is required
 	CheckURL   func(address string) error // nil: https, which may also stand in url_file

@@ -183,6 +183,13 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 	if unread := s.memory.RestoreCoverage(meters); unread != nil {
 		log.WithError(unread).Warn("keep: the coverage of a cluster cannot be read; it is measured again")
 	}
+	digests, err := s.store.Memories(ctx, pipeline.MemoryOfDigests, time.UnixMilli(1))
+	if err != nil {
+		return err
+	}
+	if unread := s.memory.RestoreDigests(digests); unread != nil {
+		log.WithError(unread).Error("keep: the daily digest cannot be read; it begins again")
+	}
 	ends, err := s.store.Memories(ctx, pipeline.MemoryOfSessionEnds, now.Add(-observe.Memory))
 	if err != nil {
 		return err

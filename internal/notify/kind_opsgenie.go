@@ -28,8 +28,10 @@ func jsmKind() kind {
 // alertAPIKind speaks Opsgenie's Alert API, which Jira Service Management has taken over.
 func alertAPIKind(name, address string) kind {
 	return kind{
-		NotifyKind: config.NotifyKind{Name: name, Needs: []string{"token_file"}, DefaultURL: func(config.Notify) string { return address }},
-		perMinute:  120, together: true, send: (*Destination).sendOpsgenie,
+		NotifyKind: config.NotifyKind{
+			Name: name, Pager: true, Needs: []string{"token_file"}, DefaultURL: func(config.Notify) string { return address },
+		},
+		perMinute: 120, together: true, send: (*Destination).sendOpsgenie,
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 func pagerDutyKind() kind {
 	return kind{
 		NotifyKind: config.NotifyKind{
-			Name: "pagerduty", Needs: []string{"token_file"},
+			Name: "pagerduty", Pager: true, Needs: []string{"token_file"},
 			DefaultURL: func(config.Notify) string { return "https://events.pagerduty.com/v2/enqueue" },
 		},
 		perMinute: 120, together: true, send: (*Destination).sendPagerDuty,

@@ -14,6 +14,8 @@ func Routes(cfg config.Config) []event.Route {
 	var routes []event.Route
 	for _, to := range cfg.Destinations() {
 		route := event.Route{To: event.Destination(to.Name), Level: to.Level, Clusters: to.Clusters, Actions: to.Actions}
+		route.Digest = to.DailyDigest
+		route.Pager = to.IsPager()
 		for _, kind := range to.Events {
 			route.Kinds = append(route.Kinds, event.Kind(kind))
 		}

@@ -116,6 +116,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	for _, a := range j.foreign {
 		escalation.MarkUntrusted(p.windows, a.Alert)
 	}
+	p.publishDigests(j)
 	d := &p.deciding
 	for i := range j.identified {
 		in := j.identified[i]
@@ -131,6 +132,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 			*d = p.decide(p.observe(in), snap)
 			p.addDecided(j, d, snap)
 			p.measureCoverage(d, snap.now)
+			p.noteForDigest(d, snap.now)
 			p.addNewcomer(d, snap)
 			p.screenSeal(d, snap)
 			p.prove(j, d, snap)
@@ -149,6 +151,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 	p.reportEvicted(j, snap.now)
 	p.addSummaries(j)
 	p.addCoverage(&j.commit, keepEvery)
+	p.addDigests(j)
 	p.addWaits(j)
 	p.addFindings(j)
 	p.addBaselines(&j.commit, baselinesAtOnce)
