@@ -38,7 +38,7 @@ type Notify struct {
 	Clusters []string `yaml:"clusters" doc:"Only events about these Vault clusters, and about none. Empty: all."`
 	Actions  []string `yaml:"actions" doc:"Only events about one of these decisions or responses: record, watch, notify, revoke, disable, seal. Empty: all."`
 
-	DailyDigest bool `yaml:"daily_digest" doc:"Also send the daily digest of activity that was only watched, whatever level, events and actions say. Not for pagers."`
+	DailyDigest bool `yaml:"daily_digest" doc:"Also send the daily digest of watched activity, at any level. Not for pagers."`
 
 	Timeout   time.Duration `yaml:"timeout" doc:"Deadline of one request; 10s if it is 0."`
 	PerMinute int           `yaml:"per_minute" doc:"Most messages in a minute. 0: as many as the kind of destination bears."`

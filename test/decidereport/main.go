@@ -77,7 +77,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
 	flags.BoolVar(&opts.busy, "busy", false, "with -parity: Wazuh has the rules of the profile for busy sites, in place of -pack")
 	flags.StringVar(&opts.export, "export", "", "with -parity: `file` for all alerts and events, as alerts.json would have them")
-	flags.Uint64Var(&opts.restart, "restart", 0, "with -parity: stop and start the daemon once, at the alert that this `seed` chooses; 0: never")
+	flags.Uint64Var(&opts.restart, "restart", 0, "with -parity: restart the daemon at the alert that this `seed` chooses; 0: never")
 	names := flags.String("rules", rules.Default, "sets and files of rules, with commas between them")
 	if flags.Parse(args) != nil {
 		return 2

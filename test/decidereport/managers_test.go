@@ -30,7 +30,9 @@ var company = flag.String("company", "", "a `folder` with a company's log, in pl
 func TestPostgresThreeManagersDecideAsOneScan(t *testing.T) {
 	database := postgrestest.Start(t).Database()
 	opts := options{alerts: alertsProgram(t), pack: "../../ossec-snippets"}
-	opts.several = func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time, revoked revocations) ([]scan.Decision, error) {
+	opts.several = func(
+		ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time, revoked revocations,
+	) ([]scan.Decision, error) {
 		managers, err := split(cfg, database)
 		if err == nil {
 			err = backdate(ctx, managers[0], since)
@@ -72,7 +74,9 @@ func split(one config.Config, database config.Store) (managers []config.Config, 
 }
 
 // serveAll holds the lease until all managers have handed over their weeks: one that joins later would bring them late.
-func serveAll(ctx context.Context, managers []config.Config, alerts []alertLine, since time.Time, revoked revocations) ([]scan.Decision, error) {
+func serveAll(
+	ctx context.Context, managers []config.Config, alerts []alertLine, since time.Time, revoked revocations,
+) ([]scan.Decision, error) {
 	kept := managers[0].Store
 	holder, err := postgres.Open(ctx, kept, postgres.Owner{Name: "the test", Unlock: func() error { return nil }})
 	if err != nil {

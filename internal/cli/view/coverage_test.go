@@ -12,7 +12,9 @@ import (
 
 func TestEachViewShowsALackAsANotice(t *testing.T) {
 	t.Parallel()
-	lacks := []coverage.Lack{{Cluster: "prod", Signal: coverage.UserAgent, Evidence: "EVIDENCE\x1b", Cost: "COST", Fix: "FIX", Command: "COMMAND"}}
+	lacks := []coverage.Lack{{
+		Cluster: "prod", Signal: coverage.UserAgent, Evidence: "EVIDENCE\x1b", Cost: "COST", Fix: "FIX", Command: "COMMAND",
+	}}
 	check, status, scanned := Check{Healthy: true, Coverage: lacks}, Status{Healthy: true, Coverage: lacks}, Scan{scan.Report{Coverage: lacks}}
 	var checkText, statusText, scanText strings.Builder
 	page, err := scanned.Page(time.Now())

@@ -117,7 +117,8 @@ func TestWhatASiteLacks(t *testing.T) {
 func TestHistoryAndGaps(t *testing.T) {
 	t.Parallel()
 	lacks := new(Meter).Lacks(Site{Cluster: "prod", DaysLearned: 3, Gaps: 2})
-	if !slices.Equal(causesOf(lacks), []Cause{TooShort, Gaps}) || lacks[0].Cluster != "prod" || !strings.Contains(lacks[0].Command, "--learn") {
+	if !slices.Equal(causesOf(lacks), []Cause{TooShort, Gaps}) || lacks[0].Cluster != "prod" ||
+		!strings.Contains(lacks[0].Command, "--learn") {
 		t.Errorf("%+v", lacks)
 	}
 	if scanned := new(Meter).Lacks(Site{DaysLearned: 1}); strings.Contains(scanned[0].Command, "--learn") {

@@ -16,21 +16,22 @@ import (
 
 // Report is what a scan has found. Its JSON form is a contract: fields are only ever added.
 type Report struct {
-	V          int             `json:"v" doc:"Version of this format: 1."`
-	From       time.Time       `json:"from,omitzero" doc:"Time of the first record or alert."`
-	To         time.Time       `json:"to,omitzero" doc:"Time of the last one."`
-	Records    int             `json:"records" doc:"Number of audit records and other alerts about Vault. One that stands in two files counts once."`
-	Rules      string          `json:"rules" doc:"Names of the sets and files of rules."`
-	Incidents  []Incident      `json:"incidents" doc:"The incidents with a decision of notify or higher, the gravest first."`
-	Watched    []Watched       `json:"watched" doc:"The 100 largest activities that would only have been watched, the largest first."`
+	V          int            `json:"v" doc:"Version of this format: 1."`
+	From       time.Time      `json:"from,omitzero" doc:"Time of the first record or alert."`
+	To         time.Time      `json:"to,omitzero" doc:"Time of the last one."`
+	Records    int            `json:"records" doc:"Number of audit records and other alerts about Vault. One that stands in two files counts once."`
+	Rules      string         `json:"rules" doc:"Names of the sets and files of rules."`
+	Incidents  []Incident     `json:"incidents" doc:"The incidents with a decision of notify or higher, the gravest first."`
+	Overview   Overview       `json:"overview" doc:"Who uses this Vault."`
+	Omitted    int            `json:"omitted,omitempty" doc:"Number of decisions that are not listed, because there are more than 10,000 incidents."`
+	Unreadable int            `json:"unreadable,omitempty" doc:"Number of lines and files that could not be read."`
+	Faults     []replay.Fault `json:"faults,omitempty" doc:"Each such file, and the first 100 such lines."`
+	Disordered int            `json:"disordered,omitempty" doc:"Number of lines that could not be put in order, because there were too many."`
+	TimedOut   int            `json:"timed_out,omitempty" doc:"How often a pattern of a Wazuh rule took too long for a record, and counted as no match."`
+
+	Watched    []Watched       `json:"watched" doc:"Up to 100 activities that are only watched, the largest first."`
 	AllWatched int             `json:"watched_total" doc:"Number of such activities, counted up to 10,000."`
-	Coverage   []coverage.Lack `json:"coverage" doc:"The signals that the log is missing, and what could not be judged without them."`
-	Overview   Overview        `json:"overview" doc:"Who uses this Vault."`
-	Omitted    int             `json:"omitted,omitempty" doc:"Number of decisions that are not listed, because there are more than 10,000 incidents."`
-	Unreadable int             `json:"unreadable,omitempty" doc:"Number of lines and files that could not be read."`
-	Faults     []replay.Fault  `json:"faults,omitempty" doc:"Each such file, and the first 100 such lines."`
-	Disordered int             `json:"disordered,omitempty" doc:"Number of lines that could not be put in order, because there were too many."`
-	TimedOut   int             `json:"timed_out,omitempty" doc:"How often a pattern of a Wazuh rule took too long for a record, and counted as no match."`
+	Coverage   []coverage.Lack `json:"coverage" doc:"The signals that the log is missing."`
 }
 
 // Incident is what one actor did, from the first request that was worth watching.
