@@ -25,9 +25,15 @@ type dailyDigest struct {
 // IsOnlyWatched reports whether a rule has asked to watch the alert, and none has asked for more.
 func (d *Decided) IsOnlyWatched() bool { return d.Decision.Action == escalation.Watch }
 
-// findingKinds names what an alert has newly shown.
-func (d *Decided) findingKinds() []string {
-	return []string{d.Decision.Rule}
+// findingKinds names the findings that the alert has added to.
+func (d *Decided) findingKinds() (kinds []string) {
+	for _, finding := range d.Seen.Findings.News() {
+		kinds = append(kinds, string(finding.Kind))
+	}
+	if len(kinds) == 0 { // a file has replaced the rule
+		return []string{d.Decision.Rule}
+	}
+	return kinds
 }
 
 // noteForDigest gathers first-time work that is only watched.

@@ -33,7 +33,8 @@ func (p *Pipeline) fold(d *Decided) bool {
 	in := repeat.Sighting{
 		Key:   repeat.Key{Cluster: d.Cluster, Actor: d.actor(), Rule: d.Alert.Rule.Shown()},
 		Alert: d.Alert.Key.String(), Name: d.actorName(), Incident: d.incidentID(), Level: event.LevelOf(d.Input, d.Decision), Marks: d.marks(),
-		Urgent: len(d.goals) > 0 || d.unordered || d.published(), Counted: d.before != nil && d.before.notable(),
+		Urgent:  len(d.goals) > 0 || d.unordered || d.published() || d.escalates(),
+		Counted: d.before != nil && d.before.notable(),
 	}
 	if record := d.Alert.Record; record != nil {
 		path, _ := record.UsedPath()
@@ -47,6 +48,11 @@ func (p *Pipeline) fold(d *Decided) bool {
 	p.telling.Lock()
 	defer p.telling.Unlock()
 	return p.repeats.Fold(in, d.Input.Now)
+}
+
+// escalates reports whether the alert pages for a finding of a new kind, or of a higher confidence.
+func (d *Decided) escalates() bool {
+	return d.Decision.Action >= escalation.Notify && len(d.Seen.Findings.Escalating()) > 0
 }
 
 // published reports whether an earlier decision about the alert had an event, which a later one has to correct.
@@ -102,7 +108,7 @@ func (p *Pipeline) spend(d *Decided, e event.Event) event.Event {
 	}
 	call := budget.Call{
 		Cluster: d.Cluster, Event: e.ID, Incident: e.Incident, Actor: cmp.Or(d.Seen.Maker, d.actor()), Finding: d.Decision.Rule,
-		Name: strings.Clone(display.Clip(d.actorName(), maxCalledName)), Level: e.Level,
+		Name: strings.Clone(display.Clip(d.actorName(), maxCalledName)), Level: e.Level, Escalates: d.escalates(),
 	}
 	if d.Alert.Record != nil && d.Identity.Subject() == "" {
 		call.Actor = "nobody" // addresses cost nothing, so all of them have one share

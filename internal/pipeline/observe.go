@@ -3,8 +3,8 @@ package pipeline
 import (
 	"time"
 
-	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/detector"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/observe"
 )
@@ -34,8 +34,9 @@ func (p *Pipeline) observe(in Identified) Observed {
 		})
 		if record != nil && accepted.Hold(record.Time) {
 			p.learning.Lock()
-			out.Seen.Baseline, out.Seen.Session.Baseline = p.baselines.Observe(baseline.Sighting{
-				Cluster: in.Cluster, Subject: subject, Session: out.Seen.Session.ID, Record: record, Network: network, Outside: place.Outside,
+			p.windows.Detect(&out.Seen, p.baselines, detector.Request{
+				Cluster: in.Cluster, Subject: subject, Record: record,
+				Network: network, Outside: place.Outside, Decoy: place.Honey, Critical: p.cfg.Declared.IsCritical(record),
 			})
 			p.learning.Unlock()
 		}

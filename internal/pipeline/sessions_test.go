@@ -26,7 +26,7 @@ func TestAnAdministratorAtARevokedUsersAddressIsNoSuccessor(t *testing.T) {
 			revokedUser(log, admin).readDecoy().mustMatch("honey-secret")
 
 			admin.create(false).read(1, "inventory").mustMatch("successor-token").mustBeLeftAlone()
-			admin.create(false).read(25, "inventory").mustMatch("sweep").mustBeLeftAlone()
+			admin.create(false).read(25, "inventory").mustMatch("secret-collection").mustBeLeftAlone()
 			admin.mustBeLeftAlone()
 		})
 	}
@@ -49,11 +49,10 @@ func TestANewInstanceInheritsNothingFromAStolenToken(t *testing.T) {
 			t.Parallel()
 			log := newAuditLog(t, declaredSite)
 			victim := log.loginRole("shop", "shared", inOffice).read(3, "shop")
-			victim.at(atAttacker).read(25, "loot").mustMatch("stolen-credential").mustNotMatch("returns-after-revocation")
+			victim.at(atAttacker).read(25, "loot").mustMatch("compromised-machine").mustNotMatch("attacker-returns")
 
 			log.clock.pass(time.Minute)
-			// The counts of the whole entity still alert.
-			log.loginRole("shop", "shared", address).read(3, "shop").mustMatch("sweep").mustBeLeftAlone()
+			log.loginRole("shop", "shared", address).read(3, "shop").mustBeLeftAlone()
 		})
 	}
 }
@@ -88,8 +87,8 @@ func TestATokenInTwoNetworksIsRevokedForTheAttackersRequest(t *testing.T) {
 	attacker := owner.at(atAttacker)
 	attacker.userAgent = "curl/8.5.0"
 	attacker.read(1, "loot")
-	owner.read(1, "export").mustMatch("token-in-two-networks").mustBeLeftAlone()
-	attacker.read(12, "loot").mustMatch("second-holder")
+	owner.read(1, "export").mustBeLeftAlone()
+	attacker.read(12, "loot").mustMatch("stolen-token")
 }
 
 // learnShop has the baselines learn a service that reads three secrets a day.
@@ -104,10 +103,10 @@ func TestANewInstanceInheritsNoLearnedAmounts(t *testing.T) {
 	t.Parallel()
 	log := newAuditLog(t, "{}")
 	learnShop(log)
-	log.loginRole("shop", "shared", atAttacker).read(6, "a", "b", "c", "d").mustMatch("theft")
+	log.loginRole("shop", "shared", atAttacker).read(6, "a", "b", "c", "d").mustMatch("compromised-machine")
 
 	log.clock.pass(time.Minute)
-	log.loginRole("shop", "shared", "198.51.100.8").read(3, "shop").mustMatch("strong-deed").mustBeLeftAlone()
+	log.loginRole("shop", "shared", "198.51.100.8").read(3, "shop").mustBeLeftAlone()
 }
 
 func TestAStolenSecretIDThatOutlivesTheResponseDisablesTheRole(t *testing.T) {
@@ -117,9 +116,9 @@ func TestAStolenSecretIDThatOutlivesTheResponseDisablesTheRole(t *testing.T) {
 	log.loginRole("shop", "shared", atAttacker).readDecoy()
 
 	// The response may still be destroying the secret id.
-	log.loginRole("shop", "shared", atAttacker).mustMatch("successor-revoked").mustNotMatch("returns-after-revocation")
+	log.loginRole("shop", "shared", atAttacker).mustMatch("successor-revoked").mustNotMatch("attacker-returns")
 	log.clock.pass(time.Minute)
-	log.loginRole("shop", "shared", atAttacker).mustMatch("returns-after-revocation")
+	log.loginRole("shop", "shared", atAttacker).mustMatch("attacker-returns")
 }
 
 func TestABatchTokenFromAStolenTokenDoesNotDisableTheVictim(t *testing.T) {
@@ -130,7 +129,7 @@ func TestABatchTokenFromAStolenTokenDoesNotDisableTheVictim(t *testing.T) {
 			log := newAuditLog(t, declarations)
 			learnShop(log)
 			batch := log.loginRole("shop", "shared", inOffice).at(atAttacker).create(true)
-			batch.read(8, "a", "b", "c", "d").mustMatch("theft").mustNotMatch("returns-after-revocation").mustNotMatch("theft-goes-on")
+			batch.read(8, "a", "b", "c", "d").mustMatch("compromised-machine").mustNotMatch("attacker-returns")
 		})
 	}
 }
@@ -139,15 +138,15 @@ func TestAGuessedPasswordCountsForEveryTokenOfThatLogin(t *testing.T) {
 	t.Parallel()
 	log := newAuditLog(t, declaredSite)
 	log.failLogins("mia", atAttacker, 6)
-	guessed := log.loginUser("mia", atAttacker).mustMatch("guessed-password")
-	guessed.create(false, "default", "few").at(inNewCloud).read(25, "loot").mustMatch("returns-after-revocation")
+	guessed := log.loginUser("mia", atAttacker).mustMatch("password-guessed")
+	guessed.create(false, "default", "few").at(inNewCloud).read(25, "loot").mustMatch("stolen-password")
 }
 
 // stealPassword plays an attacker who guesses mia's password, and for whom she is disabled.
 func stealPassword(log *auditLog) {
 	log.loginUser("mia", inOffice).read(1, "team")
 	log.failLogins("mia", atAttacker, 6)
-	log.loginUser("mia", atAttacker).read(25, "loot").mustMatch("returns-after-revocation")
+	log.loginUser("mia", atAttacker).read(25, "loot").mustMatch("stolen-password")
 }
 
 func TestTheOwnerReturnsAfterAnIncident(t *testing.T) {
@@ -183,7 +182,7 @@ func TestAVerdictEndsASessionAlsoAfterARestart(t *testing.T) {
 	log.loginRole("shop", "shared", inOffice)
 	batch := log.newClient("approle", "shop", inNewCloud, "default", "shop")
 	batch.batch = true
-	batch.login("approle", "login", nil).read(25, "export").mustMatch("returns-after-revocation")
+	batch.login("approle", "login", nil).read(25, "export").mustMatch("compromised-machine")
 	var saved bytes.Buffer
 	if err := observe.Save(&saved, log.Copy()); err != nil {
 		t.Fatal(err)
@@ -196,7 +195,7 @@ func TestAVerdictEndsASessionAlsoAfterARestart(t *testing.T) {
 	}
 	log.RestoreSessionEnds([]store.Memory{end})
 	batch.at(inNewCloud).read(1, "shop").mustBeLeftAlone()
-	batch.at(inNewCloud).read(25, "more").mustMatch("returns-after-revocation")
+	batch.at(inNewCloud).read(25, "more").mustMatch("compromised-machine")
 }
 
 func TestAUserAtTheAdministratorsAddressIsNoTakeover(t *testing.T) {
@@ -225,7 +224,7 @@ func TestAResetPasswordThatIsUsedForATheftFromANewNetworkDisablesTheUser(t *test
 	log := newAuditLog(t, declaredSite)
 	log.loginUser("ben", inOffice).read(1, "team")
 	log.loginUser("helpdesk", inOffice).setPassword("ben")
-	log.loginUser("ben", atAttacker).read(25, "loot").mustMatch("returns-after-revocation")
+	log.loginUser("ben", atAttacker).read(25, "loot").mustMatch("stolen-password")
 }
 
 func TestAnAdministratorInTheAttackersSubnetIsNoSuccessor(t *testing.T) {
@@ -299,15 +298,12 @@ func (c *client) post(mountType, mount, path string, response object) {
 	c.send(object{"auth": auth, "request": request, "response": response})
 }
 
-func TestOnlyTheSecretIDThatAnAttackerMadeCarriesHisRisk(t *testing.T) {
+func TestAStolenTokenThatCreatesAccessIsRevokedAndTheRolesOwnersAreNot(t *testing.T) {
 	t.Parallel()
-	for name, test := range map[string]struct {
-		attack        func(stolen *client)
-		givesSecretID bool
-	}{
-		"a secret id":         {func(stolen *client) { stolen.createSecretID("shop", "his") }, true},
-		"a wrapped secret id": {func(stolen *client) { stolen.createWrappedSecretID("shop", "his") }, true},
-		"an edited role":      {func(stolen *client) { stolen.post("approle", "auth/approle/", "role/shop", object{}) }, false},
+	for name, attack := range map[string]func(stolen *client){
+		"a secret id":         func(stolen *client) { stolen.createSecretID("shop", "his") },
+		"a wrapped secret id": func(stolen *client) { stolen.createWrappedSecretID("shop", "his") },
+		"an edited role":      func(stolen *client) { stolen.post("approle", "auth/approle/", "role/shop", object{}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -317,15 +313,12 @@ func TestOnlyTheSecretIDThatAnAttackerMadeCarriesHisRisk(t *testing.T) {
 			stolen.userAgent = "curl/8.5.0"
 			stolen.post("system", "sys/", "capabilities-self", object{})
 			victim.read(3, "shop")
-			test.attack(stolen)
+			attack(stolen)
+			stolen.mustMatch("stolen-token")
 
-			// The entity's facts are as they were released, and still alert.
-			log.loginRole("shop", "shared", inOffice).read(6, "shop").mustMatch("strong-deed").mustBeLeftAlone()
+			log.loginRole("shop", "shared", inOffice).read(6, "shop").mustBeLeftAlone()
 			log.clock.pass(time.Minute)
 			log.loginRole("shop", "shared", "10.40.0.8").read(6, "shop").mustBeLeftAlone()
-			if test.givesSecretID {
-				log.loginRole("shop", "his", inOffice).read(6, "loot").mustMatch("theft")
-			}
 		})
 	}
 }
@@ -363,10 +356,10 @@ func TestAStolenSecretIDDoesNotDisableARoleWithOthersInUse(t *testing.T) {
 
 			returned := log.loginRole("shop", "stolen", atAttacker).read(25, "loot").mustMatch("successor-revoked")
 			if test.disables {
-				returned.mustMatch("returns-after-revocation")
+				returned.mustMatch("attacker-returns")
 				return
 			}
-			returned.mustNotMatch("returns-after-revocation").mustNotMatch("theft-goes-on")
+			returned.mustNotMatch("attacker-returns")
 		})
 	}
 }

@@ -79,18 +79,24 @@ func released(t *testing.T, modes string, had []escalation.Rule) *store.Store {
 
 func TestAnUpgradeArmsNothingNew(t *testing.T) {
 	t.Parallel()
-	const modes, old = "seal observe, revoke armed, disable armed", "machine-in-other-hands patient-thief patient-thief-in-batches"
+	const (
+		modes    = "seal observe, revoke armed, disable armed"
+		general  = "stolen-credential returns-after-revocation second-holder"
+		old      = "machine-in-other-hands patient-thief patient-thief-in-batches " + general
+		revoking = "stolen-token compromised-machine secret-harvesting"
+		fresh    = revoking + " stolen-password attacker-returns"
+	)
 	first := load(t, "").OfFirstRelease()
 
 	s := released(t, modes, first)
 	expect(t, start(t, s, config.Decide{}, ""), "", old) // disarmed for the upgrade
 	r := start(t, s, armed, "")
-	expect(t, r, "theft theft-goes-on", old)
-	must(t, r.Accept(t.Context(), []string{"theft"}, "root"))
-	expect(t, start(t, s, armed, ""), "theft-goes-on", "patient-thief-in-batches")
+	expect(t, r, fresh, old)
+	must(t, r.Accept(t.Context(), strings.Fields(revoking), "root"))
+	expect(t, start(t, s, armed, ""), "stolen-password attacker-returns", "returns-after-revocation")
 
 	off := "{name: patient-thief, off: true}, {name: machine-in-other-hands, off: true}"
-	expect(t, start(t, released(t, modes, first), armed, off), "theft theft-goes-on", "patient-thief-in-batches")
+	expect(t, start(t, released(t, modes, first), armed, off), fresh, "patient-thief-in-batches "+general)
 
 	second := slices.Clone(load(t, "").RuleSet.Rules())[1:]
 	expect(t, start(t, released(t, modes, second), armed, ""), "", "")

@@ -60,17 +60,29 @@ func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Clo
 		s.deps.Learner.Renew(n.ID)
 	}
 	closed := store.Commit{At: entry.At, Memories: []store.Memory{s.deps.Learner.EndSessions(n.Cluster, n.Subject, entry.At)}}
-	if c.Verdict != incident.Benign || c.Once || n.Alerts == 0 {
+	if n.Alerts == 0 { // the store has forgotten on which days it happened
 		return said, s.commit(ctx, closed)
 	}
+	verdict := baseline.Verdict{Incident: n.ID, From: n.Opened, Until: n.Last, Outcome: outcomeOf(c)}
 	rows := s.deps.Learner.ChangeBaselines(entry.At, func(b *baseline.Baselines) []baseline.Row {
-		return b.Accept(n.Cluster, n.Subject, n.Opened, n.Last)
+		return b.ApplyVerdict(n.Cluster, n.Subject, verdict)
 	})
-	if len(rows) > 0 {
+	if len(rows) > 0 && verdict.Outcome == baseline.Benign {
 		said.Text += ", and what the actor did then is usual from now on"
 	}
 	closed.Memories = append(closed.Memories, rows...)
 	return said, s.commit(ctx, closed)
+}
+
+// outcomeOf returns what closing an incident means for the baseline.
+func outcomeOf(c Closing) baseline.Outcome {
+	switch {
+	case c.Verdict == incident.Attack:
+		return baseline.Attack
+	case c.Verdict == incident.Benign && !c.Once:
+		return baseline.Benign
+	}
+	return baseline.Neutral
 }
 
 // Release ends the watch over the seal of an incident or a plan, and returns the incident's checklist.

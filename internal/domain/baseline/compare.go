@@ -1,8 +1,6 @@
 package baseline
 
 import (
-	"slices"
-
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/endpoint"
 )
@@ -10,18 +8,19 @@ import (
 // Traits are what a request shows of those things that a View lists: where it came from, with which client, and in which folder it
 // read or wrote a secret. They have Class and Name only.
 func (v View) Traits(record *alert.Record, declaredNetwork string) []Item {
-	o := originOf(record, declaredNetwork)
-	all := []named{o.place(), o.client}
+	origin := sourceOf(record, declaredNetwork).origin()
+	all := []Feature{origin.Place(), origin.Client}
 	if v.Kind == Machine {
-		all = append(all, o.address)
+		all = append(all, origin.Address)
 	}
-	if r := endpoint.Of(record); slices.Contains([]key{taking, writing}, activityOf(r.Verb, r.Kind)) {
-		all = append(all, name(ofFolder, r.Folder))
+	request := endpoint.Of(record)
+	if activity := ActivityOf(request.Verb, request.Kind); activity == ReadingSecrets || activity == WritingSecrets {
+		all = append(all, featureOf(ofFolder, request.Folder))
 	}
 	var traits []Item
 	for _, n := range all {
-		if n.key != 0 {
-			traits = append(traits, Item{Class: classNames[n.key.class()], Name: clip(n.name)})
+		if n.Key != 0 {
+			traits = append(traits, Item{Class: classNames[n.Key.class()], Name: clip(n.Name)})
 		}
 	}
 	return traits
@@ -30,7 +29,7 @@ func (v View) Traits(record *alert.Record, declaredNetwork string) []Item {
 // MostSecrets is how many secrets the identity usually reads at a time, at most; 0: it reads none, or nothing is learned yet.
 func (v View) MostSecrets() int {
 	for _, item := range v.Items {
-		if item.Class == classNames[ofActivity] && keyOf(ofActivity, item.Name) == taking {
+		if item.Class == classNames[ofActivity] && item.Name == ReadingSecrets.Name {
 			return item.Most
 		}
 	}

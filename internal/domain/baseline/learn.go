@@ -1,144 +1,164 @@
 package baseline
 
 import (
-	"slices"
-
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/endpoint"
 )
 
-// hostile reports whether a request shows more than a move would. The first services that move must not hold the move back.
-func (s *sighting) hostile(facts Facts) bool {
-	return facts.Deed >= strong || facts.Hands >= stranger && s.unlikeAMove()
+// bulkReaderSecrets is the usual peak from which an identity counts as a bulk reader, such as a backup.
+const bulkReaderSecrets = 40
+
+// Observation is what a request teaches besides its own features.
+type Observation struct {
+	Amount       int    // of the request's activity, by the identity, since it was last idle
+	SessionReads int    // secrets that the request's session has read
+	TokenMoved   bool   // the token has changed its network
+	Policy       string // that the request writes
+	Crawling     bool   // a program reads what it has listed
+	Routine      bool
+	// Suspicious requests teach the role, the auth method and the site nothing, and what they teach the identity is held.
+	// In the first week they count as any other: a false positive would leave a nightly job without a baseline.
+	Suspicious bool
 }
 
-// learn marks what the request shows. Whoever is out of the baseline teaches the role and the auth method nothing.
-func (s *sighting) learn(facts Facts) {
-	teaches := !s.hostile(facts) || !s.site.pastFirstWeek(s.today)
-	from := []named{s.network, s.subnet, s.client, {key: hourKeys[s.Time.UTC().Hour()]}}
-	if s.machine {
-		from = append(from, s.address)
+// Learn adds the request to the profiles.
+func (r *Reference) Learn(o Observation) {
+	trusted := !o.Suspicious || !r.IsPastFirstWeek()
+	r.identity.Routine = o.Routine
+	r.learnOrigin(o, trusted)
+	if r.Activity.Key != 0 && r.record.Outcome() != alert.Denied {
+		r.learnActivity(o, trusted)
 	}
-	if s.visit.abrupt || s.machine && s.away {
-		from = append(from, hopping)
+	if !trusted {
+		r.identity.hold(r.today)
+		r.role.holdLike(&r.identity.profile, r.today)
+		r.method.holdLike(&r.identity.profile, r.today)
 	}
-	if s.public() && s.machine {
-		from = append(from, onInternet)
+	r.baselines.account(r.site, r.method, r.role, r.identity)
+}
+
+func (r *Reference) learnOrigin(o Observation, trusted bool) {
+	features := make([]Feature, 0, 6)
+	features = append(features, r.Origin.Network, r.Origin.Subnet, r.Origin.Client, Feature{Key: hourKeys[r.record.Time.UTC().Hour()]})
+	if o.TokenMoved {
+		features = append(features, movingTokens)
 	}
-	for _, n := range from {
-		if n.key == 0 {
+	if r.Machine && r.Origin.IsPublic() {
+		features = append(features, usingInternet)
+	}
+	for _, feature := range features {
+		if feature.Key == 0 {
 			continue
 		}
-		first := s.who.note(n.key, n.name, s.today)
-		if !teaches || n.key.class() == ofAddress {
-			continue
-		}
-		s.role.note(n.key, n.name, s.today)
-		s.method.note(n.key, n.name, s.today)
-		if m := s.method.find(n.key); first && m != nil && m.Users < together {
-			m.Users++
+		isFirstUse := r.identity.note(feature.Key, feature.Name, r.today)
+		if trusted {
+			r.role.note(feature.Key, feature.Name, r.today)
+			r.method.noteUser(feature, isFirstUse, r.today)
 		}
 	}
-	if s.denied || s.Verb == endpoint.Other || s.Verb == endpoint.Login {
+	if r.Machine && r.Origin.Address.Key != 0 {
+		r.identity.note(r.Origin.Address.Key, r.Origin.Address.Name, r.today)
+	}
+	if trusted {
+		r.learnSiteOrigin()
+	}
+}
+
+// learnSiteOrigin leaves out the subnets of hosted runners, which would fill the site's profile.
+func (r *Reference) learnSiteOrigin() {
+	r.site.note(r.Origin.Client.Key, "", r.today)
+	place := r.Origin.Place().Key
+	isRunner := r.Machine && r.Origin.IsPublic() && len(r.method.marksOf(ofSubnet)) > fixedEgress
+	if place != 0 && !isRunner {
+		r.site.note(place, "", r.today)
+	}
+}
+
+func (r *Reference) learnActivity(o Observation, trusted bool) {
+	isNewFolder := r.learnInto(&r.identity.profile, o)
+	if !trusted {
 		return
 	}
-	if s.learnDeed(&s.who.profile); !teaches {
-		return
-	}
-	s.learnDeed(&s.role.profile)
-	s.learnRights()
-	// That a backup reads a folder does not make it one that is in use.
-	bulk := s.visit.listed > 0 && s.machine || s.most(taking) >= oneFolderTakes
-	if folder := keyOf(ofFolder, s.Folder); s.activity == writing || s.activity == taking && !bulk && s.visit.met[folder]&isUnused == 0 {
-		s.site.note(folder, "", s.today)
+	r.learnInto(&r.role.profile, o)
+	r.learnPolicies(o.Policy)
+	if r.putsFolderToUse(o) {
+		r.site.noteUser(Feature{Key: r.Folder.Key}, isNewFolder, r.today)
 	}
 }
 
-func (s *sighting) learnDeed(p *profile) {
-	p.note(s.activity, activityName(s.Request), s.today)
-	if amount := s.visit.amount(s.activity); amount > 0 {
-		p.raise(s.activity, amount, s.today)
+// learnInto reports whether the folder is new to the profile.
+func (r *Reference) learnInto(p *profile, o Observation) (isNewFolder bool) {
+	p.note(r.Activity.Key, r.Activity.Name, r.today)
+	if o.Amount > 0 {
+		p.raise(r.Activity.Key, o.Amount, r.today)
 	}
-	if s.activity == taking || s.activity == writing || s.Verb == endpoint.Mint {
-		p.note(keyOf(ofFolder, s.Folder), s.Folder, s.today)
+	reads := r.Activity.Key == ReadingSecrets.Key
+	if reads {
+		p.note(r.Asset, "", r.today)
+		p.raise(readingInSession.Key, o.SessionReads, r.today)
 	}
-	if s.activity == taking {
-		p.note(keyOf(ofAsset, s.Request.Asset), "", s.today)
+	if reads || r.Activity.Key == WritingSecrets.Key || r.verb == endpoint.Mint {
+		return p.note(r.Folder.Key, r.Folder.Name, r.today)
 	}
+	return false
 }
 
-var verbs = map[endpoint.Verb]string{
-	endpoint.Take: "reads", endpoint.Mint: "gets", endpoint.Use: "asks for", endpoint.List: "lists", endpoint.Survey: "reads",
-	endpoint.Write: "writes", endpoint.Destroy: "ends", endpoint.Grant: "changes", endpoint.Configure: "changes", endpoint.Hide: "changes",
-}
-
-func activityName(r endpoint.Request) string { return verbs[r.Verb] + " " + r.Kind }
-
-// repeatsFor is how many days an alarm counts as told.
-const repeatsFor = 14
-
-// sound notes an alarm, holds back what came with it, and reports whether it repeats one of an earlier day. In the site's first days
-// nothing is held: a false alarm then would leave a nightly job without a baseline.
-func (s *sighting) sound(facts Facts) (repeats bool) {
-	if facts.Deed < strong && facts.Hands+facts.Deed < overwhelming && (facts.Hands < strong || !s.machine) {
+// putsFolderToUse reports whether the request shows that its folder is needed for work. A backup does not, and neither do the
+// first reads of an unused folder, which would otherwise hide the reads that follow.
+func (r *Reference) putsFolderToUse(o Observation) bool {
+	if r.Activity.Key != ReadingSecrets.Key {
+		return r.Activity.Key == WritingSecrets.Key
+	}
+	if o.Crawling || r.UsualPeak(ReadingSecrets) >= bulkReaderSecrets {
 		return false
 	}
-	v, was := s.visit, &s.who.Alarm
-	if s.hostile(facts) && s.site.pastFirstWeek(s.today) && v.held != len(s.who.Marks)+len(s.who.Peaks) {
-		v.held = len(s.who.Marks) + len(s.who.Peaks)
-		s.who.hold(s.today)
-		for _, p := range []*profile{&s.role.profile, &s.method.profile} {
-			p.holdLike(&s.who.profile, s.today)
-		}
-	}
-	size := len(v.met) + facts.Hands*requests
-	for _, t := range v.hours {
-		size += t.count
-	}
-	place := v.place ^ v.client>>3
-	if was.Place != place || was.Last+repeatsFor < s.today || was.Began < s.today && size > 2*was.Size+harms {
-		*was = alarm{Began: s.today, Place: place}
-	}
-	if was.Last = s.today; was.Began == s.today {
-		was.Size = max(was.Size, size)
-	}
-	return was.Began < s.today
+	return r.FolderReaders() > 0 || r.IsUsualForIdentity(r.Folder.Key)
 }
 
-// holdLike holds what an identity has taught before its alarm began.
-func (p *profile) holdLike(who *profile, today day) {
+// learnPolicies marks the policies of administrators, who uses them, and which policy the request writes.
+func (r *Reference) learnPolicies(written string) {
+	if written != "" {
+		r.site.note(writtenPolicyKey(written), "", r.today)
+	}
+	changesSettings := r.verb == endpoint.Grant || r.verb == endpoint.Configure || r.verb == endpoint.Hide
+	for _, policy := range r.record.Auth.GrantingPolicies {
+		key := adminPolicyKey(policy)
+		if changesSettings {
+			r.site.note(key, "", r.today)
+		}
+		if r.site.find(key) != nil {
+			use := policyUse(policy)
+			r.identity.note(use.Key, use.Name, r.today)
+			r.role.note(use.Key, use.Name, r.today)
+		}
+	}
+}
+
+// noteUser marks a feature, and counts the identities that have come to it.
+func (p *profile) noteUser(feature Feature, isNewUser bool, today day) {
+	isNewMark := p.note(feature.Key, feature.Name, today)
+	if !isNewUser && !isNewMark {
+		return
+	}
+	if m := p.find(feature.Key); m != nil && m.Users < together {
+		m.Users++
+	}
+}
+
+// holdLike holds what an identity has taught its peers before its session became suspicious.
+func (p *profile) holdLike(identity *profile, today day) {
 	for i := range p.Marks {
-		if m := &p.Marks[i]; m.Last == today && m.Users < together && !p.settled(m.probation, today) {
-			own := who.find(m.Key)
-			m.Held = m.Held || own != nil && own.Held
+		m := &p.Marks[i]
+		if m.Last != today || m.Users >= together || p.settled(m.probation, today) {
+			continue
+		}
+		if own := identity.find(m.Key); own != nil && own.Held {
+			m.Held = true
 		}
 	}
 	for i := range p.Peaks {
-		p.Peaks[i].Held = p.Peaks[i].Held || p.Peaks[i].First == today
+		if p.Peaks[i].First == today {
+			p.Peaks[i].Held = true
+		}
 	}
-}
-
-const (
-	maxWeeks   = 1024
-	leastWeeks = 50 // before the site's own days say anything
-)
-
-// rank keeps how many strays a person had at the end of the last active day, and forgets those that are told, or a week old.
-func (e *entry) rank(person *entry, strays int) {
-	if !e.pastFirstWeek(person.Last) { // everything is new in the first days
-		person.Strays = nil
-		return
-	}
-	if person.Alarm.Last+delayDays < person.Last {
-		e.Weeks = append(e.Weeks[max(0, len(e.Weeks)-maxWeeks+1):], uint16(strays))
-	}
-	person.Strays = slices.DeleteFunc(person.Strays, func(s stray) bool { return s.Day+delayDays <= person.Last || s.Day <= person.Alarm.Last })
-}
-
-// strayThreshold is half as much again as 49 in 50 of the site's own days have.
-func (e *entry) strayThreshold() int {
-	if len(e.Weeks) < leastWeeks {
-		return personStrays
-	}
-	sorted := slices.Sorted(slices.Values(e.Weeks))
-	return max(personStrays, int(sorted[len(sorted)*49/50])*3/2)
 }

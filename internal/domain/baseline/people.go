@@ -92,20 +92,6 @@ func (b *Baselines) Reset(cluster, subject string) []Row {
 	return []Row{b.replace(cluster, subject, entry{V: rowVersion}).row()}
 }
 
-// Accept makes usual at once what an identity did on the days of an incident that a person has found harmless, and returns its row.
-func (b *Baselines) Accept(cluster, subject string, from, until time.Time) []Row {
-	e := b.entries[entryKey{cluster, subject}]
-	if e == nil {
-		return nil
-	}
-	e.probations(dayOf(from), dayOf(until), func(since *probation) { since.Accepted = since.Accepted || !e.settled(*since, e.Last) })
-	e.Strays = slices.DeleteFunc(e.Strays, func(s stray) bool { return s.Day <= dayOf(until) })
-	e.visits, e.Alarm = nil, alarm{}
-	e.sessions = nil
-	b.account(e)
-	return []Row{e.row()}
-}
-
 // Progress is how far the learning of a cluster is. Its JSON form is a contract.
 type Progress struct {
 	Cluster     string `json:"cluster"`

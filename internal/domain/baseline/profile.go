@@ -46,12 +46,13 @@ var maxMarks = [classes]int{
 	ofNetwork: 128, ofSubnet: 256, ofAddress: 64, ofClient: 32, ofHour: 24, ofActivity: 64, ofFolder: 1024, ofAsset: 2048,
 }
 
-// key is a class in the top 3 bits, and a part of a SHA-256, so that nobody can make a new name look like a usual one.
-type key uint64
+// Key identifies a feature. It has a class in the top 3 bits, and then a part of a SHA-256, so that an attacker cannot make
+// a new name look like a usual one.
+type Key uint64
 
-func keyOf(of class, name string) key { return key(of)<<61 | key(sumOf(name)>>3) }
+func keyOf(of class, name string) Key { return Key(of)<<61 | Key(sumOf(name)>>3) }
 
-func (k key) class() class { return class(k >> 61) }
+func (k Key) class() class { return class(k >> 61) }
 
 func sumOf(text string) uint64 {
 	var room [192]byte
@@ -68,17 +69,17 @@ type probation struct {
 
 // mark is something that a profile was seen with.
 type mark struct {
-	Key key `json:"k"`
+	Key Key `json:"k"`
 	probation
 	Last  day    `json:"l"`
 	Days  uint8  `json:"d"`           // on which it was seen, up to 255
-	Users uint8  `json:"u,omitempty"` // identities that came to it; only of an auth method
+	Users uint8  `json:"u,omitempty"` // identities that came to it; only of an auth method, and of the site's folders
 	Name  string `json:"n,omitempty"` // for people; not of an asset
 }
 
 // peak is the most that one visit of a day has done of an activity.
 type peak struct {
-	Activity key `json:"k"`
+	Activity Key `json:"k"`
 	probation
 	Count uint32 `json:"c"`
 }
@@ -116,6 +117,23 @@ func (p *profile) wake(today, siteFirst day) bool {
 // established reports whether the profile was active on two days before this one, and so can tell what is new.
 func (p *profile) established() bool { return p != nil && p.Days > firstDays }
 
+// hasHistory is established for a profile that knows what is usual. A new job whose first runs were held does not: every
+// later run would look like a break with a quiet past.
+func (p *profile) hasHistory(today day) bool {
+	if !p.established() {
+		return false
+	}
+	for _, k := range p.Peaks { // the oldest first
+		if k.First >= p.First+firstDays {
+			break
+		}
+		if k.Held && !p.settled(k.probation, today) {
+			return false
+		}
+	}
+	return true
+}
+
 func (p *profile) pastFirstWeek(today day) bool { return p.First+siteFirstDays <= today }
 
 func (p *profile) settled(since probation, today day) bool {
@@ -128,12 +146,12 @@ func (p *profile) settled(since probation, today day) bool {
 	return since.First+delayDays <= today || since.First < min(p.Taught, today)
 }
 
-func (p *profile) search(k key) (int, bool) {
-	return slices.BinarySearchFunc(p.Marks, k, func(m mark, k key) int { return cmp.Compare(m.Key, k) })
+func (p *profile) search(k Key) (int, bool) {
+	return slices.BinarySearchFunc(p.Marks, k, func(m mark, k Key) int { return cmp.Compare(m.Key, k) })
 }
 
 // find gives nil for what the profile has never seen, and for no profile.
-func (p *profile) find(k key) *mark {
+func (p *profile) find(k Key) *mark {
 	if p == nil {
 		return nil
 	}
@@ -144,12 +162,12 @@ func (p *profile) find(k key) *mark {
 }
 
 func (p *profile) marksOf(of class) []mark {
-	from, _ := p.search(key(of) << 61)
-	to, _ := p.search(key(of)<<61 | (1<<61 - 1))
+	from, _ := p.search(Key(of) << 61)
+	to, _ := p.search(Key(of)<<61 | (1<<61 - 1))
 	return p.Marks[from:to]
 }
 
-func (p *profile) usual(k key, today day) bool {
+func (p *profile) usual(k Key, today day) bool {
 	if p == nil {
 		return false
 	}
@@ -158,7 +176,7 @@ func (p *profile) usual(k key, today day) bool {
 }
 
 // often reports whether something usual was seen on several days. In a wide profile it is taken to be.
-func (p *profile) often(k key) bool {
+func (p *profile) often(k Key) bool {
 	m := p.find(k)
 	return m == nil || m.Days > firstDays
 }
@@ -173,23 +191,25 @@ func (p *profile) usuals(of class, today day) (n int) {
 	return n
 }
 
-// closed reports whether something new of a class is a surprise: by the Good-Turing estimate, the share of what was seen only once,
-// it comes less than once in twenty days.
-func (p *profile) closed(of class, today day) bool {
+// expectsNew reports whether a profile often meets new features of a class: more than once in twenty days, by the
+// Good-Turing estimate, which is the share of those that were seen only once.
+func (p *profile) expectsNew(of class, today day) bool {
 	once, all := 0, 0
 	for _, m := range p.marksOf(of) {
-		if p.settled(m.probation, today) {
-			if all += int(m.Days); m.Days == 1 {
-				once++
-			}
+		if !p.settled(m.probation, today) {
+			continue
+		}
+		all += int(m.Days)
+		if m.Days == 1 {
+			once++
 		}
 	}
-	return all > 0 && once*20 <= all && p.Wide&(1<<of) == 0
+	return once*20 > all || p.Wide&(1<<of) != 0
 }
 
 // note marks something, and reports whether that is the first time. Only usual marks make a profile wide: else an attacker could
 // blind it with a flood of names. Past the bound his are not kept, and stay new.
-func (p *profile) note(k key, name string, today day) (first bool) {
+func (p *profile) note(k Key, name string, today day) (first bool) {
 	i, known := p.search(k)
 	if known {
 		if m := &p.Marks[i]; today > m.Last {
@@ -210,7 +230,7 @@ func (p *profile) note(k key, name string, today day) (first bool) {
 	return true
 }
 
-func (p *profile) raise(activity key, count int, today day) {
+func (p *profile) raise(activity Key, count int, today day) {
 	for i := len(p.Peaks) - 1; i >= 0 && p.Peaks[i].First >= today; i-- {
 		if k := &p.Peaks[i]; k.Activity == activity && k.First == today {
 			k.Count = max(k.Count, uint32(count))
@@ -221,7 +241,7 @@ func (p *profile) raise(activity key, count int, today day) {
 }
 
 // most is the usual peak of an activity.
-func (p *profile) most(activity key, today day) (most int) {
+func (p *profile) most(activity Key, today day) (most int) {
 	if p == nil {
 		return 0
 	}

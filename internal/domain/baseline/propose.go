@@ -47,13 +47,13 @@ func (b *Baselines) Propose() (p Proposal) {
 				job.Networks = append(job.Networks, prefix)
 			case item.Class == classNames[ofFolder] && !slices.Contains(job.Mounts, mount+"/"):
 				job.Mounts = append(job.Mounts, mount+"/")
-			case item.Class == classNames[ofActivity] && keyOf(ofActivity, item.Name) == taking:
+			case item.Class == classNames[ofActivity] && item.Name == ReadingSecrets.Name:
 				job.Most = item.Most
 			case item.Class == classNames[ofActivity]:
 				job.ReadOnly = job.ReadOnly && (strings.HasPrefix(item.Name, "reads") || strings.HasPrefix(item.Name, "lists"))
 			}
 		}
-		if isEntity && v.Kind == Machine && !public && len(job.Networks) > 0 && job.Most >= oneFolderTakes {
+		if isEntity && v.Kind == Machine && !public && len(job.Networks) > 0 && job.Most >= bulkReaderSecrets {
 			slices.Sort(job.Mounts)
 			p.Jobs = append(p.Jobs, job)
 		}

@@ -30,6 +30,8 @@ type Call struct {
 	Finding  string `json:"finding"` // the rule that calls
 	Name     string `json:"name"`    // of the actor
 	Level    int    `json:"level"`
+	// Escalates says that it is about a finding of a new kind, or of a higher confidence, for its actor.
+	Escalates bool `json:"-"`
 }
 
 // Day is what was spent on one day. The zero value has spent nothing. It is not safe for concurrent use.
@@ -63,11 +65,12 @@ func Read(text []byte) (Day, error) {
 func dateOf(at time.Time) string { return at.UTC().Format(time.DateOnly) }
 
 // Allow reports whether a call goes out at once, with a budget of perDay calls. The first call of each finding on a day
-// always does. It is free where it exceeds the budget or its actor's share, so that no actor can take more by variety.
+// always does, and so does a worse stage of an incident that people know of. It is free where it exceeds the budget or its actor's share, so that no actor can take more by variety.
 func (d *Day) Allow(c Call, perDay int, now time.Time) bool {
 	if date := dateOf(now); d.Date != date {
 		*d = Day{V: version, Date: date, Waiting: d.Waiting, Next: d.Next}
 	}
+	_, incidentIsKnown := d.Incidents[c.Incident]
 	newFinding, newIncident := learn(&d.Findings, c.Finding), c.Incident == "" || d.raise(c)
 	if d.Used < perDay && d.ByActor[c.Actor] < max(1, perDay/shares) {
 		if d.ByActor == nil {
@@ -77,7 +80,7 @@ func (d *Day) Allow(c Call, perDay int, now time.Time) bool {
 		d.Used++
 		return true
 	}
-	if newFinding {
+	if newFinding || (c.Escalates && incidentIsKnown) {
 		return true
 	}
 	if d.Held++; newIncident {

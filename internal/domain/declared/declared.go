@@ -18,16 +18,17 @@ import (
 
 // Declared is the section of the configuration.
 type Declared struct {
-	Networks   []Network   `yaml:"networks" doc:"Networks from which people and machines use Vault. Rules then notice requests from elsewhere."`
-	Balancers  []Addresses `yaml:"balancers" doc:"Load balancers and proxies before Vault, such as 10.0.0.5 or 10.0.0.0/29. Their header X-Forwarded-For is believed, where Vault audits it."`
-	Jobs       []Job       `yaml:"jobs" doc:"Machines that read or change much, such as a backup, Terraform or External Secrets. What fits the declaration is normal."`
-	Protected  []Who       `yaml:"protected" doc:"People and machines that custom-vault must not stop, such as the account for emergencies: login names, roles, ids or names of entities, or accessors."`
-	Responders []Who       `yaml:"responders" doc:"People whose work it is to revoke tokens and disable accounts, written in the same way."`
-	Ceremonies []Ceremony  `yaml:"ceremonies" doc:"Planned work with unseal keys or root tokens."`
-	HoneyPaths []Path      `yaml:"honey_paths" doc:"Secrets that nobody needs for work. Whoever reads one is probably an attacker."`
-	Policies   string      `yaml:"policies" doc:"Folder with the policies that were reviewed, such as a checkout of your repository: NAME.hcl for each, those of a namespace in folders of its name. Rules can then tell a policy that is written with another text. It takes clusters[].audit_devices."`
-	Zone       Zone        `yaml:"zone" doc:"Time zone of the hours and days that conditions of rules name, such as Europe/Berlin; UTC if it is empty."`
-	Windows    []Window    `yaml:"windows" doc:"Times of maintenance. Events come as ever, and nobody is stopped and nothing is sealed."`
+	Networks      []Network   `yaml:"networks" doc:"Networks from which people and machines use Vault. Rules then notice requests from elsewhere."`
+	Balancers     []Addresses `yaml:"balancers" doc:"Load balancers and proxies before Vault, such as 10.0.0.5 or 10.0.0.0/29. Their header X-Forwarded-For is believed, where Vault audits it."`
+	Jobs          []Job       `yaml:"jobs" doc:"Machines that read or change much, such as a backup, Terraform or External Secrets. What fits the declaration is normal."`
+	Protected     []Who       `yaml:"protected" doc:"People and machines that custom-vault must not stop, such as the account for emergencies: login names, roles, ids or names of entities, or accessors."`
+	Responders    []Who       `yaml:"responders" doc:"People whose work it is to revoke tokens and disable accounts, written in the same way."`
+	Ceremonies    []Ceremony  `yaml:"ceremonies" doc:"Planned work with unseal keys or root tokens."`
+	HoneyPaths    []Path      `yaml:"honey_paths" doc:"Secrets that nobody needs for work. Whoever reads one is probably an attacker."`
+	CriticalPaths []Path      `yaml:"critical_paths" doc:"Secrets that are worth a page when an identity reads one for the first time."`
+	Policies      string      `yaml:"policies" doc:"Folder with the policies that were reviewed, such as a checkout of your repository: NAME.hcl for each, those of a namespace in folders of its name. Rules can then tell a policy that is written with another text. It takes clusters[].audit_devices."`
+	Zone          Zone        `yaml:"zone" doc:"Time zone of the hours and days that conditions of rules name, such as Europe/Berlin; UTC if it is empty."`
+	Windows       []Window    `yaml:"windows" doc:"Times of maintenance. Events come as ever, and nobody is stopped and nothing is sealed."`
 
 	Directory identity.Directory `yaml:"-"` // see With
 }
@@ -79,6 +80,15 @@ func (d *Declared) PlaceOf(record *alert.Record) Place {
 		place.Outside = place.Network == "" && len(d.Networks) > 0 && !address.IsLoopback()
 	}
 	return place
+}
+
+// IsCritical reports whether a request is about a secret in CriticalPaths.
+func (d *Declared) IsCritical(record *alert.Record) bool {
+	if len(d.CriticalPaths) == 0 {
+		return false
+	}
+	path, _ := record.UsedPath()
+	return haveSecret(d.CriticalPaths, alert.CleanPath(path))
 }
 
 // SiteOf is the network by which uses of a token are told apart. A single address that is declared, such as the host of

@@ -176,6 +176,9 @@ func (l *review) rests(a asking, in Input) bool {
 	if in.Again != nil && slices.Contains(in.Again.Matched, a.Name) {
 		return slices.Contains(in.Again.Rested, a.Name)
 	}
+	if a.onFindings && a.Action == Notify && len(in.Seen.Findings.Escalating()) > 0 { // no cooldown hides a worse stage
+		return false
+	}
 	return l.cools(a, in, func(observe.Asked) bool { return true })
 }
 

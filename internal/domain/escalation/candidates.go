@@ -18,6 +18,7 @@ import (
 var coarseValues = []string{
 	"rule.id", "rule.level", "rule.groups", "rule.rows", "kind", "operation", "outcome", "mount_type", "actor.kind", "declared.job",
 	"baseline.hands", "baseline.deed",
+	"findings.credential", "findings.discovery", "findings.collection", "findings.impact", "findings.privilege", "findings.kinds",
 }
 
 // coarseFact is one of them, and where it stands in Facts.

@@ -66,7 +66,8 @@ func Compile(name string, rules []Rule) (*RuleSet, error) {
 				note("when", each)
 			}
 		} else {
-			next.later = names(rule.When, "signals", "around", "weight", "families", "signs") || readsSessionSignals(rule.When)
+			next.later = names(rule.When, "signals", "around", "weight", "families", "signs") || readsSessionFact(rule.When, "signals")
+			next.onFindings = readsFindings(rule.When)
 			next.coarse = coarseOf(rule.When)
 			if rule.Action > Notify {
 				next.may, err = mayOf(rule.When)
@@ -141,8 +142,8 @@ func compileExpression(text string, more ...expr.Option) (*vm.Program, *wrong) {
 		options = append(options, expr.EnableBuiltin(function))
 	}
 	tree, parseErr := parser.Parse(text)
-	if parseErr == nil && shadowsSession(tree.Node) {
-		options = append(options, expr.Patch(sessionVariable{}))
+	if parseErr == nil {
+		options = append(options, expr.Patch(variableRenamer(shadowedFacts(tree.Node))))
 	}
 	program, err := expr.Compile(text, options...)
 	if err := cmp.Or(err, parseErr); err != nil {
@@ -179,6 +180,15 @@ func futilePart(node ast.Node) *wrong {
 		return false
 	})
 	return found
+}
+
+// readsFindings reports whether a condition names findings or session.findings.
+func readsFindings(condition string) bool {
+	tree, err := parser.Parse(condition)
+	if err != nil || slices.Contains(shadowedFacts(tree.Node), "findings") {
+		return false
+	}
+	return names(condition, "findings") || readsSessionFact(condition, "findings")
 }
 
 // names reports whether a condition names one of the facts.

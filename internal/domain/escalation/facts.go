@@ -53,6 +53,7 @@ type Facts struct {
 	New      observe.Novelty `expr:"new" doc:"What the actor did not use within the last 30 days."`
 	Pattern  observe.Pattern `expr:"pattern" doc:"What only several records together can show."`
 	Baseline baseline.Facts  `expr:"baseline" doc:"How the record of an answer compares with what was learned of the actor, its role and the site."`
+	Findings FindingFacts    `expr:"findings" doc:"The findings that this request has created or added to, of its session or of all sessions of the actor. Repeats of earlier days are left out."`
 
 	Signals  []observe.Signal  `expr:"signals" doc:"What rules found about the actor within the last 24 hours, also in the present alert. A rule that names signals, around, weight or families is checked only if the present alert is a signal by itself."`
 	Around   []observe.Signal  `expr:"around" doc:"The same about all actors of the cluster, but earlier signals only from severity 8 on."`
@@ -112,7 +113,8 @@ func factsOf(in Input) Facts {
 		Actor: actorFacts(in),
 
 		Last1m: in.Seen.Last1m, Last5m: in.Seen.Last5m, Last10m: in.Seen.Last10m, Last1h: in.Seen.Last1h,
-		Usual: in.Seen.Usual, New: in.Seen.New, Pattern: in.Seen.Pattern, Baseline: in.Seen.Baseline, Session: sessionFacts(&in.Seen.Session),
+		Usual: in.Seen.Usual, New: in.Seen.New, Pattern: in.Seen.Pattern, Baseline: in.Seen.Baseline,
+		Findings: findingFacts(in.Seen.Findings.News()), Session: sessionFacts(&in.Seen),
 		Network: in.Place.Network, Outside: in.Place.Outside, Honey: in.Place.Honey, Declared: in.Declared,
 		Refuted: in.refuted(),
 	}

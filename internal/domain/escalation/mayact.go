@@ -19,8 +19,8 @@ var brought = map[string]bool{
 }
 
 // MayAct names the rule that could ask for an act because of this alert, whoever has acted and whatever is counted; the
-// gravest, if there are several. It is empty for an alert that can only inform. A rule that looks at what others have
-// found could act on an alert in which Wazuh's own rule has found something.
+// gravest, if there are several. It is empty for an alert that can only inform. A rule that looks at what others
+// or the detectors have found could act on an alert in which Wazuh's own rule has found something.
 func (s *RuleSet) MayAct(a *alert.Alert, place declared.Place) string {
 	var gravest *compiled
 	e := evaluatorOf(factsOf(Input{Alert: a, Place: place}))
@@ -28,7 +28,8 @@ func (s *RuleSet) MayAct(a *alert.Alert, place declared.Place) string {
 	finding := a.Rule.Level >= signalLevel && len(e.facts.Rule.Rows) > 0
 	for i := range s.rules {
 		rule := &s.rules[i]
-		if rule.may == nil || rule.later && !finding || gravest != nil && gravest.Action >= rule.Action {
+		needsFinding := rule.later || rule.onFindings
+		if rule.may == nil || (needsFinding && !finding) || (gravest != nil && gravest.Action >= rule.Action) {
 			continue
 		}
 		// A condition that cannot be evaluated without the rest may well hold with it.
@@ -46,7 +47,7 @@ func (s *RuleSet) MayAct(a *alert.Alert, place declared.Place) string {
 // that.
 func (s *RuleSet) MayActOnAnything(rule int) bool {
 	r := s.rules[rule]
-	if r.may == nil || r.later {
+	if r.may == nil || r.later || r.onFindings {
 		return false
 	}
 	e := evaluatorOf(Facts{})

@@ -44,12 +44,13 @@ type RuleSet struct {
 
 type compiled struct {
 	Rule
-	when     *vm.Program
-	may      *vm.Program // see MayAct; nil for a rule that asks for no act
-	later    bool        // it looks at what other rules have found
-	reasons  []template
-	evidence []template
-	coarse   *vm.Program // holds wherever when can, by coarse facts alone; nil: always
+	when       *vm.Program
+	may        *vm.Program // see MayAct; nil for a rule that asks for no act
+	later      bool        // it looks at what other rules have found
+	onFindings bool        // it looks at what the detectors have found
+	reasons    []template
+	evidence   []template
+	coarse     *vm.Program // holds wherever when can, by coarse facts alone; nil: always
 }
 
 // Name is the set's name.

@@ -1,7 +1,8 @@
 package escalation
 
 import (
-	"github.com/expr-lang/expr/ast"
+	"slices"
+
 	"github.com/expr-lang/expr/parser"
 
 	"custom-vault/internal/domain/baseline"
@@ -12,17 +13,21 @@ import (
 type SessionFacts struct {
 	Derived  bool             `expr:"derived" doc:"Another token has created this token. It does not come directly from a login."`
 	Returned bool             `expr:"returned" doc:"A revoked login of this session is repeated. Never if its role uses several secret ids."`
+	Findings FindingFacts     `expr:"findings" doc:"All findings of this session that count for a response."`
+	Growing  bool             `expr:"growing" doc:"This request has added to one of them."`
 	Last1m   observe.Span     `expr:"last_1m" doc:"As last_1m, for this session alone."`
 	Last5m   observe.Span     `expr:"last_5m" doc:"As last_5m, for this session alone."`
 	Last10m  observe.Span     `expr:"last_10m" doc:"As last_10m, for this session alone."`
 	Last1h   observe.Span     `expr:"last_1h" doc:"As last_1h, for this session alone."`
 	Pattern  observe.Pattern  `expr:"pattern" doc:"As pattern, without what rests on another session or on an address alone."`
-	Baseline baseline.Facts   `expr:"baseline" doc:"As baseline, for this session alone, from its first sign in baseline.hands."`
+	Baseline baseline.Facts   `expr:"baseline" doc:"As baseline, from session.findings."`
 	Signals  []observe.Signal `expr:"signals" doc:"As signals, but only those that this session has caused by itself."`
 }
 
-func sessionFacts(s *observe.Session) SessionFacts {
+func sessionFacts(seen *observe.Observations) SessionFacts {
+	s := &seen.Session
 	return SessionFacts{
+		Findings: findingFacts(seen.Findings.Actionable()), Growing: isGrowing(seen.Findings),
 		Derived: s.Derived, Returned: s.Returned,
 		Last1m: s.Last1m, Last5m: s.Last5m, Last10m: s.Last10m, Last1h: s.Last1h,
 		Pattern: s.Pattern, Baseline: s.Baseline,
@@ -38,6 +43,7 @@ func (l *review) sessionSignals(in *Input) []observe.Signal {
 	narrowed := evaluatorOf(l.facts)
 	defer evaluators.Put(narrowed)
 	narrowed.facts.narrowToSession()
+	narrowed.facts.Findings = findingFacts(newsOfSession(in.Seen.Findings))
 
 	var own []asking
 	for _, a := range l.matched {
@@ -67,37 +73,11 @@ func (f *Facts) narrowToSession() {
 	f.Baseline = f.Session.Baseline
 }
 
-// readsSessionSignals reports whether a condition names session.signals, or the session as a whole.
-func readsSessionSignals(condition string) bool {
+// readsSessionFact reports whether a condition names a fact of the session, such as signals, or the session as a whole.
+func readsSessionFact(condition, fact string) bool {
 	tree, err := parser.Parse(condition)
-	if err != nil || shadowsSession(tree.Node) {
+	if err != nil || slices.Contains(shadowedFacts(tree.Node), "session") {
 		return false
 	}
-	return needsMore(tree.Node, func(name string) bool { return name != "session" && name != "session.signals" })
-}
-
-// shadowsSession reports whether a condition has a variable of its own called session. Rules for 0.2.0 may: the fact came later.
-func shadowsSession(condition ast.Node) bool {
-	return ast.Find(condition, func(node ast.Node) bool {
-		let, ok := node.(*ast.VariableDeclaratorNode)
-		return ok && let.Name == "session"
-	}) != nil
-}
-
-// sessionVariable renames such a variable, because expr rejects one that has the name of a fact.
-type sessionVariable struct{}
-
-// Visit implements ast.Visitor.
-func (sessionVariable) Visit(node *ast.Node) {
-	const renamed = "session (variable)" // no condition can contain this name
-	switch n := (*node).(type) {
-	case *ast.VariableDeclaratorNode:
-		if n.Name == "session" {
-			n.Name = renamed
-		}
-	case *ast.IdentifierNode:
-		if n.Value == "session" {
-			n.Value = renamed
-		}
-	}
+	return needsMore(tree.Node, func(name string) bool { return name != "session" && name != "session."+fact })
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/domain/detector"
 	"custom-vault/internal/domain/session"
 )
 
@@ -21,6 +22,7 @@ type saved struct {
 	// Requests and Foreign are the two rings, the oldest first. 0.1.0 has neither.
 	Requests, Foreign []savedRequest
 	Sessions          session.Tracker // 0.2.0 has none
+	Snapshots         int             // of the detectors, which follow the subjects; 0.2.0 has none
 }
 
 type savedRequest struct {
@@ -50,11 +52,12 @@ type savedSubject struct {
 // Copying copies what subjects did out of the windows, one part after the other, so that somebody can write it down
 // while they are used.
 type Copying struct {
-	windows *Windows
-	left    []*subject // the one that was idle longest first, as they came
-	shelves []func() (more bool)
-	shared  shared // what was copied of it
-	begun   bool
+	windows   *Windows
+	left      []*subject // the one that was idle longest first, as they came
+	shelves   []func() (more bool)
+	shared    shared // what was copied of it
+	detectors *detector.Copier
+	begun     bool
 }
 
 // Part is a part of what was copied.
@@ -63,6 +66,7 @@ type Part struct {
 	head     saved // of the first part, likewise shared
 	shared   shared
 	subjects []savedSubject
+	snapshot *detector.Snapshot
 }
 
 // Bounds on what is copied at once: each takes about a millisecond.
@@ -74,6 +78,7 @@ const (
 // Copy begins to copy.
 func (w *Windows) Copy() *Copying {
 	c := &Copying{windows: w, left: make([]*subject, 0, len(w.subjects)), shared: shared{Since: maps.Clone(w.shared.Since)}}
+	c.detectors = w.detectors.Copy()
 	c.shelves = []func() bool{
 		copyShelf(&c.shared.Failures, &w.shared.Failures), copyShelf(&c.shared.Policies, &w.shared.Policies),
 		copyShelf(&c.shared.Accounts, &w.shared.Accounts), copyShelf(&c.shared.Makers, &w.shared.Makers), copyShelf(&c.shared.Carriers, &w.shared.Carriers),
@@ -103,11 +108,14 @@ func (c *Copying) Next() (Part, error) {
 		w := c.windows
 		return Part{first: true, shared: c.shared, head: saved{
 			Subjects: len(c.left), Lost: [2]int64{w.known.lost, w.nobody.lost}, Forgotten: [2]int64{w.known.forgotten, w.nobody.forgotten},
-			Requests: w.requests.saved(), Foreign: w.foreign.saved(), Sessions: w.sessions.Clone(),
+			Requests: w.requests.saved(), Foreign: w.foreign.saved(), Sessions: w.sessions.Clone(), Snapshots: c.detectors.Parts(),
 		}}, nil
 	}
-	if len(c.left) == 0 {
+	if len(c.left) == 0 && c.detectors.Parts() == 0 {
 		return Part{}, io.EOF
+	}
+	if len(c.left) == 0 {
+		return Part{snapshot: new(c.detectors.Next())}, nil
 	}
 	var part Part
 	for things := 0; things < partOf && len(c.left) > 0; c.left = c.left[1:] {
@@ -139,6 +147,9 @@ func Save(to io.Writer, next func() (Part, error)) error {
 		for i := range part.subjects {
 			err = errors.Join(err, encoder.Encode(&part.subjects[i]))
 		}
+		if part.snapshot != nil {
+			err = errors.Join(err, encoder.Encode(part.snapshot))
+		}
 		if err != nil {
 			return err
 		}
@@ -167,6 +178,9 @@ func Load(from io.Reader, whole bool, now time.Time) (*Windows, error) {
 		}
 		w.takeUp(next)
 	}
+	if err := w.loadDetectors(decoder, head.Snapshots); err != nil {
+		return nil, err
+	}
 	for i, p := range []*pool{&w.known, &w.nobody} {
 		p.lost, p.forgotten = head.Lost[i], head.Forgotten[i]
 		if !whole {
@@ -177,6 +191,19 @@ func Load(from io.Reader, whole bool, now time.Time) (*Windows, error) {
 		}
 	}
 	return w, nil
+}
+
+func (w *Windows) loadDetectors(decoder *gob.Decoder, snapshots int) error {
+	for i := range snapshots {
+		var snapshot detector.Snapshot
+		if err := decoder.Decode(&snapshot); err != nil {
+			return fmt.Errorf("part %d of %d of the detectors' counts: %w", i+1, snapshots, err)
+		}
+		if err := w.detectors.Restore(snapshot); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (w *Windows) takeUp(next savedSubject) {

@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/detector"
 	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/session"
 )
@@ -34,17 +35,18 @@ type Observations struct {
 	FirstToday bool   `json:"first_today"` // the subject's first act of that day (UTC, Vault's clock)
 	AtLeast    bool   `json:"at_least"`    // more acts than are kept: the true counts are higher
 
-	Last1m   Span           `json:"-"`
-	Last5m   Span           `json:"-"`
-	Last10m  Span           `json:"-"`
-	Last1h   Span           `json:"-"`
-	Usual    Usual          `json:"-"`
-	New      Novelty        `json:"-"`
-	Pattern  Pattern        `json:"-"`
-	Baseline baseline.Facts `json:"-"` // filled by the pipeline
-	Maker    string         `json:"-"` // the subject that made the token, if it was another one
-	Lately   Lately         `json:"-"` // for people; asked for only where somebody reads it
-	Session  Session        `json:"-"`
+	Last1m   Span              `json:"-"`
+	Last5m   Span              `json:"-"`
+	Last10m  Span              `json:"-"`
+	Last1h   Span              `json:"-"`
+	Usual    Usual             `json:"-"`
+	New      Novelty           `json:"-"`
+	Pattern  Pattern           `json:"-"`
+	Baseline baseline.Facts    `json:"-"` // filled by Detect
+	Findings detector.Findings `json:"-"` // likewise
+	Maker    string            `json:"-"` // the subject that made the token, if it was another one
+	Lately   Lately            `json:"-"` // for people; asked for only where somebody reads it
+	Session  Session           `json:"-"`
 }
 
 // Doing is an audit record, with what is known of it besides.
@@ -78,6 +80,7 @@ type Windows struct {
 
 	revocations []Revocation
 	sessions    session.Tracker
+	detectors   *detector.Tracker
 }
 
 // pool is subjects that share a bound.
@@ -108,7 +111,7 @@ type subject struct {
 // New returns empty windows for at most limit subjects that Vault knows.
 func New(limit int) *Windows {
 	return &Windows{
-		subjects: make(map[[2]string]*subject), shared: newShared(),
+		subjects: make(map[[2]string]*subject), shared: newShared(), detectors: detector.NewTracker(),
 		known: newPool(limit, maxAllActs, maxHabits), nobody: newPool(limit/4, maxAllActs/4, maxHabits/4),
 		places: make([]met, maxNumbers), origins: make([]met, maxNumbers),
 	}
@@ -153,6 +156,16 @@ func (w *Windows) Add(d Doing) Observations {
 		w.shared.note(d, a)
 	}
 	return seen
+}
+
+// Detect adds to seen what the detectors find in a record that Add has counted, and lets the baselines learn from it.
+func (w *Windows) Detect(seen *Observations, baselines *baseline.Baselines, request detector.Request) {
+	request.Session = seen.Session.ID
+	request.Reset = seen.Session.Reset
+	result := w.detectors.Observe(baselines, request)
+	seen.Findings = result.Findings
+	seen.Baseline = result.Facts
+	seen.Session.Baseline = result.SessionFacts
 }
 
 // MakerOf is Observations.Maker by what is known now. The record may be nil.

@@ -17,13 +17,14 @@ type Session struct {
 	Login    session.ID `json:",omitempty"`
 	Derived  bool       `json:",omitempty"`
 	Returned bool       `json:",omitempty"`
+	Reset    time.Time  `json:",omitzero"`
 
 	Last1m   Span           `json:",omitzero"`
 	Last5m   Span           `json:",omitzero"`
 	Last10m  Span           `json:",omitzero"`
 	Last1h   Span           `json:",omitzero"`
 	Pattern  Pattern        `json:",omitzero"`
-	Baseline baseline.Facts `json:",omitzero"` // filled by the pipeline
+	Baseline baseline.Facts `json:",omitzero"` // filled by Detect
 }
 
 // wholeSubject selects the acts of all sessions of a subject.
@@ -55,7 +56,7 @@ func (w *Windows) observeSession(s *subject, d Doing, a act, seen *Observations)
 		spans = w.count(s, d.Record.Time.UnixMicro(), d.session.ID)
 	}
 	own := Session{
-		ID: d.session.ID, Login: d.session.Login, Derived: d.session.Derived, Returned: d.session.Returned,
+		ID: d.session.ID, Login: d.session.Login, Derived: d.session.Derived, Returned: d.session.Returned, Reset: d.session.Reset,
 		Last1m: spans[0], Last5m: spans[1], Last10m: spans[2], Last1h: spans[3],
 	}
 	if !d.Record.Forwarded {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/detector"
 )
 
 // storedVersion is that of Stored. A new field needs no new version; one that is renamed or retyped does. Version 0,
@@ -22,8 +23,9 @@ type Stored struct {
 	Maker   string  `json:",omitzero"`
 	Lately  Lately  `json:",omitzero"`
 
-	Baseline baseline.Facts `json:",omitzero"`
-	Session  Session        `json:",omitzero"`
+	Baseline baseline.Facts    `json:",omitzero"`
+	Session  Session           `json:",omitzero"`
+	Findings detector.Findings `json:",omitempty"`
 }
 
 // Store returns the stored form.
@@ -31,6 +33,7 @@ func (o *Observations) Store() Stored {
 	return Stored{
 		V: storedVersion, Seen: *o, Recent: [4]Span{o.Last1m, o.Last5m, o.Last10m, o.Last1h},
 		Usual: o.Usual, New: o.New, Pattern: o.Pattern, Maker: o.Maker, Lately: o.Lately, Baseline: o.Baseline, Session: o.Session,
+		Findings: o.Findings,
 	}
 }
 
@@ -43,5 +46,6 @@ func (s *Stored) Observations() (Observations, error) {
 	o.Last1m, o.Last5m, o.Last10m, o.Last1h = s.Recent[0], s.Recent[1], s.Recent[2], s.Recent[3]
 	o.Usual, o.New, o.Pattern, o.Maker, o.Lately, o.Baseline = s.Usual, s.New, s.Pattern, s.Maker, s.Lately, s.Baseline
 	o.Session = s.Session
+	o.Findings = s.Findings
 	return o, nil
 }

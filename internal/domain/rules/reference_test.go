@@ -26,12 +26,12 @@ func TestThePageNamesEveryFact(t *testing.T) {
 	if err := WriteFacts(&want); err != nil {
 		t.Fatal(err)
 	}
-	between(t, "facts", want.String())
+	between(t, page, "facts", want.String())
 	want.Reset()
 	if err := WriteKeys(&want); err != nil {
 		t.Fatal(err)
 	}
-	between(t, "keys", want.String())
+	between(t, page, "keys", want.String())
 }
 
 // Every example of the page is a good file of rules, and its own examples come out.
@@ -60,7 +60,7 @@ func TestTheExamplesOfThePageAreGood(t *testing.T) {
 }
 
 // between holds that a text stands between two marks of the page.
-func between(t *testing.T, name, want string) {
+func between(t *testing.T, page, name, want string) {
 	t.Helper()
 	text, err := os.ReadFile(page)
 	if err != nil {

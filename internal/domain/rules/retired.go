@@ -10,9 +10,14 @@ var retiredRules = sync.OnceValue(func() []Rule { return shipped(Retired) })
 
 // replacements names, for each retired rule that responds, the default rules that do its work today.
 var replacements = map[string][]string{
-	"machine-in-other-hands":   {"theft"},
-	"patient-thief":            {"theft"},
-	"patient-thief-in-batches": {"theft-goes-on"},
+	"machine-in-other-hands":   {"stolen-token", "compromised-machine"},
+	"patient-thief":            {"compromised-machine", "secret-harvesting"},
+	"patient-thief-in-batches": {"compromised-machine", "secret-harvesting"},
+	"stolen-credential":        {"stolen-token", "compromised-machine", "secret-harvesting"},
+	"second-holder":            {"stolen-token"},
+	"theft":                    {"stolen-token", "compromised-machine", "secret-harvesting"},
+	"theft-goes-on":            {"attacker-returns"},
+	"returns-after-revocation": {"attacker-returns", "stolen-password"},
 }
 
 // Restoring returns the set with some retired rules added, and those that they refer to. It skips a name that is not

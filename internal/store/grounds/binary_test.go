@@ -36,7 +36,7 @@ var later = []string{
 	".Again.Implies",
 	".Alert.Record.OpenBao", ".Alert.Record.Forwarded", ".Alert.Record.MaybeForwarded", ".Alert.Record.Undated", ".Declared.Misnamed", ".Evidence.Own",
 	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below", ".Seen.Maker", ".Seen.Lately",
-	".Seen.Baseline", ".Seen.Session", ".State.Unaccepted",
+	".Seen.Baseline", ".Seen.Findings", ".Seen.Session", ".State.Unaccepted",
 }
 
 // filled gives most fields a value that depends only on the seed and on the name of the field.

@@ -1,10 +1,208 @@
-# The default set. It asks for acts, and the configuration arms none of them by itself. Thresholds are starting values: try
-# them on your own alerts, and write a rule of the same name into a file of your own to change one.
+# The default set. It asks for responses, and the configuration arms none of them by itself. To change a rule, write one of the
+# same name into a file of your own.
 #
-# Rules with fixed amounts step back where baseline.covers says that enough is learned. What fits a declared job or ceremony leaves no signal.
-#
-# What an entity or an address does in all can alert. A rule that revokes or disables looks at the request's own session.
+# The first rules map the findings of the detectors to actions. The others each name one request that is known to be dangerous.
+# What all sessions of an entity do together can alert. A rule that revokes or disables looks at the request's own session.
 rules:
+  # ---- What the detectors have found (docs/learning.md). Confidence is 1 for low, 2 for medium and 3 for high -------
+  - name: unusual-activity
+    description: A low finding, such as the first run of a rotation or a migration. It goes into the daily digest.
+    when: >
+      any(findings.kinds, # not in ["new-origin", "token-replay", "decoy-use"]) and declared.job == ""
+    severity: 8
+    action: watch
+    cooldown: 24h
+    reasons: ["{actor.name} does something unusual. {findings.why}"]
+    matches: [{findings: {kinds: [bulk-read]}}]
+    ignores: [{findings: {kinds: [new-origin]}}, {findings: {kinds: [bulk-read]}, declared: {job: nightly}}]
+
+  - name: credential-misuse
+    description: A credential may be in other hands. Innocent for the first service that moves to another network.
+    family: F
+    when: findings.credential >= 2 and declared.job == ""
+    severity: 12
+    action: notify
+    implies: other-hands
+    cooldown: 24h
+    reasons: ["a credential of {actor.name} may be compromised. {findings.why}"]
+    references: [T1078, T1550.001]
+    matches: [{findings: {credential: 2}}]
+    ignores: [{findings: {credential: 1}}, {findings: {credential: 2}, declared: {job: ci}}]
+
+  - name: password-guessed
+    description: A login succeeds where many have failed. Innocent for a user who mistypes the password away from the usual desk.
+    row: F3
+    when: '"password-guessing" in findings.kinds and not actor.anonymous and findings.credential >= 2'
+    severity: 13
+    action: notify
+    implies: other-hands
+    cooldown: 1h
+    reasons: ["the password of {actor.name} may have been guessed. {findings.why}"]
+    references: [T1110]
+    matches: [{findings: {kinds: [password-guessing], credential: 2}}]
+    ignores:
+      - {findings: {kinds: [password-guessing], credential: 2}, actor: {anonymous: true}}
+      - {findings: {kinds: [password-guessing], credential: 1}}
+      - {findings: {kinds: [new-origin], credential: 2}}
+
+  - name: secret-discovery
+    description: A client searches Vault. Innocent for a release that lacks a policy, or has a new way to find its secrets.
+    row: D2
+    when: findings.discovery >= 2 and declared.job == ""
+    severity: 12
+    action: notify
+    cooldown: 24h
+    reasons: ["{actor.name} searches Vault. {findings.why}"]
+    references: [T1526]
+    matches: [{findings: {discovery: 2}}]
+    ignores: [{findings: {discovery: 1}}, {findings: {discovery: 2}, declared: {job: ci}}]
+
+  - name: secret-collection
+    description: An identity takes far more than usual. Innocent for a new task, or an owner's export.
+    row: D1
+    when: findings.collection >= 2 and declared.job == ""
+    severity: 12
+    action: notify
+    cooldown: 24h
+    reasons: ["{actor.name} takes far more than usual. {findings.why}"]
+    references: [T1555.006]
+    matches: [{findings: {collection: 2}}]
+    ignores: [{findings: {collection: 1}}, {findings: {collection: 2}, declared: {job: nightly}}]
+
+  - name: data-destruction
+    description: An identity deletes, overwrites or revokes far more than usual. Innocent for a clean-up.
+    row: E1
+    when: findings.impact >= 2 and declared.job == "" and not (declared.responder and endpoint.kind != "secrets")
+    severity: 13
+    action: notify
+    cooldown: 24h
+    reasons: ["{actor.name} destroys far more than usual. {findings.why}"]
+    references: [T1485]
+    matches: [{findings: {impact: 2}}, {findings: {impact: 2}, declared: {responder: true}, endpoint: {kind: secrets}}]
+    ignores: [{findings: {impact: 1}}, {findings: {impact: 2}, declared: {job: cleaner}}, {findings: {impact: 2}, declared: {responder: true}}]
+
+  - name: privilege-escalation
+    description: An identity gains rights, creates access or changes the audit log, and does not usually do so. Innocent for a new administrator.
+    family: C
+    when: findings.privilege >= 2 and declared.job == "" and not declared.ceremony
+    severity: 13
+    action: notify
+    cooldown: 24h
+    reasons: ["{actor.name} may be escalating its privileges. {findings.why}"]
+    references: [T1098]
+    matches: [{findings: {privilege: 2}}]
+    ignores: [{findings: {privilege: 1}}, {findings: {privilege: 2}, declared: {job: ci}}, {findings: {privilege: 2}, declared: {ceremony: true}}]
+
+  # ---- Responses. Each takes two independent findings of the request's own session ---------------------------------
+  - name: stolen-token
+    description: The credential has provably left its holder, and the session does anything unusual or serious.
+    when: >
+      session.findings.credential == 3 and declared.job == ""
+      and (max(session.findings.discovery, session.findings.collection, session.findings.impact, session.findings.privilege) >= 1
+      or endpoint.verb in ["grant", "hide"] or rule.level >= 12 and not refuted)
+    severity: 13
+    action: revoke
+    implies: other-hands
+    cooldown: 10m
+    reasons: ["a credential of {actor.name} is stolen. {session.findings.why}"]
+    references: [T1550.001]
+    matches:
+      - {session: {findings: {credential: 3, collection: 1}}}
+      - {session: {findings: {credential: 3}}, endpoint: {verb: grant}}
+      - {session: {findings: {credential: 3}}, rule: {level: 12}}
+    ignores:
+      - {session: {findings: {credential: 3}}}
+      - {session: {findings: {credential: 2, collection: 3}}}
+      - {session: {findings: {credential: 3}}, rule: {level: 14}, refuted: true}
+      - {session: {findings: {credential: 3, collection: 1}}, declared: {job: ci}}
+
+  - name: compromised-machine
+    description: A machine comes from a new place or with a borrowed token, and takes or destroys far more than usual. With a borrowed token, gaining rights is enough.
+    when: >
+      baseline.machine and session.growing and session.findings.credential >= 2 and declared.job == "" and not declared.responder
+      and (session.findings.collection >= 2 or session.findings.impact >= 2
+      or session.findings.privilege == 3 and "token-replay" in session.findings.kinds)
+    severity: 13
+    action: revoke
+    implies: other-hands
+    cooldown: 10m
+    reasons: ["a credential of {actor.name} is compromised. {session.findings.why}"]
+    references: [T1078]
+    matches:
+      - {baseline: {machine: true}, session: {growing: true, findings: {credential: 2, collection: 2}}}
+      - {baseline: {machine: true}, session: {growing: true, findings: {credential: 2, privilege: 3, kinds: [token-replay]}}}
+    ignores:
+      - {baseline: {machine: true}, session: {growing: true, findings: {credential: 2, privilege: 3, kinds: [new-origin]}}}
+      - {session: {growing: true, findings: {credential: 2, collection: 2}}}
+      - {baseline: {machine: true}, session: {findings: {credential: 2, collection: 2}}}
+      - {baseline: {machine: true}, session: {growing: true, findings: {credential: 1, collection: 3}}}
+      - {baseline: {machine: true}, session: {growing: true, findings: {credential: 2, collection: 1, privilege: 2}}}
+
+  - name: secret-harvesting
+    description: >
+      A session searches Vault, and takes what it finds. For a machine with a history, that needs no address and no User-Agent.
+      People export and migrate, so their sessions also need a finding about the credential: a medium one, or a low one with a high amount.
+    when: >
+      session.growing and session.findings.discovery >= 1 and session.findings.collection >= 2 and declared.job == "" and not declared.responder
+      and (session.findings.discovery >= 2 or session.findings.credential >= 2
+      or session.findings.credential == 1 and session.findings.collection == 3)
+    severity: 13
+    action: revoke
+    implies: other-hands
+    cooldown: 10m
+    reasons: ["a session of {actor.name} harvests secrets. {session.findings.why}"]
+    references: [T1119, T1555.006]
+    matches:
+      - {session: {growing: true, findings: {discovery: 2, collection: 2}}}
+      - {session: {growing: true, findings: {discovery: 1, collection: 2, credential: 2}}}
+      - {session: {growing: true, findings: {discovery: 1, collection: 3, credential: 1}}}
+    ignores:
+      - {session: {growing: true, findings: {discovery: 1, collection: 3}}}
+      - {session: {growing: true, findings: {discovery: 1, collection: 2, credential: 1}}}
+      - {session: {growing: true, findings: {collection: 3, credential: 2}}}
+      - {session: {growing: true, findings: {discovery: 2, collection: 1}}}
+      - {session: {findings: {discovery: 2, collection: 2}}}
+
+  - name: stolen-password
+    description: A login with a guessed password, or with one that another identity has just set, takes or destroys far more than usual.
+    when: >
+      any(session.signals, .row in ["F3", "C8"]) and session.growing and max(session.findings.collection, session.findings.impact) >= 2
+      and actor.entity != "" and not declared.responder
+    severity: 14
+    action: disable
+    implies: other-hands
+    for: 24h
+    cooldown: 10m
+    reasons: ["the password of {actor.name} is stolen, so revoking the token is not enough. {session.findings.why}"]
+    references: [T1078, T1110]
+    matches: [{actor: {entity: e-1}, session: {signals: [{row: F3}], growing: true, findings: {collection: 2}}}]
+    ignores:
+      - {actor: {entity: e-1}, session: {signals: [{row: F3}], growing: true, findings: {collection: 1}}}
+      - {actor: {entity: e-1}, session: {signals: [{row: F3}], findings: {collection: 2}}}
+      - {actor: {entity: e-1}, session: {signals: [{row: F8}], growing: true, findings: {collection: 2}}}
+
+  - name: attacker-returns
+    description: >
+      Revoking the token has not helped: the attacker holds the login credential, and has logged in again from the same place.
+      A new login with one of a role's several secret ids is no reason to disable the role.
+    when: >
+      session.returned and actor.entity != "" and not declared.responder
+      and (session.findings.credential >= 2 or session.growing and max(session.findings.collection, session.findings.impact) >= 2)
+    severity: 14
+    action: disable
+    implies: other-hands
+    for: 24h
+    cooldown: 10m
+    reasons: ["the attacker has logged in as {actor.name} again, so revoking the token is not enough. {session.findings.why}"]
+    references: [T1078]
+    matches:
+      - {actor: {entity: e-1}, session: {returned: true, findings: {credential: 2}}}
+      - {actor: {entity: e-1}, session: {returned: true, growing: true, findings: {collection: 2}}}
+    ignores:
+      - {actor: {entity: e-1}, session: {returned: true, findings: {collection: 2}}}
+      - {actor: {entity: e-1}, session: {growing: true, findings: {credential: 3, collection: 3}}}
+      - {session: {returned: true, findings: {credential: 2}}}
+
   # ---- What Wazuh's rules have found ------------------------------------------------------------------------------
   - name: notable
     description: The level of the Wazuh rule asks for a review.
@@ -60,92 +258,7 @@ rules:
       - {rule: {level: 14, rows: [D1], id: 100617}, declared: {job: nightly}}
       - {rule: {level: 14, rows: [A1]}}
 
-  - name: sweep-in-ceremony
-    description: Somebody reads many different secrets during a declared ceremony. Innocent if the ceremony includes a check of the secrets.
-    when: declared.ceremony and operation == "read" and mount_type == "kv" and last_5m.read_paths > max(20, 3 * usual.read_paths) and declared.job == ""
-    severity: 13
-    action: notify
-    cooldown: 1h
-    reasons: ["{actor.name} read {last_5m.read_paths} different paths within 5 minutes, and a ceremony is no reason for that"]
-    references: [T1555.006]
-    matches: [{declared: {ceremony: true}, operation: read, mount_type: kv, last_5m: {read_paths: 21}}]
-    ignores:
-      - {operation: read, mount_type: kv, last_5m: {read_paths: 21}}
-      - {declared: {ceremony: true}, operation: read, mount_type: kv, last_5m: {read_paths: 20}}
-      - {declared: {ceremony: true}, operation: read, mount_type: system, last_5m: {read_paths: 21}}
-      - {declared: {ceremony: true, job: nightly}, operation: read, mount_type: kv, last_5m: {read_paths: 21}}
-
-  # ---- What was learned: is the credential in other hands, and does it take, gain or hide? (docs/learning.md) ------
-  - name: other-hands
-    description: A machine comes from a new place, or a token has left its holder. Innocent for the first service that moves.
-    when: 'baseline.hands >= (baseline.machine ? 2 : 3) and not baseline.repeats and declared.job == ""'
-    severity: 12
-    action: notify
-    implies: other-hands
-    cooldown: 24h
-    reasons: ["somebody else may have the credential of {actor.name}. {baseline.why}"]
-    references: [T1078]
-    matches: [{baseline: {hands: 2, machine: true}}, {baseline: {hands: 3}}]
-    ignores: [{baseline: {hands: 2}}, {baseline: {hands: 3, repeats: true}}, {baseline: {hands: 3}, declared: {job: ci}}]
-
-  - name: unusual-deed
-    description: Somebody takes, gains or hides far more than is usual for them. Innocent for a new task or a migration.
-    when: (baseline.deed >= 2 or baseline.deed == 1 and baseline.hands >= 2) and not baseline.repeats and declared.job == "" and not declared.ceremony
-    severity: 12
-    action: notify
-    cooldown: 24h
-    reasons: ["{actor.name} is out of its baseline. {baseline.why}"]
-    references: [T1555.006]
-    matches: [{baseline: {deed: 2}}, {baseline: {deed: 1, hands: 2}}]
-    ignores:
-      - {baseline: {deed: 1, hands: 1}}
-      - {baseline: {deed: 2, repeats: true}}
-      - {baseline: {deed: 2}, declared: {job: ci}}
-      - {baseline: {deed: 2}, declared: {ceremony: true}}
-      - {baseline: {hands: 2}}
-
-  - name: strong-deed
-    description: The signal that theft looks for. It is too low for any other rule, so that nothing learned adds to a seal.
-    family: D
-    when: baseline.deed >= 2
-    severity: 5
-    action: record
-    reasons: ["{baseline.why}"]
-    matches: [{baseline: {deed: 2}}]
-    ignores: [{baseline: {deed: 1}}]
-
   # ---- Signals about a credential (family F) ----------------------------------------------------------------------
-  - name: token-in-two-networks
-    description: Somebody uses one token from two networks in turn. Innocent if a proxy hides the clients.
-    row: F4
-    when: pattern.two_networks
-    severity: 12
-    action: notify
-    implies: other-hands
-    cooldown: 1h
-    reasons: ["the token of {actor.name} is used from two networks in turn, now from {address}"]
-    references: [T1550.001]
-    matches: [{pattern: {two_networks: true}}]
-    ignores: [{pattern: {two_networks: false}}]
-
-  - name: machine-outside
-    description: >
-      A root token comes from outside the declared networks. Or a machine's token does, and was first seen in that network less than three days ago.
-      Innocent if the configuration lacks a network.
-    row: F8
-    when: outside and (actor.kind == "root" or actor.kind == "machine" and new.network_3d) and declared.job == ""
-    severity: 10
-    action: watch
-    cooldown: 1h
-    reasons: ["{actor.name} ({actor.kind}) comes from {address}, outside the declared networks"]
-    references: [T1078.004]
-    matches: [{outside: true, actor: {kind: machine}, new: {network_3d: true}}, {outside: true, actor: {kind: root}}]
-    ignores:
-      - {outside: true, actor: {kind: person}, new: {network_3d: true}}
-      - {outside: true, actor: {kind: machine}}
-      - {actor: {kind: machine}, new: {network_3d: true}}
-      - {outside: true, actor: {kind: machine}, new: {network_3d: true}, declared: {job: ci}}
-
   - name: root-outside
     description: A token with the policy root comes from outside the declared networks. After a use of the unseal keys, this is the second sign for a seal.
     row: F8
@@ -156,25 +269,6 @@ rules:
     references: [T1078.004]
     matches: [{outside: true, actor: {policies: [root]}}]
     ignores: [{actor: {policies: [root]}}, {outside: true, actor: {policies: [admin]}}]
-
-  - name: ownerless-token-outside
-    description: >
-      A token without an entity, made more than an hour ago, turns up in a new network outside the declared ones. Innocent if somebody has
-      handed it to a partner.
-    row: F8
-    when: outside and new.network_3d and actor.kind == "" and actor.entity == "" and actor.age > duration("1h")
-    severity: 10
-    action: watch
-    cooldown: 1h
-    reasons: ["the token {actor.name} belongs to no entity and comes from {address}, outside the declared networks"]
-    references: [T1550.001]
-    matches: [{outside: true, new: {network_3d: true}, actor: {age: 2h}}]
-    ignores:
-      - {new: {network_3d: true}, actor: {age: 2h}}
-      - {outside: true, actor: {age: 2h}}
-      - {outside: true, new: {network_3d: true}, actor: {age: 1h}}
-      - {outside: true, new: {network_3d: true}, actor: {age: 2h, entity: e-1}}
-      - {outside: true, new: {network_3d: true}, actor: {age: 2h, kind: root}}
 
   - name: job-strays
     description: >
@@ -204,52 +298,6 @@ rules:
     matches: [{declared: {strayed: true, elsewhere: true}}]
     ignores: [{declared: {strayed: true}}]
 
-  - name: administration-outside
-    description: >
-      A person changes Vault's own settings from a network outside the declared ones, and has not come from there for long. Innocent when
-      somebody travels.
-    row: F8
-    when: outside and new.network_3d and actor.kind == "person" and administers and outcome != "denied"
-    severity: 9
-    action: watch
-    cooldown: 1h
-    reasons: ["{actor.name} changes {path} from {address}, outside the declared networks"]
-    references: [T1078.004]
-    matches: [{outside: true, new: {network_3d: true}, actor: {kind: person}, administers: true}]
-    ignores:
-      - {outside: true, actor: {kind: person}, administers: true}
-      - {new: {network_3d: true}, actor: {kind: person}, administers: true}
-      - {outside: true, new: {network_3d: true}, actor: {kind: machine}, administers: true}
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}}
-      - {outside: true, new: {network_3d: true}, actor: {kind: person}, administers: true, outcome: denied}
-
-  - name: many-failed-logins
-    description: Somebody guesses passwords. Innocent if an application has an old password.
-    row: F1
-    when: login and last_5m.failed_logins >= 5
-    severity: 9
-    action: watch
-    cooldown: 1h
-    reasons: ["{last_5m.failed_logins} logins from {address} failed within 5 minutes"]
-    references: [T1110.001]
-    matches: [{login: true, last_5m: {failed_logins: 5}}]
-    ignores: [{login: true, last_5m: {failed_logins: 4}}, {last_5m: {failed_logins: 5}}]
-
-  - name: many-names
-    description: Somebody tries many names. Innocent behind a proxy that hides its clients.
-    row: F2
-    when: login and last_1h.names >= 10 and last_1h.failed_logins >= 10
-    severity: 11
-    action: notify
-    cooldown: 1h
-    reasons: ["somebody at {address} tried {last_1h.names} login names within an hour"]
-    references: [T1110.003, T1087]
-    matches: [{login: true, last_1h: {names: 10, failed_logins: 10}}]
-    ignores:
-      - {login: true, last_1h: {names: 9, failed_logins: 10}}
-      - {login: true, last_1h: {names: 10, failed_logins: 9}}
-      - {last_1h: {names: 10, failed_logins: 10}}
-
   - name: bogus-tokens
     description: Somebody tries tokens. Innocent after a restore, when many applications have old ones.
     row: F6
@@ -264,19 +312,6 @@ rules:
       - {actor: {anonymous: true}, outcome: denied, last_5m: {tokens: 9}}
       - {actor: {anonymous: false}, outcome: denied, last_5m: {tokens: 10}}
       - {actor: {anonymous: true}, outcome: asked, last_5m: {tokens: 10}}
-
-  - name: guessed-password
-    description: A login succeeded after at least five had failed. Innocent if somebody mistyped a password many times.
-    row: F3
-    when: pattern.guessed
-    severity: 12
-    action: notify
-    implies: other-hands
-    cooldown: 1h
-    reasons: ["{actor.name} logged in from {address} after many failures"]
-    references: [T1078]
-    matches: [{pattern: {guessed: true}}]
-    ignores: [{pattern: {guessed: false}}]
 
   - name: account-taken-over
     description: Somebody else has set the password, and now the user logs in from a new address. Innocent after a reset by the help desk.
@@ -325,130 +360,7 @@ rules:
       - {pattern: {reminted: true}, new: {network_3d: true}}
       - {pattern: {reminted: true}, actor: {kind: root}, declared: {ceremony: true}}
 
-  - name: sleeping-token
-    description: Somebody uses a token after a long time. Innocent for a quarterly job.
-    row: F7
-    when: pattern.woke and declared.job == ""
-    severity: 8 # with a sweep it is told: a quarterly job does the same
-    action: watch
-    cooldown: 24h
-    reasons: ["somebody uses the token of {actor.name}, which nobody had used for weeks"]
-    references: [T1550.001]
-    matches: [{pattern: {woke: true}}]
-    ignores: [{pattern: {woke: false}}, {pattern: {woke: true}, declared: {job: quarterly}}]
-
-  - name: new-entity
-    description: Somebody logs in for the first time, with an auth method for machines. Innocent for a new service.
-    row: F9
-    when: login and operation != "read" and entity_created and mount_type in ["cert", "aws", "approle", "jwt"] and declared.job == ""
-    severity: 8 # with a sweep it is told: a service that starts for the first time does the same
-    action: watch
-    cooldown: 24h
-    reasons: ["{actor.name} logs in for the first time, through {mount}"]
-    references: [T1078]
-    matches: [{login: true, entity_created: true, mount_type: approle}]
-    ignores:
-      - {login: true, operation: read, entity_created: true, mount_type: jwt} # a person, by OIDC
-      - {login: true, mount_type: approle}
-      - {entity_created: true, mount_type: approle}
-      - {login: true, entity_created: true, mount_type: userpass}
-      - {login: true, entity_created: true, mount_type: approle, declared: {job: ci}}
-
   # ---- Signals about acts -----------------------------------------------------------------------------------------
-  - name: sweep
-    description: >
-      Somebody reads many different secrets, and three times as many as on an ordinary day. Fewer will do where a machine's token is used
-      from two networks by turns. Innocent when a job is not declared.
-    row: D1
-    when: >
-      operation == "read" and declared.job == ""
-      and (last_5m.read_paths > max(20, 3 * usual.read_paths) or last_1h.read_paths > max(40, 3 * usual.hourly)
-      or pattern.two_networks and actor.kind == "machine" and last_1h.read_paths > max(10, 2 * usual.hourly)) and not baseline.covers
-    severity: 11
-    action: watch
-    cooldown: 10m
-    reasons: ["{actor.name} read {last_5m.read_paths} different paths within 5 minutes, {last_1h.read_paths} within an hour"]
-    references: [T1555.006]
-    matches:
-      - {operation: read, last_5m: {read_paths: 21}}
-      - {operation: read, last_5m: {read_paths: 31}, usual: {read_paths: 10}}
-      - {operation: read, last_1h: {read_paths: 41}}
-      - {operation: read, last_1h: {read_paths: 11}, pattern: {two_networks: true}, actor: {kind: machine}}
-    ignores:
-      - {operation: read, last_1h: {read_paths: 60}, usual: {hourly: 20}}
-      - {operation: read, last_1h: {read_paths: 12}, usual: {hourly: 6}, pattern: {two_networks: true}, actor: {kind: machine}}
-      - {operation: read, last_1h: {read_paths: 11}, pattern: {two_networks: true}, actor: {kind: person}}
-      - {operation: read, last_1h: {read_paths: 11}, actor: {kind: machine}}
-      - {operation: read, last_5m: {read_paths: 20}}
-      - {operation: read, last_5m: {read_paths: 30}, usual: {read_paths: 10}}
-      - {operation: update, last_5m: {read_paths: 21}}
-      - {operation: read, last_5m: {read_paths: 21}, declared: {job: nightly}}
-      - {operation: read, last_5m: {read_paths: 21}, baseline: {covers: true}}
-
-  - name: list-then-read
-    description: >
-      Somebody lists the folders of a mount, and reads most of the secrets in them. Innocent for migration tools. Where nothing is declared, the
-      first nights of a backup look the same.
-    row: D2
-    when: pattern.list_then_read and declared.job == "" and not baseline.covers and (actor.kind != "machine" or network != "" or outside)
-    severity: 12
-    action: notify
-    cooldown: 1h
-    reasons: ["{actor.name} lists {mount} and reads most of what is there"]
-    references: [T1119]
-    matches:
-      - {pattern: {list_then_read: true}}
-      - {pattern: {list_then_read: true}, actor: {kind: machine}, network: pods}
-      - {pattern: {list_then_read: true}, actor: {kind: machine}, outside: true}
-    ignores:
-      - {pattern: {list_then_read: true}, actor: {kind: machine}}
-      - {pattern: {list_then_read: false}}
-      - {pattern: {list_then_read: true}, declared: {job: nightly}}
-      - {pattern: {list_then_read: true}, baseline: {covers: true}}
-
-  - name: many-refusals
-    description: Somebody tries many paths that he may not use. An application with a fault tries only one.
-    row: D3
-    when: outcome == "denied" and last_5m.denied_paths >= 10
-    severity: 10
-    action: watch
-    cooldown: 10m
-    reasons: ["Vault denied {actor.name} {last_5m.denied_paths} different paths within 5 minutes"]
-    references: [T1526]
-    matches: [{outcome: denied, last_5m: {denied_paths: 10}}]
-    ignores: [{outcome: denied, last_5m: {denied_paths: 9}}, {outcome: done, last_5m: {denied_paths: 10}}]
-
-  - name: many-roles
-    description: Somebody gets credentials for many roles. Innocent if an application crashes and starts again and again.
-    row: D6
-    when: last_10m.roles >= 3 and declared.job == "" and not baseline.covers
-    severity: 11
-    action: watch
-    cooldown: 1h
-    reasons: ["{actor.name} got credentials for {last_10m.roles} roles within 10 minutes"]
-    references: [T1078.004]
-    matches: [{last_10m: {roles: 3}}]
-    ignores:
-      - {last_10m: {roles: 2}}
-      - {last_10m: {roles: 3}, declared: {job: terraform}}
-      - {last_10m: {roles: 3}, baseline: {covers: true}}
-
-  - name: bulk-decryption
-    description: Somebody lets Vault decrypt many more items than on an ordinary day. Innocent for a batch job that is not declared.
-    row: D9
-    when: last_5m.decrypted > max(500, 5 * usual.decrypted) and declared.job == "" and not baseline.covers
-    severity: 11
-    action: watch
-    cooldown: 10m
-    reasons: ["{actor.name} let Vault decrypt {last_5m.decrypted} items within 5 minutes"]
-    references: [T1213]
-    matches: [{last_5m: {decrypted: 501}}, {last_5m: {decrypted: 1001}, usual: {decrypted: 200}}]
-    ignores:
-      - {last_5m: {decrypted: 500}}
-      - {last_5m: {decrypted: 1000}, usual: {decrypted: 200}}
-      - {last_5m: {decrypted: 501}, declared: {job: nightly}}
-      - {last_5m: {decrypted: 501}, baseline: {covers: true}}
-
   - name: honey-secret
     description: Somebody uses a secret that nobody needs for work. Innocent for a backup that is not declared.
     row: D5
@@ -460,22 +372,6 @@ rules:
     references: [T1555.006]
     matches: [{honey: true}, {operation: read, rule: {rows: [D5]}}]
     ignores: [{operation: read}, {operation: create, rule: {rows: [D5]}}, {honey: true, declared: {job: nightly}}]
-
-  - name: mass-destruction
-    description: Somebody deletes or destroys many secrets. Innocent for a clean-up.
-    row: E1
-    when: mount_type == "kv" and last_10m.deleted_paths >= 10 and declared.job == "" and not baseline.covers
-    severity: 13
-    action: notify
-    cooldown: 10m
-    reasons: ["{actor.name} deleted {last_10m.deleted_paths} different paths within 10 minutes"]
-    references: [T1485]
-    matches: [{mount_type: kv, last_10m: {deleted_paths: 10}}]
-    ignores:
-      - {mount_type: kv, last_10m: {deleted_paths: 9}}
-      - {mount_type: pki, last_10m: {deleted_paths: 10}}
-      - {mount_type: kv, last_10m: {deleted_paths: 10}, declared: {job: cleaner}}
-      - {mount_type: kv, last_10m: {deleted_paths: 10}, baseline: {covers: true}}
 
   - name: mass-revocation
     description: Somebody revokes many tokens or leases, or disables many entities. Innocent for a responder who is not declared, or who travels.
@@ -494,43 +390,6 @@ rules:
       - {last_5m: {revocations: 10}, declared: {job: ci}}
       - {last_5m: {revocations: 10}, declared: {responder: true}, outside: true}
       - {last_5m: {revocations: 10}, declared: {responder: true}, new: {network_3d: true}}
-
-  - name: wave-of-writes
-    description: Somebody overwrites many secrets. Innocent for a rotation.
-    row: E4
-    when: mount_type == "kv" and last_10m.written_paths >= 20 and declared.job == "" and not baseline.covers
-    severity: 11
-    action: watch
-    cooldown: 10m
-    reasons: ["{actor.name} wrote {last_10m.written_paths} different paths within 10 minutes"]
-    references: [T1565.001]
-    matches: [{mount_type: kv, last_10m: {written_paths: 20}}]
-    ignores:
-      - {mount_type: kv, last_10m: {written_paths: 19}}
-      - {mount_type: identity, last_10m: {written_paths: 20}}
-      - {mount_type: kv, last_10m: {written_paths: 20}, declared: {job: rotation}}
-      - {mount_type: kv, last_10m: {written_paths: 20}, baseline: {covers: true}}
-
-  - name: unusual-wave-of-writes
-    description: A person, or a machine that the daemon knows well, overwrites many secrets, and has not used this one before. Innocent for a first rotation.
-    row: E4
-    when: >
-      last_10m.written_paths >= 20 and mount_type == "kv" and operation in ["update", "patch"] and new.path
-      and (new.learned or actor.kind == "person") and declared.job == "" and not baseline.covers
-    severity: 12
-    action: notify
-    cooldown: 1h
-    reasons: ["{actor.name} wrote {last_10m.written_paths} different paths within 10 minutes, and does not usually do that"]
-    references: [T1565.001]
-    matches: [{mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}}]
-    ignores:
-      - {mount_type: kv, operation: update, last_10m: {written_paths: 19}, new: {path: true, learned: true}}
-      - {mount_type: pki, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}}
-      - {mount_type: kv, operation: create, last_10m: {written_paths: 20}, new: {path: true, learned: true}}
-      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {learned: true}}
-      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true}}
-      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}, declared: {job: rotation}}
-      - {mount_type: kv, operation: update, last_10m: {written_paths: 20}, new: {path: true, learned: true}, baseline: {covers: true}}
 
   - name: snapshot-by-stranger
     description: Somebody takes a snapshot, and it is not the declared backup. Innocent for a new job.
@@ -909,105 +768,6 @@ rules:
       - {rule: {rows: [A3]}, around: [{row: A1, done: true}]}
       - {rule: {rows: [A2]}, around: [{row: A1, done: true}], declared: {ceremony: true}}
 
-  # ---- The ladder: what several signals justify together ------------------------------------------------------------
-  - name: two-signals
-    description: Two signals of different families about one actor. A new service that fetches its credentials is not meant.
-    when: len(families) >= 2 and not baseline.routine and any(signals, .severity >= 8 and .rule not in ["new-entity", "many-roles"])
-    severity: 12
-    action: notify
-    cooldown: 1h
-    reasons: ["{actor.name} shows signs of {signs}"]
-    matches: [{signals: [{family: A, severity: 8}, {family: D, severity: 8}]}]
-    ignores:
-      - {signals: [{family: A, severity: 8}, {family: A, severity: 8}]}
-      - {signals: [{family: A, severity: 8}, {family: D, severity: 7}]}
-      - {signals: [{rule: new-entity, family: F, severity: 8}, {rule: many-roles, family: D, severity: 11}, {family: D, severity: 5}]}
-      - {signals: [{family: A, severity: 8}, {family: D, severity: 8}], baseline: {routine: true}}
-
-  - name: stolen-credential
-    description: >
-      One session shows a sign of a stolen credential, and does something serious. The owner and the other instances of a service have
-      sessions of their own. People travel, so what they did more than an hour ago does not count.
-    when: >
-      any(session.signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
-      and any(session.signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
-      and not declared.responder
-    severity: 13
-    action: revoke
-    implies: other-hands
-    cooldown: 10m
-    reasons: ["somebody else seems to use the credential of {actor.name}"]
-    references: [T1078]
-    matches:
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 10h}]}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 1h}]}, actor: {kind: person}}
-    ignores:
-      - {signals: [{family: F, severity: 9}, {family: D, severity: 11}], session: {signals: [{family: F, severity: 9}]}}
-      - {session: {signals: [{family: F, severity: 9}, {family: E, severity: 13, age: 61m}]}, actor: {kind: person}}
-      - {session: {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}]}, at_home: true}
-      - {session: {signals: [{family: F, severity: 8}, {family: D, severity: 11}]}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 10}]}}
-      - {session: {signals: [{family: A, severity: 9}, {family: D, severity: 11}]}}
-      - {session: {signals: [{family: F, severity: 9}, {family: F, severity: 11}]}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {anonymous: true}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, declared: {responder: true}}
-
-  - name: returns-after-revocation
-    description: >
-      As stolen-credential, but revoking the token does not help: the attacker holds the login credential, or a batch token from a login.
-      A token that was made with a stolen token is no reason to disable the victim, nor is a new login with one of a role's
-      several secret ids.
-    when: >
-      any(session.signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
-      and any(session.signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
-      and actor.entity != "" and not declared.responder
-      and (actor.batch and not session.derived or session.returned or any(session.signals, .row in ["F3", "C8"]))
-    severity: 14
-    action: disable
-    for: 24h
-    cooldown: 10m
-    reasons: ["somebody seems to have stolen the token or the login of {actor.name}. To revoke the token is not enough: the thief can log in again, or the token cannot be revoked"]
-    references: [T1078]
-    matches:
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}], returned: true}, actor: {entity: e-1}}
-      - {session: {signals: [{family: F, severity: 12, row: F3}, {family: D, severity: 11, age: 1h}]}, actor: {entity: e-1, kind: person}}
-    ignores:
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}], derived: true}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, pattern: {reminted: true}, actor: {entity: e-1}}
-      - {session: {signals: [{family: F, severity: 12, row: F3}, {family: E, severity: 13, age: 61m}]}, actor: {entity: e-1, kind: person}}
-      - {session: {signals: [{family: F, severity: 12, row: F4}, {family: D, severity: 11}], returned: true}, actor: {entity: e-1}, at_home: true}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {batch: true}}
-      - {session: {signals: [{family: F, severity: 8}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 10}]}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{family: A, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{family: F, severity: 9}, {family: F, severity: 11}]}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true, anonymous: true}}
-      - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}, declared: {responder: true}}
-
-  - name: second-holder
-    description: >
-      A token is used from two networks in turn. The holder in a new network outside the declared ones searches for secrets, or makes
-      credentials that outlive the token. This holds for responders, too.
-    when: >
-      session.pattern.two_networks and outside and new.network_3d
-      and any(session.signals, .row in ["C9", "C10", "D1", "D2", "D3"] and .age <= duration("10m"))
-    severity: 13
-    action: revoke
-    implies: other-hands
-    cooldown: 10m
-    reasons: ["the token of {actor.name} has a second holder at {address}, outside the declared networks"]
-    references: [T1550.001]
-    matches: [{session: {signals: [{row: C10, age: 10m}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}]
-    ignores:
-      - {session: {signals: [{row: C10}]}, pattern: {two_networks: true}, outside: true, new: {network_3d: true}}
-      - {session: {signals: [{row: C10}]}, outside: true, new: {network_3d: true}}
-      - {session: {signals: [{row: C10}], pattern: {two_networks: true}}, new: {network_3d: true}}
-      - {session: {signals: [{row: C10}], pattern: {two_networks: true}}, outside: true}
-      - {session: {signals: [{row: C1}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}
-      - {session: {signals: [{row: C10, age: 11m}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}
-
   - name: successor-revoked
     description: >
       The reason for a revocation holds for the next token of the same session: one that the same parent creates, or that the same password
@@ -1024,55 +784,6 @@ rules:
       - {session: {signals: [{rule: successor-token}]}}
       - {session: {signals: [{rule: sweep}], pattern: {reminted: true}}}
       - {session: {signals: [{rule: successor-token, age: 1m}], pattern: {reminted: true}}}
-
-  - name: theft
-    description: Both at once in one session, and both strong. For a person at a new place, an overwhelming deed will do.
-    when: >
-      any(session.signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
-      and (session.baseline.hands >= 2 and session.baseline.deed >= 2
-      or session.baseline.new_place and session.baseline.deed >= 3 and not session.baseline.machine)
-    severity: 13
-    action: revoke
-    implies: other-hands
-    cooldown: 10m
-    reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
-    references: [T1078, T1555.006]
-    matches:
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3}}}
-    ignores:
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 4, deed: 1}}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, deed: 3}}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 2}}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1, new_place: true, deed: 3, machine: true}}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}, declared: {responder: true}}
-      - {session: {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2, deed: 2}}}
-      - {session: {signals: [{rule: sweep}], baseline: {hands: 2, deed: 2}}}
-
-  - name: theft-goes-on
-    description: As theft, but revoking the token does not help. The attacker has logged in again, or holds a batch token from a login.
-    when: >
-      any(session.signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
-      and session.baseline.hands >= 2 and actor.entity != "" and (actor.batch and not session.derived or session.returned)
-    severity: 14
-    action: disable
-    implies: other-hands
-    for: 24h
-    cooldown: 10m
-    reasons: ["somebody else uses the credential of {actor.name}, and to revoke the token does not stop that. {baseline.why}"]
-    references: [T1078, T1555.006]
-    matches:
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{rule: strong-deed}], returned: true, baseline: {hands: 2}}, actor: {entity: e-1}}
-    ignores:
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}, derived: true}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, pattern: {reminted: true}, actor: {entity: e-1}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {entity: e-1}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {batch: true}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 1}}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}, declared: {responder: true}}
-      - {session: {signals: [{rule: strong-deed, age: 1m}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}}
-      - {session: {signals: [{rule: sweep}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}}
 
   # ---- Pairs that may seal. The guard corroboration asks for two channels besides ----------------------------------
   - name: blinded-and-in-power

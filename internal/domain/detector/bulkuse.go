@@ -1,0 +1,103 @@
+package detector
+
+import (
+	"fmt"
+
+	"custom-vault/internal/domain/endpoint"
+	"custom-vault/internal/platform/display"
+)
+
+const (
+	ratePeakFactor    = 5
+	keyUsesPerHour    = 100
+	credentialsAnHour = 15
+	newRoles          = 3
+)
+
+var bulkUse = Detector{
+	Kind: "bulk-use", Category: Collection, Technique: "T1552",
+	Summary: "A session decrypts, signs or fetches dynamic credentials far more than usual, or for roles that it does not use. " +
+		"One unusual request that hands out a key or all of Vault, such as a snapshot, is medium.",
+	Thresholds: []Threshold{
+		{ratePeakFactor, "times the usual number within an hour, and at least:"},
+		{keyUsesPerHour, "decrypted items or signatures"},
+		{credentialsAnHour, "credentials or certificates"},
+		{newRoles, "roles that the identity does not use"},
+	},
+	runsOn: func(in *Input) bool {
+		verb := in.Endpoint.Verb
+		return !in.Denied && (verb == endpoint.Use || verb == endpoint.Mint || in.Endpoint.Grave)
+	},
+	detect:   detectBulkUse,
+	sums:     true,
+	describe: describeBulkUse,
+}
+
+const (
+	highRate    Basis = "high-rate"
+	unusedRoles Basis = "unused-roles"
+	keyMaterial Basis = "key-material"
+)
+
+func detectBulkUse(in *Input) Finding {
+	least := credentialsAnHour
+	if in.Endpoint.Verb == endpoint.Use {
+		least = keyUsesPerHour
+	}
+	return strongest(takeKeyMaterial(in), detectHighRate(in, least), useNewRoles(in))
+}
+
+func takeKeyMaterial(in *Input) Finding {
+	usual := in.Baseline
+	if !in.Endpoint.Grave || usual.IsUsual(usual.Activity.Key) {
+		return Finding{}
+	}
+	f := Finding{Basis: keyMaterial, Confidence: Low, Observed: in.Activity.Amount(usual.Activity), Detail: in.Endpoint.Kind}
+	if usual.SiteHasHistory() {
+		f.Confidence = Medium
+	}
+	return f
+}
+
+// detectHighRate compares the request's activity within an hour with its usual peak. Without a history it is low at most.
+func detectHighRate(in *Input, least int) Finding {
+	usual := in.Baseline
+	amount := in.Activity.Amount(usual.Activity)
+	if 2*amount < least {
+		return Finding{}
+	}
+	peak := usual.UsualPeak(usual.Activity)
+	f := Finding{Basis: highRate, Observed: amount, Usual: peak, Detail: in.Endpoint.Kind}
+	f.Confidence = gradeAmount(amount, max(least, ratePeakFactor*peak))
+	if !usual.HasHistory() {
+		f.Confidence = min(f.Confidence, Low)
+	}
+	return f
+}
+
+func useNewRoles(in *Input) Finding {
+	roles := in.Activity.NewRoles
+	if roles == 0 || in.Endpoint.Verb != endpoint.Mint || !in.Baseline.HasHistory() {
+		return Finding{}
+	}
+	f := Finding{Basis: unusedRoles, Confidence: gradeAmount(roles, newRoles), Observed: roles}
+	if in.Baseline.Machine {
+		f.Confidence = max(f.Confidence, Low)
+	}
+	return f
+}
+
+func describeBulkUse(f Finding) string {
+	switch f.Basis {
+	case keyMaterial:
+		return fmt.Sprintf("It asked for %s, which it does not usually do", f.Detail)
+	case unusedRoles:
+		return fmt.Sprintf("It got credentials of %s that it does not use", display.Count(f.Observed, "role"))
+	default:
+		return describeHighRate(f)
+	}
+}
+
+func describeHighRate(f Finding) string {
+	return fmt.Sprintf("It made %d requests for %s within an hour; its usual maximum is %d", f.Observed, f.Detail, f.Usual)
+}
