@@ -166,7 +166,7 @@ func (t *tester) file(ctx context.Context, name string, text []byte) error {
 		if err != nil {
 			return err
 		}
-		tested, err := set.Restoring(test.Rule)
+		tested, err := set.Expecting(test.Rule)
 		if err != nil {
 			return err
 		}
