@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
@@ -213,7 +214,10 @@ func (s *seen) because() string {
 	return why
 }
 
-// implies reports whether a rule that matched implies something. 0.1.0 did not store that, so today's default rules are asked, too.
+// everDefault has the default rules of all releases.
+var everDefault = sync.OnceValues(func() (*rules.Set, error) { return rules.Load(nil, rules.Default, rules.Retired) })
+
+// implies reports whether a rule that matched implies something. 0.1.0 did not store that, so the shipped rules are asked, too.
 func (s *seen) implies(what escalation.Implication) bool {
 	if slices.Contains(s.decision.Implies, what) {
 		return true
@@ -221,7 +225,7 @@ func (s *seen) implies(what escalation.Implication) bool {
 	if len(s.decision.Matched) == 0 {
 		return false
 	}
-	shipped, err := rules.Load(nil, rules.Default)
+	shipped, err := everDefault()
 	return err == nil && slices.ContainsFunc(shipped.Rules, func(rule rules.Rule) bool {
 		return rule.Implies == what && slices.Contains(s.decision.Matched, rule.Name)
 	})
