@@ -32,7 +32,7 @@ var limits = []limit{
 	{from: in("respond"), never: in("config"), why: "respond gets its settings as values"},
 	{from: in("domain"), except: in("domain/rules", "domain/lineage"),
 		only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson",
-			"github.com/dlclark/regexp2")),
+			"github.com/dlclark/regexp2", "github.com/hashicorp/golang-lru/v2/simplelru")),
 		why: "domain decides without clock, file or network; rules reads rule files"},
 	{from: in("domain/lineage"), only: slices.Concat(pure, in("context", "domain")), why: "it passes its caller's deadline to a source"},
 	{from: in("platform/display", "platform/report"), only: pure, why: "pure packages import them"},
@@ -58,7 +58,7 @@ var limits = []limit{
 // pure lists the standard packages that cannot touch the world. It is an allowlist, since what does touch it has many
 // names: os/user, os/signal, io/ioutil.
 var pure = in("bufio", "bytes", "cmp", "container", "crypto/sha256", "encoding", "errors", "fmt", "hash", "io$", "iter", "maps", "math$", "math/bits",
-	"net/netip", "reflect", "regexp", "slices", "sort", "strconv", "strings", "sync", "time", "unicode", "unique")
+	"net/netip", "path$", "reflect", "regexp", "slices", "sort", "strconv", "strings", "sync", "time", "unicode", "unique")
 
 const stdlib = "$stdlib"
 

@@ -53,7 +53,7 @@ func TestOnlyTheVerdictBenignTeachesTheBaseline(t *testing.T) {
 				m.alerts(lines.String())
 				last := fmt.Sprint(run, reads-1)
 				incident = m.decided(last).Get("incident").String()
-				return incident, strings.Contains(gjson.Get(m.prints("explain", "--json", last), "decision.matched").Raw, "unusual-deed")
+				return incident, strings.Contains(gjson.Get(m.prints("explain", "--json", last), "decision.matched").Raw, "secret-collection")
 			}
 			incident, unusual := newTask("1.")
 			if !unusual {

@@ -24,14 +24,20 @@ import (
 
 const openIncident = "inc-0123456789ab"
 
-// countingLearner counts the changes of the baselines.
+// countingLearner counts the changes of the baselines that teach them. Any verdict is a change, since it can correct an earlier one.
 type countingLearner struct {
 	service.Learner
 	changes *atomic.Int64
 }
 
 func (l countingLearner) ChangeBaselines(now time.Time, change func(*baseline.Baselines) []baseline.Row) []store.Memory {
-	l.changes.Add(1)
+	probe := baseline.New()
+	_ = probe.Restore(baseline.Row{Cluster: "prod", Subject: "entity:e", Profile: []byte(`{"v":1}`)})
+	for _, row := range change(probe) {
+		if gjson.GetBytes(row.Profile, "verdicts.0.outcome").Str == string(baseline.Benign) {
+			l.changes.Add(1)
+		}
+	}
 	return l.Learner.ChangeBaselines(now, change)
 }
 

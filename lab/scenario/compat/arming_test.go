@@ -111,6 +111,13 @@ func (s *bareSite) decideAlert(program string) {
 	})
 }
 
+// The revoking rules that came after 0.2.0, and the retired ones that an armed site of each release keeps.
+const (
+	newRules    = "stolen-token compromised-machine secret-harvesting"
+	keptFrom010 = "machine-in-other-hands patient-thief stolen-credential second-holder"
+	keptFrom020 = "stolen-credential second-holder theft"
+)
+
 // wantArming starts today's daemon. unaccepted are the rules that only page, and retired the retired ones that can revoke.
 func (s *bareSite) wantArming(unaccepted, retired string) {
 	s.t.Helper()
@@ -124,7 +131,7 @@ func (s *bareSite) wantArming(unaccepted, retired string) {
 		for _, name := range gjson.Get(status, "unaccepted_rules").Array() {
 			paging = append(paging, name.Str)
 		}
-		for _, name := range []string{"machine-in-other-hands", "patient-thief"} {
+		for _, name := range []string{"machine-in-other-hands", "patient-thief", "stolen-credential", "second-holder", "theft"} {
 			// The daemon denies this silence, and says what it knows of the rule.
 			said, _ := s.run(currentProgram, "silence", "add", "--rule", name, "--why", "test")
 			if strings.Contains(said, "asks to revoke") {
@@ -151,7 +158,6 @@ func TestSlowAnUpgradeKeepsWhatWasArmed(t *testing.T) {
 	t.Parallel()
 	first, second := releasedProgram(t, testbed.Release010), releasedProgram(t, testbed.Release020)
 	const (
-		both      = "machine-in-other-hands patient-thief"
 		off       = "{name: patient-thief, off: true}"
 		mine      = "{name: mine, when: honey, action: revoke}"
 		referring = `{name: after, when: 'any(signals, .rule == "slow-reader")', action: notify}`
@@ -160,12 +166,12 @@ func TestSlowAnUpgradeKeepsWhatWasArmed(t *testing.T) {
 		program, ownBefore, ownAfter string
 		unaccepted, retired          string
 	}{
-		"0.1.0":                            {first, "", "", "theft", both},
-		"0.1.0 without patient-thief":      {first, off, off, "theft", "machine-in-other-hands"},
-		"0.1.0 with a rule of its own":     {first, mine, mine, "theft", both},
-		"0.2.0":                            {second, "", "", "", ""},
-		"0.2.0 with a retired reference":   {second, referring, referring, "", ""},
-		"0.2.0 and a rule added meanwhile": {second, "", mine, "mine", ""},
+		"0.1.0":                            {first, "", "", newRules, keptFrom010},
+		"0.1.0 without patient-thief":      {first, off, off, newRules, "machine-in-other-hands stolen-credential second-holder"},
+		"0.1.0 with a rule of its own":     {first, mine, mine, newRules, keptFrom010},
+		"0.2.0":                            {second, "", "", newRules, keptFrom020},
+		"0.2.0 with a retired reference":   {second, referring, referring, newRules, keptFrom020},
+		"0.2.0 and a rule added meanwhile": {second, "", mine, newRules + " mine", keptFrom020},
 	} {
 		for _, decides := range []bool{true, false} {
 			t.Run(fmt.Sprintf("%s, decided %t", name, decides), func(t *testing.T) {
@@ -188,8 +194,8 @@ func TestSlowAnUpgradeKeepsWhatWasArmed(t *testing.T) {
 func TestPostgresAMovedStoreKeepsWhatWasArmed(t *testing.T) {
 	t.Parallel()
 	for commit, want := range map[string][2]string{
-		testbed.Release010: {"theft", "machine-in-other-hands patient-thief"},
-		testbed.Release020: {"", ""},
+		testbed.Release010: {newRules, keptFrom010},
+		testbed.Release020: {newRules, keptFrom020},
 	} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
@@ -241,7 +247,7 @@ func TestARecordedStoreArmsNoRuleThatItDidNotHave(t *testing.T) {
 			s := newBareSite(t)
 			tar(t, "--no-same-owner", "-xzf", filepath.Join(release, "store.tar.gz"), "-C", s.path("state"))
 			s.configure("armed", "")
-			s.wantArming("honey-secret stolen-credential second-holder successor-revoked theft", "")
+			s.wantArming(newRules+" honey-secret successor-revoked", "")
 		})
 	}
 }

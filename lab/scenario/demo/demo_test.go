@@ -125,7 +125,7 @@ func TestTheDefaultRulesRevokeAStolenTokenWithNothingDeclared(t *testing.T) {
 	if err != nil || json.Unmarshal(text, &timeline) != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
-	if d := timeline.Decision; d.Action != "revoke" || d.Rule != "theft" || timeline.Identity.Confidence != "confirmed" {
+	if d := timeline.Decision; d.Action != "revoke" || d.Rule != "stolen-token" || timeline.Identity.Confidence != "confirmed" {
 		t.Errorf("decision %+v about %+v", d, timeline.Identity)
 	}
 }
