@@ -369,10 +369,10 @@ noise: ## count the alerts that innocent work causes, with the rules of Wazuh's 
 DAYS ?= 21
 
 .PHONY: company
-company: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play weeks of a made-up company, and write its audit log with labels: SEED=N OUT=DIR [DAYS=21] [UNSEEN=1] [UNTIDY=1] [NETWORK=direct] [NO_USER_AGENT=1] [VAULT_BIN=PATH]
+company: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play weeks of a made-up company, and write its audit log with labels: SEED=N OUT=DIR [DAYS=21] [UNSEEN=1] [UNTIDY=1] [SECOND=1] [NETWORK=direct] [NO_USER_AGENT=1] [VAULT_BIN=PATH]
 	@test -n "$(SEED)" -a -n "$(OUT)" || { echo 'usage: make company SEED=N OUT=DIR; make help lists the options' >&2; exit 2; }
 	@cd lab && go build -o ../$(BIN)/company ./cmd/company
-	@VAULT_BIN='$(or $(VAULT_BIN),$<)' $(BIN)/company -seed $(SEED) -dir "$(OUT)" -days $(DAYS) $(if $(filter-out 0,$(UNSEEN)),-unseen) \
+	@VAULT_BIN='$(or $(VAULT_BIN),$<)' $(BIN)/company -seed $(SEED) -dir "$(OUT)" -days $(DAYS) $(if $(filter-out 0,$(UNSEEN)),-unseen) $(if $(filter-out 0,$(SECOND)),-second) \
 		-network '$(or $(NETWORK),direct)' $(if $(filter-out 0,$(UNTIDY)),-untidy) $(if $(filter-out 0,$(NO_USER_AGENT)),-no-user-agent)
 
 .PHONY: company-score

@@ -33,6 +33,7 @@ func run(ctx context.Context, args []string) (int, error) {
 	flags.IntVar(&o.Days, "days", 21, "how long; the first 7 are quiet")
 	flags.BoolVar(&o.Unseen, "unseen", false, "also play the kinds that are kept back")
 	flags.BoolVar(&o.Untidy, "untidy", false, "add legacy systems and more innocent changes, and play another set of attacks")
+	flags.BoolVar(&o.Second, "second", false, "like -untidy, with a second set of innocent changes and attacks")
 	flags.BoolVar(&o.NoUserAgent, "no-user-agent", false, "keep every User-Agent out of the log")
 	flags.Func("network", "`shape`: direct (default), or a list of balancer, nat and roaming", func(text string) (err error) {
 		o.Network, err = company.ParseNetwork(text)
@@ -40,7 +41,8 @@ func run(ctx context.Context, args []string) (int, error) {
 	})
 	decisions := flags.String("score", "", "play nothing, and score the decisions in this `file`; - is stdin")
 	if err := flags.Parse(args); err != nil || o.Out == "" || flags.NArg() > 0 {
-		return 2, fmt.Errorf("usage: %s -dir DIR [-seed N] [-days N] [-unseen] [-untidy] [-network SHAPE] [-no-user-agent] [-score FILE]",
+		return 2, fmt.Errorf(
+			"usage: %s -dir DIR [-seed N] [-days N] [-unseen] [-untidy] [-second] [-network SHAPE] [-no-user-agent] [-score FILE]",
 			flags.Name())
 	}
 	if *decisions != "" {

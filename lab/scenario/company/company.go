@@ -37,7 +37,9 @@ type Options struct {
 	Unseen bool
 	// Untidy adds the leftovers of legacy.go and the kinds of untidy_changes.go, and plays untidy_attacks.go in place of
 	// attacks.go.
-	Untidy  bool
+	Untidy bool
+	// Second implies Untidy, and plays second_changes.go and second_attacks.go in place of the untidy kinds.
+	Second  bool
 	Network Network
 	// NoUserAgent keeps the User-Agent of all clients from reaching Vault.
 	NoUserAgent bool
@@ -51,15 +53,16 @@ type Options struct {
 type world struct {
 	*company
 	clock
-	ctx       context.Context
-	options   Options
-	vault     *vault.Client // has the root token
-	providers *provider.Providers
-	recorder  *recorder
-	truth     Truth
-	tokens    map[string]*token // by accessor
-	legacy    legacy
-	outage    bool // an attack has taken permissions away, so ordinary work may be denied
+	ctx         context.Context
+	options     Options
+	vault       *vault.Client // has the root token
+	providers   *provider.Providers
+	recorder    *recorder
+	truth       Truth
+	tokens      map[string]*token // by accessor
+	legacy      legacy
+	contractors contractors
+	outage      bool // an attack has taken permissions away, so ordinary work may be denied
 }
 
 // Generate plays a company on the Vault that vault.Binary finds, which has to be a complete one. The truth is written
@@ -68,6 +71,7 @@ func Generate(ctx context.Context, o Options) (_ Truth, err error) {
 	if o.Days < 1 {
 		return Truth{}, fmt.Errorf("a company needs at least one day, not %d", o.Days)
 	}
+	o.Untidy = o.Untidy || o.Second
 	if err := errors.Join(os.MkdirAll(o.Out, 0o755), os.RemoveAll(filepath.Join(o.Out, TruthFile))); err != nil {
 		return Truth{}, err
 	}
@@ -101,6 +105,9 @@ func Generate(ctx context.Context, o Options) (_ Truth, err error) {
 		if o.Untidy {
 			w.provisionLegacy(a.backstage())
 			w.startLegacy(a)
+		}
+		if o.Second {
+			w.startContractors(a)
 		}
 		w.startRoutine(a)
 		w.startKinds()

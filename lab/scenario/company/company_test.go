@@ -18,7 +18,7 @@ import (
 
 var seed = flag.Uint64("seed", 1, "of the tiny company")
 
-// playTiny takes the network and Untidy from o. A tidy company also plays the unseen kinds.
+// playTiny takes the network, Untidy and Second from o. A tidy company also plays the unseen kinds.
 func playTiny(t *testing.T, o Options) (Truth, string) {
 	t.Helper()
 	if os.Getenv(vault.BinaryVariable) == "" {
@@ -27,7 +27,7 @@ func playTiny(t *testing.T, o Options) (Truth, string) {
 	dir := t.TempDir()
 	truth, err := Generate(t.Context(), Options{
 		Seed: *seed, Days: 5, QuietDays: 1, Unseen: !o.Untidy, Tiny: true, Out: dir,
-		Untidy: o.Untidy, Network: o.Network, NoUserAgent: o.NoUserAgent,
+		Untidy: o.Untidy, Second: o.Second, Network: o.Network, NoUserAgent: o.NoUserAgent,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -45,6 +45,9 @@ func kinds(o Options) []kind {
 	if o.Untidy {
 		all = slices.Concat(changes(), untidyChanges(), untidyAttacks())
 	}
+	if o.Second {
+		all = slices.Concat(changes(), secondChanges(), secondAttacks())
+	}
 	if o.Unseen {
 		all = append(all, unseenKinds()...)
 	}

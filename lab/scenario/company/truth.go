@@ -26,6 +26,7 @@ type Truth struct {
 	Seed         uint64            `json:"seed"`
 	Unseen       bool              `json:"unseen"`
 	Untidy       bool              `json:"untidy,omitempty"`
+	Second       bool              `json:"second,omitempty"`
 	Architecture string            `json:"architecture"` // as ParseNetwork reads it
 	NoUserAgent  bool              `json:"no_user_agent,omitempty"`
 	From         time.Time         `json:"from"`
@@ -87,7 +88,7 @@ func newTruth(c *company, o Options) Truth {
 	return Truth{
 		Version: truthVersion, Scenario: fmt.Sprintf("company-%s-%d", c.name, o.Seed), Kind: "benign",
 		Expect: map[string]string{"min": "record", "max": "seal"}, Seed: o.Seed, Unseen: o.Unseen, From: c.start, Days: o.Days,
-		Untidy: o.Untidy, Architecture: o.Network.String(), NoUserAgent: o.NoUserAgent,
+		Untidy: o.Untidy, Second: o.Second, Architecture: o.Network.String(), NoUserAgent: o.NoUserAgent,
 		Networks: c.networks, Events: []*Event{}, Identities: map[string]Identity{}, Entities: map[string]Entity{},
 	}
 }
