@@ -78,19 +78,20 @@ const signalLevel = 8
 
 // review asks every rule: first those that look at the alert and what was counted, then, where one of them or Wazuh's
 // own rule has found something, those that look at what was found. So the order of the rules does not matter.
-func (s *RuleSet) review(in Input) *review {
-	l := &review{evaluator: evaluatorOf(factsOf(in))}
+func (s *RuleSet) review(in *Input) *review {
+	l := &review{evaluator: evaluators.Get().(*evaluator)}
+	l.facts.setFromInput(in)
 	facts, candidates := &l.facts, s.candidatesFor(l.evaluator)
 	for _, rule := range candidates {
 		if !rule.later {
-			l.ask(rule, &in)
+			l.ask(rule, in)
 		}
 	}
 	if in.refuted() {
 		l.markMisled(in.Evidence.Claim)
 	}
 	l.found = signalsOf(in, l.matched)
-	l.own = l.sessionSignals(&in)
+	l.own = l.sessionSignals(in)
 	rest := func(a asking) bool { return a.Cooldown > 0 || a.Action > Notify }
 	if in.Past != nil && (len(l.found) > 0 || slices.ContainsFunc(l.matched, rest)) {
 		l.past = in.Past.Of(in.State.Cluster, in.Seen.Subject, EvidenceTime(in.Alert))
@@ -100,16 +101,16 @@ func (s *RuleSet) review(in Input) *review {
 		if facts.Around = l.around; in.Alert.Record != nil { // a line of the server's log is nobody's
 			facts.Signals = merge(l.found, l.past.Signals, l.found[0].Excused)
 		}
-		facts.Session.Signals = merge(l.own, earlierInSession(&in), l.found[0].Excused)
+		facts.Session.Signals = merge(l.own, earlierInSession(in), l.found[0].Excused)
 		facts.sum()
 		for _, rule := range candidates {
 			if rule.later {
-				l.ask(rule, &in)
+				l.ask(rule, in)
 			}
 		}
 	}
 	for i := range l.matched {
-		l.matched[i].rests = l.rests(l.matched[i], in)
+		l.matched[i].rests = l.rests(l.matched[i], *in)
 	}
 	return l
 }
@@ -208,7 +209,7 @@ func merge(now, earlier []observe.Signal, excused bool) []observe.Signal {
 }
 
 // signalsOf are what the alert shows: the rows that Wazuh's rule detects, and what our rules with a family have found.
-func signalsOf(in Input, matched []asking) []observe.Signal {
+func signalsOf(in *Input, matched []asking) []observe.Signal {
 	if in.Declared.Job != "" || in.Declared.Ceremony { // what operators have announced is no sign of anything
 		return nil
 	}
@@ -216,7 +217,7 @@ func signalsOf(in Input, matched []asking) []observe.Signal {
 	signal := observe.Signal{Done: happened(in.Alert), Same: in.Alert.Record != nil, Excused: in.State.Maintenance != "" || in.Declared.Protected}
 	add := func(rule, row, family string, severity int) {
 		if signals == nil {
-			signal.Channels = channelsOf(in)
+			signal.Channels = channelsOf(*in)
 			signal.Anonymous = in.Alert.Record != nil && anonymous(in.Identity)
 		}
 		signal.Rule, signal.Row, signal.Family, signal.Severity = rule, row, family, severity

@@ -65,15 +65,22 @@ func appendKey(key []byte, v reflect.Value) []byte {
 	}
 }
 
-// coarseOf compiles what of a condition can be told from the coarse facts; nil where nothing can.
-func coarseOf(text string) *vm.Program {
+// compileCoarse compiles what of a condition can be told from the coarse facts; nil where nothing can. It adds the facts that
+// the condition names to the key of the cache.
+func (c *candidates) compileCoarse(text string) *vm.Program {
 	tree, err := parser.Parse(text)
 	if err != nil {
 		return nil
 	}
-	program, _ := compileCondition(bound(tree.Node, true, func(name string) bool {
-		return slices.ContainsFunc(coarseFacts, func(f coarseFact) bool { return f.name == name })
-	}).String())
+	isCoarse := func(name string) bool {
+		hasName := func(f coarseFact) bool { return f.name == name }
+		i := slices.IndexFunc(coarseFacts, hasName)
+		if i >= 0 && !slices.ContainsFunc(c.keyFacts, hasName) {
+			c.keyFacts = append(c.keyFacts, coarseFacts[i])
+		}
+		return i >= 0
+	}
+	program, _ := compileCondition(bound(tree.Node, true, isCoarse).String())
 	return program
 }
 
@@ -103,6 +110,8 @@ const (
 
 // candidates is a cache, by coarse facts, of the rules that can match.
 type candidates struct {
+	keyFacts []coarseFact // those that a rule names
+
 	mu    sync.Mutex
 	rules map[string][]*compiled
 }
@@ -110,10 +119,10 @@ type candidates struct {
 // candidatesFor gives the rules that can match the evaluator's facts, in their order.
 func (s *RuleSet) candidatesFor(e *evaluator) []*compiled {
 	key, facts := make([]byte, 0, maxCoarseKey), reflect.ValueOf(&e.facts).Elem()
-	for i := range coarseFacts {
-		key = appendKey(key, facts.FieldByIndex(coarseFacts[i].index))
-	}
 	c := &s.candidates
+	for _, fact := range c.keyFacts {
+		key = appendKey(key, facts.FieldByIndex(fact.index))
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	rules, ok := c.rules[string(key)]

@@ -68,7 +68,7 @@ func Compile(name string, rules []Rule) (*RuleSet, error) {
 		} else {
 			next.later = names(rule.When, "signals", "around", "weight", "families", "signs") || readsSessionFact(rule.When, "signals")
 			next.onFindings = readsFindings(rule.When)
-			next.coarse = coarseOf(rule.When)
+			next.coarse = set.candidates.compileCoarse(rule.When)
 			if rule.Action > Notify {
 				next.may, err = mayOf(rule.When)
 				note("when", err)

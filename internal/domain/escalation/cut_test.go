@@ -10,7 +10,9 @@ import (
 func TestRulesKnowThatARecordWasCut(t *testing.T) {
 	t.Parallel()
 	for _, cut := range []bool{true, false} {
-		if facts := factsOf(Input{Alert: &alert.Alert{Record: &alert.Record{Cut: cut}}}); facts.Cut != cut {
+		var facts Facts
+		facts.setFromInput(&Input{Alert: &alert.Alert{Record: &alert.Record{Cut: cut}}})
+		if facts.Cut != cut {
 			t.Errorf("cut %t, for rules %t", cut, facts.Cut)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 // Decide lets every rule look, and takes each act that one asks for and all guards allow. If all acts are held back, they
 // become a notification that says so, unless nothing but a refuted claim is behind them.
 func Decide(rules *RuleSet, in Input) Decision {
-	l := rules.review(in)
+	l := rules.review(&in)
 	defer evaluators.Put(l.evaluator)
 	d := Decision{Rule: "none", Severity: in.Alert.Rule.Level, Found: l.found, InSession: l.own, Problems: l.problems}
 	for _, m := range l.matched {
@@ -24,7 +24,10 @@ func Decide(rules *RuleSet, in Input) Decision {
 			d.Cooling = append(d.Cooling, m.Name)
 		}
 	}
-	d.Besides, d.Silence = l.besides(), l.silence(in)
+	d.Besides, d.Silence = l.besides(), l.silence(&in)
+	if len(l.matched) == 0 {
+		return d
+	}
 	acts, held := l.acts(in)
 	wanted := l.gravest(func(a asking) bool {
 		return !a.rests || slices.ContainsFunc(acts, func(act Act) bool { return act.Action == a.Action })

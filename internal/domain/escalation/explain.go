@@ -41,7 +41,7 @@ type Value struct {
 // Explain lets every rule look, and tells why it did or did not match. It has to be asked before the decision is
 // remembered.
 func Explain(rules *RuleSet, in Input) []Evaluation {
-	l := rules.review(in)
+	l := rules.review(&in)
 	evaluations := make([]Evaluation, len(rules.rules))
 	for i := range rules.rules {
 		rule := &rules.rules[i]
@@ -67,7 +67,7 @@ func Against(rules *RuleSet, in Input, action Action) []Held {
 	if action <= Notify {
 		return nil
 	}
-	l := rules.review(in)
+	l := rules.review(&in)
 	in.Asking = &Asking{Rule: "none", Found: l.found, Around: l.around}
 	if asked := l.by(action); len(asked) > 0 {
 		in.Asking = l.asking(asked[0], in)

@@ -3,6 +3,7 @@ package escalation
 import (
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	"custom-vault/internal/domain/alert"
@@ -105,49 +106,89 @@ type ActorFacts struct {
 	Age              time.Duration `expr:"age" doc:"Age of the token. Compare it with duration(\"24h\"). 0 if the daemon does not know it."`
 }
 
-func factsOf(in Input) Facts {
-	a := in.Alert
-	facts := Facts{
-		Rule:  RuleFacts{ID: a.Rule.ID, Level: a.Rule.Level, Groups: a.Rule.Groups, Rows: RowsOf(a)},
-		Kind:  string(a.Kind),
-		Actor: actorFacts(in),
-
-		Last1m: in.Seen.Last1m, Last5m: in.Seen.Last5m, Last10m: in.Seen.Last10m, Last1h: in.Seen.Last1h,
-		Usual: in.Seen.Usual, New: in.Seen.New, Pattern: in.Seen.Pattern, Baseline: in.Seen.Baseline,
-		Findings: findingFacts(in.Seen.Findings.News()), Session: sessionFacts(&in.Seen),
-		Network: in.Place.Network, Outside: in.Place.Outside, Honey: in.Place.Honey, Declared: in.Declared,
-		Refuted: in.refuted(),
-	}
-	facts.Time.Hour, facts.Time.Day = in.Place.Zone.Clock(EvidenceTime(a))
+// setFromAlert replaces all facts by those that an alert brings with it.
+func (f *Facts) setFromAlert(a *alert.Alert, place declared.Place) {
+	*f = Facts{}
+	f.Rule = RuleFacts{ID: a.Rule.ID, Level: a.Rule.Level, Groups: a.Rule.Groups, Rows: RowsOf(a)}
+	f.Kind = string(a.Kind)
+	f.Network = place.Network
+	f.Outside = place.Outside
+	f.Honey = place.Honey
+	f.Time.Hour, f.Time.Day = place.Zone.Clock(EvidenceTime(a))
 	if a.Operational != nil {
-		facts.Message = a.Operational.Message
+		f.Message = a.Operational.Message
 	}
-	if record := a.Record; record != nil {
-		path, unclean := record.UsedPath()
-		facts.Operation, facts.Path, facts.Unclean, facts.Outcome = record.Operation, alert.CleanPath(path), unclean, string(record.Outcome())
-		facts.Cut, facts.Administers = record.Cut, administers(facts.Operation, facts.Path)
-		request := endpoint.Of(record)
-		facts.Endpoint = EndpointFacts{Verb: request.Verb.String(), Kind: request.Kind, Asset: request.Asset, Grave: request.Grave}
-		settled := facts.Actor.Kind == "person" || facts.Actor.Kind == "machine" && !facts.Outside // people work at home, too
-		facts.AtHome = settled && !facts.New.Lately && !facts.Pattern.TwoNetworks && !in.Declared.Elsewhere
-		facts.Created, facts.Unreviewed = record.Auth.EntityCreated, record.Unreviewed
-		if record.LogRaw != "" {
-			facts.LogRaw, _ = strconv.ParseBool(record.LogRaw) // as Vault does
-		}
-		facts.Login, facts.Mount, facts.MountType, facts.Namespace = record.Login(), record.MountPoint, record.MountType, record.Namespace
-		facts.Address, facts.UserAgent, facts.Granting = record.From(), record.UserAgent, record.Auth.GrantingPolicies
+	if a.Record != nil {
+		f.addRecord(a.Record)
 	}
-	return facts
 }
 
-// Paths of Vault's settings, and those among them to which ordinary users and the web interface write.
+func (f *Facts) addRecord(record *alert.Record) {
+	path, unclean := record.UsedPath()
+	f.Path = alert.CleanPath(path)
+	f.Unclean = unclean
+	f.Operation = record.Operation
+	f.Outcome = string(record.Outcome())
+	f.Cut = record.Cut
+	f.Login = record.Login()
+	f.Administers = administers(f.Operation, f.Path)
+	f.Created = record.Auth.EntityCreated
+	f.Unreviewed = record.Unreviewed
+	if record.LogRaw != "" {
+		f.LogRaw, _ = strconv.ParseBool(record.LogRaw) // as Vault does
+	}
+	f.Mount = record.MountPoint
+	f.MountType = record.MountType
+	f.Namespace = record.Namespace
+	f.Address = record.From()
+	f.UserAgent = record.UserAgent
+	f.Granting = record.Auth.GrantingPolicies
+	request := endpoint.Of(record)
+	f.Endpoint = EndpointFacts{Verb: request.Verb.String(), Kind: request.Kind, Asset: request.Asset, Grave: request.Grave}
+}
+
+// setFromInput replaces all facts by those of a decision's input. It works in place, because Facts has several kilobytes.
+func (f *Facts) setFromInput(in *Input) {
+	f.setFromAlert(in.Alert, in.Place)
+	seen := &in.Seen
+	f.Actor = actorFacts(in)
+	f.Declared = in.Declared
+	f.Refuted = in.refuted()
+	f.Last1m = seen.Last1m
+	f.Last5m = seen.Last5m
+	f.Last10m = seen.Last10m
+	f.Last1h = seen.Last1h
+	f.Usual = seen.Usual
+	f.New = seen.New
+	f.Pattern = seen.Pattern
+	f.Baseline = seen.Baseline
+	f.Findings = findingFacts(seen.Findings.News())
+	f.Session = sessionFacts(seen)
+	if in.Alert.Record != nil {
+		settled := f.Actor.Kind == "person" || (f.Actor.Kind == "machine" && !f.Outside) // people work at home, too
+		moved := f.New.Lately || f.Pattern.TwoNetworks || in.Declared.Elsewhere
+		f.AtHome = settled && !moved
+	}
+}
+
+// Paths of Vault's settings: those of auth methods, and those below sys/ and identity/ to which ordinary users and the web
+// interface write.
 var (
-	settings    = regexp.MustCompile(`^(sys|identity)/|^auth/.+/(role|roles|users|groups|map|certs|config)(/|$)`)
-	selfService = regexp.MustCompile(`^sys/(capabilities(-self)?|wrapping|tools|renew|leases/(renew|lookup|revoke)|mfa/validate|internal/ui|control-group/request)(/|$)|` +
-		`^identity/(lookup/|oidc/(introspect$|provider/[^/]+/))`)
+	authSettings = regexp.MustCompile(`^auth/.+/(role|roles|users|groups|map|certs|config)(/|$)`)
+	selfService  = regexp.MustCompile(`^sys/(capabilities(-self)?|wrapping|tools|renew|leases/(renew|lookup|revoke)|mfa/validate|` +
+		`internal/ui|control-group/request)(/|$)|^identity/(lookup/|oidc/(introspect$|provider/[^/]+/))`)
 )
 
 func administers(operation, path string) bool {
 	writes := operation == "create" || operation == "update" || operation == "patch" || operation == "delete"
-	return writes && settings.MatchString(path) && !selfService.MatchString(path)
+	if !writes {
+		return false
+	}
+	switch top, _, nested := strings.Cut(path, "/"); top {
+	case "sys", "identity":
+		return nested && !selfService.MatchString(path)
+	case "auth":
+		return authSettings.MatchString(path)
+	}
+	return false
 }

@@ -7,7 +7,7 @@ import (
 	"custom-vault/internal/domain/identity"
 )
 
-func actorFacts(in Input) ActorFacts {
+func actorFacts(in *Input) ActorFacts {
 	who := in.Identity
 	facts := ActorFacts{
 		Name: who.Name(), Rung: who.Rung.String(), Confirmed: who.Confidence == identity.Confirmed, Anonymous: anonymous(who),

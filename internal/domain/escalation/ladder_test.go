@@ -437,7 +437,7 @@ func TestTheSortOfAnActorIsKnown(t *testing.T) {
 		"by its policy":         {identity.Identity{Token: identity.Token{DisplayName: "token"}, Policies: identity.Policies{All: []string{"root"}}}, "root"},
 		"of a child":            {identity.Identity{Token: identity.Token{Path: "auth/token/create"}}, ""},
 	} {
-		if got := actorFacts(Input{Alert: armedInput().Alert, Identity: c.who}).Kind; got != c.kind {
+		if got := actorFacts(&Input{Alert: armedInput().Alert, Identity: c.who}).Kind; got != c.kind {
 			t.Errorf("%s: %q, want %q", name, got, c.kind)
 		}
 	}
@@ -483,7 +483,7 @@ func TestWhatAnybodyCanBeginCorroboratesNoSeal(t *testing.T) {
 	for message, want := range map[string]bool{"rekey initialized: shares=1 threshold=1": false, "root generation initialized": false, "root generation finished": true} {
 		in := detected(everythingArmed(), "b4", 15)
 		in.Alert.Record, in.Alert.Operational = nil, &alert.Operational{Message: message}
-		if found := signalsOf(in, nil); counts(found[0]) != want {
+		if found := signalsOf(&in, nil); counts(found[0]) != want {
 			t.Errorf("%s: %+v", message, found)
 		}
 	}

@@ -23,8 +23,9 @@ var brought = map[string]bool{
 // or the detectors have found could act on an alert in which Wazuh's own rule has found something.
 func (s *RuleSet) MayAct(a *alert.Alert, place declared.Place) string {
 	var gravest *compiled
-	e := evaluatorOf(factsOf(Input{Alert: a, Place: place}))
+	e := evaluators.Get().(*evaluator)
 	defer evaluators.Put(e)
+	e.facts.setFromAlert(a, place)
 	finding := a.Rule.Level >= signalLevel && len(e.facts.Rule.Rows) > 0
 	for i := range s.rules {
 		rule := &s.rules[i]

@@ -54,7 +54,7 @@ func (l *review) sessionSignals(in *Input) []observe.Signal {
 			own = append(own, a)
 		}
 	}
-	return signalsOf(*in, own)
+	return signalsOf(in, own)
 }
 
 func earlierInSession(in *Input) []observe.Signal {

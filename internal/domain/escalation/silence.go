@@ -95,12 +95,12 @@ func Silencing(all []Silence, in Input) []Silence {
 
 // silence finds the one that makes an alert quiet. None does if a rule asks for an act, whether or not guards hold it
 // back.
-func (l *review) silence(in Input) *Silence {
+func (l *review) silence(in *Input) *Silence {
 	if len(in.State.Silences) == 0 || slices.ContainsFunc(l.matched, func(a asking) bool { return a.Action > Notify }) {
 		return nil
 	}
 	for _, s := range in.State.Silences {
-		if s.Rule == "" || l.alone(s.Rule, in) {
+		if s.Rule == "" || l.alone(s.Rule, *in) {
 			return &s
 		}
 	}
