@@ -47,7 +47,12 @@ func (f *Findings) charge(cluster, subject string, a Asked) {
 }
 
 // OpenGoals lists the goals of the acts whose fate is not known yet.
-func (f *Findings) OpenGoals() []string { return slices.Sorted(maps.Keys(f.open)) }
+func (f *Findings) OpenGoals() []string {
+	if len(f.open) == 0 {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(f.open))
+}
 
 // Settle takes what has become of a goal.
 func (f *Findings) Settle(goal string, fate Fate) {

@@ -52,6 +52,7 @@ type origin struct {
 // deed is an act with its place and its origin.
 type deed struct {
 	act
+	path     string // cleaned
 	place    place
 	origin   origin
 	policies []string // of the entity
@@ -88,12 +89,13 @@ const (
 
 var outcomes = map[alert.Outcome]outcome{alert.Asked: asked, alert.Done: done, alert.Failed: failed, alert.Denied: denied}
 
+// deedOf leaves the origin and most of the place to locate: only the first record of a request needs them.
 func deedOf(d Doing) deed {
 	record, route := d.Record, d.route
 	used, _ := record.UsedPath()
-	path := alert.CleanPath(used)
 	k := kindOf(record, route)
-	next := deed{place: placeOf(record, route, path, k), origin: originOf(d), policies: record.Auth.IdentityPolicies}
+	next := deed{path: alert.CleanPath(used), policies: record.Auth.IdentityPolicies}
+	next.place.Path = sumOf(record.Namespace, next.path)
 	next.act = act{At: record.Time.UnixMicro(), Kind: k, Outcome: outcomes[record.Outcome()], Keys: packed(max(record.Response.Keys, record.Items))}
 	next.secret = k == reading && record.MountType == "kv" && next.Outcome != denied
 	next.leased = record.Response.LeaseID != "" && route.Engine != endpoint.System // the answer to a renewal has it, too
@@ -102,6 +104,14 @@ func deedOf(d Doing) deed {
 		next.ID = sumOf(record.RequestID)
 	}
 	return next
+}
+
+// locate completes the place and the origin.
+func (next *deed) locate(d Doing) {
+	sum := next.place.Path
+	next.place = placeOf(d.Record, d.route, next.path, next.Kind)
+	next.place.Path = sum
+	next.origin = originOf(d)
 }
 
 // packed keeps a number up to 128 as it is, and greater ones roughly, up to 4,192.
@@ -163,7 +173,7 @@ func revokes(record *alert.Record, route endpoint.Route) bool {
 // placeOf finds out what a path is about. The endpoints of a key-value engine of version 2 are all about the same
 // secrets.
 func placeOf(record *alert.Record, route endpoint.Route, path string, k kind) place {
-	p := place{Path: sumOf(record.Namespace, path), Mount: shortSum(record.Namespace, record.MountPoint)}
+	p := place{Mount: shortSum(record.Namespace, record.MountPoint)}
 	rest := strings.Trim(strings.TrimPrefix(path, record.MountPoint), "/")
 	switch {
 	case k == loggingIn:

@@ -77,6 +77,7 @@ type Windows struct {
 	round   uint32 // of counting
 	places  []met  // by their number
 	origins []met
+	listed  map[uint32]listedFolder // reused by walked
 
 	revocations []Revocation
 	sessions    session.Tracker
@@ -113,7 +114,7 @@ func New(limit int) *Windows {
 	return &Windows{
 		subjects: make(map[[2]string]*subject), shared: newShared(), detectors: detector.NewTracker(),
 		known: newPool(limit, maxAllActs, maxHabits), nobody: newPool(limit/4, maxAllActs/4, maxHabits/4),
-		places: make([]met, maxNumbers), origins: make([]met, maxNumbers),
+		places: make([]met, maxNumbers), origins: make([]met, maxNumbers), listed: make(map[uint32]listedFolder),
 	}
 }
 
@@ -139,7 +140,7 @@ func (w *Windows) Add(d Doing) Observations {
 	if d.Record.Forwarded {
 		s.retract(a.ID)
 	} else {
-		a = w.note(s, next, today)
+		a = w.note(s, d, next, today)
 	}
 	spans := w.count(s, d.Record.Time.UnixMicro(), wholeSubject)
 	seen := Observations{
@@ -236,7 +237,7 @@ func (s *subject) retract(id uint64) {
 }
 
 // note adds an act, unless it is another record of a request that was noted.
-func (w *Windows) note(s *subject, next deed, today uint16) act {
+func (w *Windows) note(s *subject, d Doing, next deed, today uint16) act {
 	p := s.pool
 	if s.acting == nil {
 		s.acting = p.acting.PushFront(s)
@@ -246,6 +247,7 @@ func (w *Windows) note(s *subject, next deed, today uint16) act {
 	if same, found := s.merge(next.act); found {
 		return same
 	}
+	next.locate(d)
 	if next.unleases && s.Leases > 0 { // the request hashes the lease's id, so only the number can be compared
 		s.Leases, next.Kind = s.Leases-1, other
 	}

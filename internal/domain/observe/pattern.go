@@ -96,39 +96,59 @@ func (w *Windows) listedThenRead(s *subject, last act, lastHour Span, of session
 	return w.walked(s, last, of, 15*time.Minute, walkReads) || w.walked(s, last, of, time.Hour, slowWalkReads)
 }
 
+// listedFolder is what lists have shown of a folder.
+type listedFolder struct {
+	keys   int
+	parent uint32
+}
+
 // walked reports whether a subject has gone through the folders of the act's mount by lists within a time, and has read
 // so many secrets, and most of what the lists have shown. Their names are hashed, so a folder among them is known only
 // if it was listed, too.
 func (w *Windows) walked(s *subject, last act, of session.ID, within time.Duration, least int) bool {
 	mount := s.Places[last.Place].Mount
-	shown, above := make(map[uint32]int), make(map[uint32]uint32)
-	var reads []act
-	for i := s.until(last.At) - 1; i >= 0 && last.At-s.Acts[i].At < within.Microseconds(); i-- {
-		a := s.Acts[i]
-		p := s.Places[a.Place]
-		switch {
-		case p.Mount != mount || a.Outcome == denied || !s.isIn(&a, of):
-		case a.Kind == listing:
-			shown[p.Folder] = max(shown[p.Folder], unpacked(a.Keys))
-			above[p.Folder] = p.What
-		case a.Kind == reading:
-			reads = append(reads, a)
+	counts := func(a *act, k kind) bool {
+		return a.Kind == k && a.Outcome != denied && s.Places[a.Place].Mount == mount && s.isIn(a, of)
+	}
+	recent := s.Acts[s.until(last.At-within.Microseconds()):s.until(last.At)]
+	listed := w.listed
+	clear(listed)
+	for i := len(recent) - 1; i >= 0; i-- {
+		if a := &recent[i]; counts(a, listing) {
+			p := &s.Places[a.Place]
+			listed[p.Folder] = listedFolder{keys: max(listed[p.Folder].keys, unpacked(a.Keys)), parent: p.What}
 		}
 	}
-	secrets, taken := 0, 0
-	for folder, keys := range shown {
-		secrets += keys
-		if _, among := shown[above[folder]]; among {
-			secrets--
-		}
+	if len(listed) < walkLists {
+		return false
 	}
+	taken := 0
 	w.round++
-	for _, a := range reads {
-		if _, listed := shown[s.Places[a.Place].Folder]; listed && w.first(w.places, a.Place, readPaths) {
+	for i := range recent {
+		a := &recent[i]
+		if !counts(a, reading) || !w.first(w.places, a.Place, readPaths) {
+			continue
+		}
+		if _, isListed := listed[s.Places[a.Place].Folder]; isListed {
 			taken++
 		}
 	}
-	return len(shown) >= walkLists && taken >= least && (taken >= walkMost || secrets > 0 && taken*100 >= secrets*walkPart)
+	if taken < least {
+		return false
+	}
+	secrets := countSecrets(listed)
+	return taken >= walkMost || (secrets > 0 && taken*100 >= secrets*walkPart)
+}
+
+// countSecrets counts the names that lists have shown, without those of listed folders.
+func countSecrets(listed map[uint32]listedFolder) (secrets int) {
+	for _, folder := range listed {
+		secrets += folder.keys
+		if _, isListed := listed[folder.parent]; isListed {
+			secrets--
+		}
+	}
+	return secrets
 }
 
 // guessed reports whether a login succeeded after many had failed for its name, or after one had that came with many

@@ -40,12 +40,13 @@ func (w *Windows) taken(d Doing) (revoked, reminted, survived bool) {
 	}
 	record := d.Record
 	actor := record.Actor()
-	token := sumOf(d.Cluster, actor.Accessor)
+	isToken := func(accessor string) bool { return accessor == actor.Accessor }
 	if actor.Acting == alert.ActingInvalidToken && record.ClientToken != "" {
-		token = w.shared.Carriers.Kept[sumOf(d.Cluster, record.ClientToken)]
+		sum, known := w.shared.Carriers.Kept[sumOf(d.Cluster, record.ClientToken)]
+		isToken = func(accessor string) bool { return known && sumOf(d.Cluster, accessor) == sum }
 	}
 	for _, r := range w.revocations {
-		switch is := slices.ContainsFunc(r.Accessors, func(accessor string) bool { return sumOf(d.Cluster, accessor) == token }); {
+		switch is := slices.ContainsFunc(r.Accessors, isToken); {
 		case r.Cluster != d.Cluster:
 		case is && actor.Acting == alert.ActingInvalidToken:
 			revoked = revoked || !r.Failed
