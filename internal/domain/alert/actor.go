@@ -72,35 +72,35 @@ func (r *Record) actorOfRest() Actor {
 // Credentials is what the record tells of the actor's token; of nobody's it is empty.
 func (r *Record) Credentials() Auth {
 	if issued, ok := r.issued(); ok && !r.Cut {
-		return issued
+		return *issued
 	}
 	return r.Auth
 }
 
 // issued gives the token that a login has made. It is in auth, but a token that was sent along with the login stands
 // there too until the login has succeeded. The answer of sys/mfa/validate has it in response.auth alone.
-func (r *Record) issued() (Auth, bool) {
+func (r *Record) issued() (*Auth, bool) {
 	switch {
 	case r.Error != "" || r.Response.Failed || r.Type == "request":
-		return Auth{}, false
+		return nil, false
 	case !r.Login():
 		// A login of another kind, such as the return from an OIDC provider: nobody has a token before it.
-		return r.Auth, r.ClientToken == "" && r.ClientTokenAccessor == "" && r.Auth.Accessor != "" && r.Auth.Accessor == r.Response.AuthAccessor
+		return &r.Auth, r.ClientToken == "" && r.ClientTokenAccessor == "" && r.Auth.Accessor != "" && r.Auth.Accessor == r.Response.AuthAccessor
 	case r.Path == mfaPath && (r.Response.AuthAccessor != "" || r.Response.AuthDisplayName != ""):
-		return Auth{
+		return &Auth{
 			Accessor: r.Response.AuthAccessor, DisplayName: r.Response.AuthDisplayName, EntityID: r.Response.AuthEntityID,
 			Policies: r.Response.AuthPolicies,
 		}, true
 	case r.Auth.Accessor != "":
-		return r.Auth, r.Auth.Accessor != r.ClientTokenAccessor
+		return &r.Auth, r.Auth.Accessor != r.ClientTokenAccessor
 	}
-	return r.Auth, r.Auth.DisplayName != "" && r.Type == "response" // a batch token
+	return &r.Auth, r.Auth.DisplayName != "" && r.Type == "response" // a batch token
 }
 
 // fromJWT reports whether Vault has made the token out of a JWT for this one request (Enterprise 2.0.3 and later, by
 // its documentation and by records of others). Whoever makes a token chooses its metadata, but every token that is kept
 // has an accessor, and a batch token says what it is.
-func (a Auth) fromJWT() bool {
+func (a *Auth) fromJWT() bool {
 	return a.Accessor == "" && a.TokenType != "batch" && (a.TokenType == "ent" || a.Metadata["jwt_issuer"]+a.Metadata["jwt_unique_id"] != "")
 }
 

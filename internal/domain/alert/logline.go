@@ -2,6 +2,7 @@ package alert
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"time"
 )
@@ -12,6 +13,10 @@ type LogLine struct {
 	body, behind                 []byte
 	cut                          bool
 	doc, request, response, auth object
+
+	// Both records of a request mostly have the same auth, so the last one is kept with its text.
+	lastAuth     Auth
+	lastAuthText []byte
 }
 
 // Read takes a line in any form that bodyOf knows, and reports whether it holds an audit record or the beginning of
@@ -22,7 +27,7 @@ func (l *LogLine) Read(line []byte) bool {
 		return false
 	}
 	l.body, l.behind, l.cut = body, nil, false
-	if !l.doc.reread(body) {
+	if !l.split(body) {
 		rest, whole := mended(body)
 		if whole && isInner(body[len(rest):]) {
 			return false
@@ -30,11 +35,9 @@ func (l *LogLine) Read(line []byte) bool {
 		if l.cut = !whole; whole {
 			l.body, l.behind = rest, body[len(rest):]
 		}
-		l.doc.reread(rest)
+		l.split(rest)
 	}
-	hasRequest := l.request.reread(l.doc.get("request"))
-	l.response.reread(l.doc.get("response"))
-	l.auth.reread(l.doc.get("auth"))
+	hasRequest := l.doc.get("request").isObject()
 	switch {
 	case l.auth.hasAny("client_token", "accessor", "token_type", "policy_results", "display_name"):
 		return true
@@ -47,13 +50,60 @@ func (l *LogLine) Read(line []byte) bool {
 // Behind is what follows the record in its line: a label, or further records whose newlines were lost.
 func (l *LogLine) Behind() []byte { return l.behind }
 
-// reread is parseObject into the memory that o has.
-func (o *object) reread(text []byte) bool {
-	read, ok := appendMembers((*o)[:0], text)
-	if *o = (*o)[:0]; ok {
-		*o = read
+// split finds the members of a record, and in the same pass those of its request, its response and its auth. It reports
+// whether text is one object.
+func (l *LogLine) split(text []byte) bool {
+	l.clear()
+	met := make([]*object, 0, 3)
+	doc, end := appendMembersAt(l.doc, text, 0, func(text []byte, at int) (member, int) {
+		name, at := nameAt(text, at)
+		part := l.partNamed(name)
+		if part == nil || slices.Contains(met, part) { // of equal names the first counts
+			v, end := valueAt(text, at)
+			return member{name, v}, end
+		}
+		met = append(met, part)
+		v, end := part.readAt(text, at)
+		return member{name, v}, end
+	})
+	if end == invalid || skipBlanks(text, end) < len(text) {
+		l.clear()
+		return false
 	}
-	return ok
+	l.doc = doc
+	return true
+}
+
+func (l *LogLine) clear() {
+	l.doc = l.doc[:0]
+	l.request = l.request[:0]
+	l.response = l.response[:0]
+	l.auth = l.auth[:0]
+}
+
+func (l *LogLine) partNamed(name []byte) *object {
+	switch string(name) {
+	case "request":
+		return &l.request
+	case "response":
+		return &l.response
+	case "auth":
+		return &l.auth
+	}
+	return nil
+}
+
+// readAt is valueAt, and appends the value's members to o if it has any.
+func (o *object) readAt(text []byte, at int) (v value, end int) {
+	at = skipBlanks(text, at)
+	if byteAt(text, at) != '{' {
+		return valueAt(text, at)
+	}
+	*o, end = appendMembersAt(*o, text, at, memberAt)
+	if end == invalid {
+		return nil, invalid
+	}
+	return text[at:end], skipBlanks(text, end)
 }
 
 func (o object) hasAny(names ...string) bool {
@@ -111,7 +161,7 @@ func (v value) getFolded(name string) value {
 // Alert is the alert that a rule raises about the record. It has the record's time, or else the given one. Its key is
 // the same for the copies that several audit devices write of a record.
 func (l *LogLine) Alert(rule Rule, at time.Time) *Alert {
-	record := recordFrom(l.doc, l.request, l.response, l.auth)
+	record := recordFrom(l.doc, l.request, l.response, l.readAuth())
 	record.cut(l.cut)
 	a := &Alert{ID: record.RequestID, Timestamp: record.Time, Rule: rule, Decoder: "vault-audit", Kind: KindAudit, Record: record}
 	if record.Time.IsZero() {
@@ -124,6 +174,15 @@ func (l *LogLine) Alert(rule Rule, at time.Time) *Alert {
 		a.Key = KeyOf([]byte(record.RequestID + "\x00" + record.Type + "\x00" + record.Path + "\x00" + record.Error))
 	}
 	return a
+}
+
+// readAuth returns the record's auth. Its lists and metadata may be shared with the record before.
+func (l *LogLine) readAuth() Auth {
+	if text := l.doc.get("auth"); !bytes.Equal(text, l.lastAuthText) {
+		l.lastAuth = newAuth(l.auth)
+		l.lastAuthText = append(l.lastAuthText[:0], text...)
+	}
+	return l.lastAuth
 }
 
 // Time is that of the record; zero where it has none.

@@ -25,33 +25,50 @@ func objectOf(v value) (o object) {
 const usualMembers = 20
 
 func appendMembers(o object, text []byte) (_ object, ok bool) {
-	if byteAt(text, 0) != '{' {
-		return nil, false
-	}
-	at := skipBlanks(text, 1)
-	for more, from := byteAt(text, at) != '}', at; more; more, from = byteAt(text, at) == ',', at+1 {
-		var next member
-		switch next, at = memberAt(text, from); {
-		case len(o) < maxMembers:
-			o = append(o, next)
-		case len(o) == maxMembers:
-			o = append(o, member{value: text})
-		}
-	}
-	if byteAt(text, at) != '}' || skipBlanks(text, at+1) < len(text) {
+	o, end := appendMembersAt(o, text, 0, memberAt)
+	if end == invalid || skipBlanks(text, end) < len(text) {
 		return nil, false
 	}
 	return o, true
 }
 
+// appendMembersAt reads the object that begins at a place, each member with read. It returns the place behind it, or invalid.
+func appendMembersAt(o object, text []byte, start int, read func(text []byte, at int) (member, int)) (_ object, end int) {
+	if byteAt(text, start) != '{' {
+		return nil, invalid
+	}
+	at := skipBlanks(text, start+1)
+	for more, from := byteAt(text, at) != '}', at; more; more, from = byteAt(text, at) == ',', at+1 {
+		var next member
+		next, at = read(text, from)
+		if len(o) <= maxMembers {
+			o = append(o, next)
+		}
+	}
+	if byteAt(text, at) != '}' {
+		return nil, invalid
+	}
+	if len(o) > maxMembers {
+		o[maxMembers] = member{value: text[start : at+1]}
+	}
+	return o, at + 1
+}
+
 // memberAt reads a name and its value between blanks.
 func memberAt(text []byte, at int) (m member, end int) {
-	at = skipBlanks(text, at)
-	behindName := skipString(text, at)
-	if m.value, end = valueAt(text, skipColon(text, behindName)); end != invalid {
-		m.name = unescaped(text[at:behindName])
-	}
+	m.name, at = nameAt(text, at)
+	m.value, end = valueAt(text, at)
 	return m, end
+}
+
+// nameAt reads a member's name and its colon.
+func nameAt(text []byte, at int) (name []byte, end int) {
+	at = skipBlanks(text, at)
+	end = skipString(text, at)
+	if end == invalid {
+		return nil, invalid
+	}
+	return unescaped(text[at:end]), skipColon(text, end)
 }
 
 // get returns a member's value, of equal names the first one's.

@@ -109,10 +109,10 @@ const HashPrefix = "hmac-sha256:"
 func Hashed(value string) bool { return strings.HasPrefix(value, HashPrefix) }
 
 func newRecord(doc object) *Record {
-	return recordFrom(doc, objectOf(doc.get("request")), objectOf(doc.get("response")), objectOf(doc.get("auth")))
+	return recordFrom(doc, objectOf(doc.get("request")), objectOf(doc.get("response")), newAuth(objectOf(doc.get("auth"))))
 }
 
-func recordFrom(doc, request, response, auth object) *Record {
+func recordFrom(doc, request, response object, auth Auth) *Record {
 	headers := objectOf(request.get("headers"))
 	r := &Record{
 		Type:                text(doc.get("type"), maxName),
@@ -134,7 +134,7 @@ func recordFrom(doc, request, response, auth object) *Record {
 		WrapTTL:             bounded(request.get("wrap_ttl").integer(), maxSeconds),
 		OpenBao:             strings.HasSuffix(text(request.get("mount_running_version"), maxName), "+builtin.bao"),
 		HasAuth:             doc.get("auth").isObject(),
-		Auth:                newAuth(auth),
+		Auth:                auth,
 	}
 	r.Undated = r.RequestID != "" && !doc.get("time").exists()
 	if r.MountType == "transit" && strings.Contains(r.Path, "/decrypt/") {

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/bzip2"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 	"github.com/tidwall/gjson"
 	"golang.org/x/text/encoding/unicode"
@@ -29,6 +29,7 @@ type file struct {
 	ctx    context.Context // of the whole reading
 	path   string
 	read   *atomic.Int64 // bytes, of all files
+	spares *spares       // likewise
 	source *source
 	line   []byte // the next that may be an alert of ours; nil: it is not read yet
 	at     time.Time
@@ -162,7 +163,7 @@ func (f *file) take(line []byte, tooLong bool) error {
 		}
 		return nil
 	}
-	if f.line, f.fits, f.concerns = bytes.Clone(line), true, true; !at.IsZero() {
+	if f.line, f.fits, f.concerns = f.spares.clone(line), true, true; !at.IsZero() {
 		f.at = at
 	}
 	return nil

@@ -48,6 +48,7 @@ type Lines struct {
 	newest   time.Time // of this round
 	read     atomic.Int64
 	size     int64
+	spares   spares
 
 	Early  int     // lines that could not wait for others
 	Faults []Fault // what could not be read so far
@@ -70,7 +71,7 @@ func open(ctx context.Context, paths []string, lateness time.Duration, records b
 		if path == "-" {
 			path = "/dev/stdin"
 		}
-		f := &file{ctx: ctx, path: path, read: &lines.read, records: records, alone: len(paths) == 1}
+		f := &file{ctx: ctx, path: path, read: &lines.read, spares: &lines.spares, records: records, alone: len(paths) == 1}
 		size, faults, err := f.measure()
 		if err != nil {
 			lines.Close()
