@@ -49,18 +49,28 @@ const busyAllocation = 4 << 20
 // garbageRoom is what a short run or a backlog may hold beside what is alive, in bytes.
 const garbageRoom = 96 << 20
 
-// CollectRarely is for a command that makes much garbage and keeps little: until ctx ends the collector runs when that
-// room is used up, and not each time that a small heap has doubled. GOGC and GOMEMLIMIT have the last word.
+// CollectRarely is for a command that makes much garbage: until ctx ends the collector runs when garbageRoom is used up, and
+// not each time that a small heap has doubled. GOGC and GOMEMLIMIT have the last word.
 func CollectRarely(ctx context.Context) {
 	if os.Getenv("GOGC")+os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(garbageRoom))
-	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	defer debug.SetGCPercent(debug.SetGCPercent(garbagePercent(0)))
 	alive := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	for wait.For(ctx, time.Second/4) {
+	for wait.For(ctx, time.Second/10) {
 		metrics.Read(alive)
-		live := int64(alive[0].Value.Uint64())
-		debug.SetMemoryLimit(max(memoryLimit(live), live+garbageRoom))
+		debug.SetGCPercent(garbagePercent(alive[0].Value.Uint64()))
 	}
+}
+
+const (
+	// leastGarbagePercent lets the room grow with a large heap. With a fixed room, collecting would take quadratic time.
+	leastGarbagePercent = 40
+	// leastHeap is the heap of which the runtime takes the percentage while less is alive, in bytes.
+	leastHeap = 4 << 20
+)
+
+// garbagePercent is the value of GOGC that leaves garbageRoom beside so many live bytes.
+func garbagePercent(alive uint64) int {
+	return max(leastGarbagePercent, int(100*garbageRoom/max(alive, leastHeap)))
 }
