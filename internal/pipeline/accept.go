@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"custom-vault/internal/config"
@@ -14,7 +15,17 @@ import (
 // newJob finds out whose each alert of a batch is, and sets apart those that need no stage. It touches nothing that the
 // stages own, so Run calls it on the goroutine of the source.
 func (p *Pipeline) newJob(batch source.Batch) *job {
-	j := &job{source: batch.Source, cursor: batch.Cursor, until: batch.Until, gaps: batch.Gaps, lines: batch.Lines, bytes: batch.Bytes}
+	j := new(job)
+	p.resetJob(j, batch)
+	return j
+}
+
+// resetJob is newJob with the memory of a job that has ended.
+func (p *Pipeline) resetJob(j *job, batch source.Batch) {
+	*j = job{
+		source: batch.Source, cursor: batch.Cursor, until: batch.Until, gaps: batch.Gaps, lines: batch.Lines, bytes: batch.Bytes,
+		parsed: j.parsed[:0], identified: j.identified[:0], rows: j.rows[:0],
+	}
 	for _, rejected := range batch.Rejected {
 		p.report(rejected)
 	}
@@ -24,7 +35,7 @@ func (p *Pipeline) newJob(batch source.Batch) *job {
 	for _, buffer := range batch.Buffers {
 		p.trackBuffer(buffer)
 	}
-	all := make([]Accepted, len(batch.Alerts))
+	all := slices.Grow(j.parsed, len(batch.Alerts))[:len(batch.Alerts)]
 	wait.All(len(all), func(i int) { all[i] = p.attribute(batch.Source, batch.Alerts[i]) })
 	now := p.deps.Now()
 	j.parsed = all[:0]
@@ -44,7 +55,6 @@ func (p *Pipeline) newJob(batch source.Batch) *job {
 			j.parsed, j.acting = append(j.parsed, a), j.acting || a.Rule != ""
 		}
 	}
-	return j
 }
 
 // attribute completes an alert with what the configuration says of it.
@@ -57,7 +67,16 @@ func (p *Pipeline) attribute(from string, a *alert.Alert) Accepted {
 	if !origin.Foreign() {
 		p.setClock(a, origin.Cluster)
 	}
-	return Accepted{Source: from, Alert: a, Origin: origin, Rule: p.deps.Rules.MayAct(a, p.cfg.Declared.PlaceOf(a.Record))}
+	accepted := Accepted{Source: from, Alert: a, Origin: origin}
+	if !p.deps.Offline {
+		accepted.Rule = p.ruleThatMayAct(a)
+	}
+	return accepted
+}
+
+// ruleThatMayAct names the rule that could act on an alert, whoever its actor is; empty if the alert only informs.
+func (p *Pipeline) ruleThatMayAct(a *alert.Alert) string {
+	return p.deps.Rules.MayAct(a, p.cfg.Declared.PlaceOf(a.Record))
 }
 
 // originOf finds out whose line an alert is about.
@@ -90,7 +109,7 @@ func arrivedAt(dated, since, now time.Time) time.Time {
 }
 
 // accept drops alerts that were handled before, which spares the work on them. That none is handled twice is due to the
-// commit, which takes each by inserting it.
+// commit, which takes each by inserting it. Unless it fails, accept overwrites parsed.
 func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, error) {
 	alerts := make([]*alert.Alert, len(parsed))
 	for i, a := range parsed {
@@ -101,7 +120,7 @@ func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, e
 		return nil, err
 	}
 	p.inFlight.addKnown(known)
-	accepted := make([]Accepted, 0, len(parsed))
+	accepted := parsed[:0]
 	for _, a := range parsed {
 		first := !known[a.Alert.Key]
 		p.report(Arrived{a.Source, a.Alert, first})

@@ -86,7 +86,8 @@ func (p *Pipeline) addLate(j *job, in Identified, snap *snapshot) {
 	seen := in.before.Seen
 	seen.Subject = in.subject()
 	seen.Maker = cmp.Or(seen.Maker, p.windows.MakerOf(in.Cluster, seen.Subject, in.Alert.Record))
-	d := p.decide(Observed{Identified: in, Seen: seen, common: in.before.common}, snap)
+	var d Decided
+	p.decide(&d, &Observed{Identified: in, Seen: seen, common: in.before.common}, snap)
 	p.decided(j, &d, lateRow)
 	if d.Event != nil {
 		p.publish(j, *d.Event, d.Alert)

@@ -49,7 +49,7 @@ func (p *Pipeline) setClock(a *alert.Alert, cluster string) {
 
 // checkClock tells of records that come from the future although the nodes' clocks were allowed for. They count for
 // nothing. It also tells of records without a time.
-func (p *Pipeline) checkClock(in Identified) {
+func (p *Pipeline) checkClock(in *Identified) {
 	record := in.Alert.Record
 	if record == nil || record.Time.IsZero() || record.Cut || in.Cluster == "" || in.before != nil {
 		return

@@ -119,6 +119,9 @@ func (p *Pipeline) addResponses(j *job, d *Decided, snap *snapshot) {
 // publish gathers an event, and says which alert it is about; nil: none. An event about an alert that an earlier daemon
 // may have handled may have been published: it has the same id then, and stands further on in alerts.json.
 func (p *Pipeline) publish(j *job, e event.Event, about *alert.Alert) {
+	if p.deps.Offline {
+		return
+	}
 	message, err := event.MessageFor(event.Analysisd, e)
 	if err != nil {
 		p.report(report.Failure("keep: an event could not be encoded; Wazuh does not get it", err, report.Fields{"event_id": e.ID}))

@@ -33,31 +33,37 @@ func (p *Pipeline) evaluate(out *Decided, in *Observed, snap *snapshot) {
 	if in.before != nil && in.awaited != pending.Proof { // a proof is of something new
 		out.Input.Again = &in.before.Decision
 	}
-	out.Input.State.Silences = escalation.Silencing(snap.silences, out.Input)
-	out.Input = p.deps.Recall(out.Input)
-	out.Identity, out.Seen = out.Input.Identity, out.Input.Seen
+	if len(snap.silences) > 0 {
+		out.Input.State.Silences = escalation.Silencing(snap.silences, out.Input)
+	}
+	if p.deps.Recall != nil {
+		out.Input = p.deps.Recall(out.Input)
+		out.Identity = out.Input.Identity
+		out.Seen = out.Input.Seen
+	}
 	out.Decision = escalation.Decide(p.deps.Rules, out.Input)
 }
 
-// decide asks rules and guards, and groups what belongs together.
-func (p *Pipeline) decide(in Observed, snap *snapshot) (out Decided) {
-	if p.evaluate(&out, &in, snap); in.provisional && in.before == nil && snap.confirmer.confirm(&in, &out) {
-		p.evaluate(&out, &in, snap)
+// decide asks rules and guards, and groups what belongs together. It overwrites out.
+func (p *Pipeline) decide(out *Decided, in *Observed, snap *snapshot) {
+	*out = Decided{}
+	p.evaluate(out, in, snap)
+	if in.provisional && in.before == nil && snap.confirmer.confirm(in, out) {
+		p.evaluate(out, in, snap)
 	}
 	p.deps.Explain(out.Input)
 	for _, problem := range out.Decision.Problems {
 		p.report(report.Failure("decide: a rule could not be evaluated", nil, report.Fields{"problem": problem}))
 	}
-	out.Incident = snap.joinIncident(&out)
+	out.Incident = snap.joinIncident(out)
 	out.addGoals()
 	_, out.unordered = snap.unordered[in.Alert.Key]
 	// What a response of ours has caused is told by the events about the response.
-	if snap.triggers[in.Alert.Key].Plan == "" && (out.published() || p.worthPublishing(&out)) {
-		if out.Folded = p.fold(&out); !out.Folded {
-			out.Event = p.eventOf(out)
+	if snap.triggers[in.Alert.Key].Plan == "" && (out.published() || p.worthPublishing(out)) {
+		if out.Folded = p.fold(out); !out.Folded {
+			out.Event = p.eventOf(*out)
 		}
 	}
-	return out
 }
 
 // eventOf makes the event about a decided alert.

@@ -22,7 +22,7 @@ func unorderedSeal(about *alert.Report) bool {
 
 // findUnordered notes that an alert reports a seal that custom-vault has not ordered, with the incident that it belongs
 // to. Orders of custom-vault name their plan, whoever's manager has sent them.
-func (p *Pipeline) findUnordered(ctx context.Context, snap *snapshot, in Identified) error {
+func (p *Pipeline) findUnordered(ctx context.Context, snap *snapshot, in *Identified) error {
 	if !unorderedSeal(in.Alert.Report) || in.Cluster == "" || in.Foreign() {
 		return nil
 	}

@@ -25,10 +25,11 @@ const (
 	outwaitedFor = time.Second
 )
 
-// identify finds out who acted. It never fails: an identity that could not be had says why.
-func (p *Pipeline) identify(ctx context.Context, batch []Accepted) []Identified {
+// identify finds out who acted. It never fails: an identity that could not be had says why. It overwrites room.
+func (p *Pipeline) identify(ctx context.Context, batch []Accepted, room []Identified) []Identified {
 	p.unhide(ctx, batch)
-	identified := make([]Identified, len(batch))
+	identified := slices.Grow(room[:0], len(batch))[:len(batch)]
+	clear(identified)
 	var acting, informing, sharing []*Identified
 	askedAbout := make(map[subjectKey]bool)
 	for i, a := range batch {

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 
+	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/pipeline/pending"
@@ -14,14 +15,22 @@ type subjectKey struct{ cluster, subject string }
 
 func (in *Identified) incidentKey() subjectKey { return subjectKey{in.Cluster, in.subject()} }
 
+// crowdsOf names the incidents that many subjects make together.
+func crowdsOf(clusters []config.Cluster) (keys []subjectKey) {
+	for _, cluster := range clusters {
+		keys = append(keys, newcomersOf(cluster.Name))
+		for _, token := range event.Credentials() {
+			keys = append(keys, misused(cluster.Name, token))
+		}
+	}
+	return keys
+}
+
 // loadIncidents reads into the snapshot each incident that the job may add to. It is the last step of takeSnapshot: the
 // steps before it name some of them.
 func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) error {
-	for _, cluster := range p.cfg.Clusters { // those that many subjects make together
-		snap.needIncident(newcomersOf(cluster.Name))
-		for _, token := range event.Credentials() {
-			snap.needIncident(misused(cluster.Name, token))
-		}
+	for _, key := range p.crowds {
+		snap.needIncident(key)
 	}
 	for i := range j.identified {
 		if in := &j.identified[i]; !in.own() {
@@ -33,6 +42,9 @@ func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) er
 	}
 	subjects := make(map[string][]string)
 	for key := range snap.incidents {
+		if subjects[key.cluster] == nil {
+			subjects[key.cluster] = make([]string, 0, len(snap.incidents))
+		}
 		subjects[key.cluster] = append(subjects[key.cluster], key.subject)
 	}
 	for cluster, wanted := range subjects {
@@ -68,6 +80,9 @@ func (snap *snapshot) joinIncident(d *Decided) *incident.Incident {
 		if n := snap.incidents[misused(d.Cluster, event.DaemonsToken)]; n != nil && n.Open(d.Alert.Timestamp) {
 			return n
 		}
+		return nil
+	}
+	if !incident.Takes(snap.incidents[subjectKey{d.Cluster, d.Seen.Subject}], d.Alert.Timestamp, d.Decision.Wanted) {
 		return nil
 	}
 	return snap.addSighting(incident.Sighting{

@@ -95,7 +95,7 @@ func (p *Pipeline) runStages(ctx context.Context, j *job) error {
 			return err
 		}
 		p.screen(accepted)
-		j.identified, j.step = p.identify(ctx, accepted), stepIdentified
+		j.identified, j.step = p.identify(ctx, accepted, j.identified), stepIdentified
 	}
 	if j.step == stepIdentified {
 		snap, err := p.takeSnapshot(ctx, j)
@@ -129,7 +129,8 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		case in.before != nil:
 			p.addLate(j, in, snap)
 		default:
-			*d = p.decide(p.observe(in), snap)
+			observed := p.observe(in)
+			p.decide(d, &observed, snap)
 			p.addDecided(j, d, snap)
 			p.measureCoverage(d, snap.now)
 			p.noteForDigest(d, snap.now)

@@ -33,7 +33,7 @@ func newNotedUses() *notedUses {
 
 // addLineage gathers what an alert adds to the credential graph.
 func (p *Pipeline) addLineage(j *job, d *Decided) {
-	if d.Cluster == "" || d.Foreign() {
+	if p.deps.Offline || d.Cluster == "" || d.Foreign() {
 		return
 	}
 	edges, use := lineage.Read(d.Cluster, d.Alert)

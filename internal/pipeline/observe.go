@@ -12,20 +12,21 @@ import (
 // observe counts what the subject did to its cluster. A record of which a part is missing is no act that is counted,
 // since anybody can have his own cut; but the counts of its subject, and claims about it, are then known to be
 // incomplete.
-func (p *Pipeline) observe(in Identified) Observed {
+func (p *Pipeline) observe(in Identified) (out Observed) {
 	record := in.Alert.Record
 	cut := record != nil && record.Cut
 	if cut {
 		escalation.NoteCut(p.windows, in.Cluster, in.Alert)
 		record = nil
 	}
-	p.checkClock(in)
+	p.checkClock(&in)
 	p.applySessionEnds()
 	p.windows.NoteLogin(in.Cluster, record, in.Identity)
 	in.Identity.Login = p.windows.LoginOf(in.Cluster, in.Alert.Record, in.Identity)
 	in.Identity.Owner = p.windows.OwnerOf(in.Cluster, record, in.Identity)
 	accepted := p.accepted(in.Arrived)
-	out := Observed{Identified: in, common: escalation.Note(p.windows, in.Cluster, in.Alert, accepted)}
+	out.Identified = in
+	out.common = escalation.Note(p.windows, in.Cluster, in.Alert, accepted)
 	if subject := in.subject(); subject != "" {
 		place, network := p.cfg.Declared.PlaceOf(record), p.cfg.Declared.SiteOf(record)
 		out.Seen = p.windows.Add(observe.Doing{

@@ -32,7 +32,7 @@ func sealing(a *alert.Alert) (at time.Time, ok bool) {
 }
 
 // loadSealingPlan finds out which plan of ours an alert about sealing is the consequence of.
-func (p *Pipeline) loadSealingPlan(ctx context.Context, snap *snapshot, in Identified) error {
+func (p *Pipeline) loadSealingPlan(ctx context.Context, snap *snapshot, in *Identified) error {
 	at, ok := sealing(in.Alert)
 	if !ok || in.Cluster == "" {
 		return nil

@@ -119,6 +119,9 @@ type Deps struct {
 	HostAt func(address string) string
 	// Withheld reports whether a silent manager may hold records that count. nil: there is no other manager.
 	Withheld func() bool
+	// Offline says that Vault is never asked, no event is sent and no response is carried out. The pipeline then skips what
+	// serves only these: Accepted.Rule stays empty, and a commit has no encoded events and no credential graph.
+	Offline bool
 }
 
 // Hooks call the parts that must act on what the pipeline sees. Each may be nil. Unless it says otherwise, a hook is
@@ -191,9 +194,6 @@ func (d *Deps) setDefaults() {
 	if d.Meaning == nil {
 		d.Meaning = func(rule string) string { return rule }
 	}
-	if d.Recall == nil {
-		d.Recall = func(in escalation.Input) escalation.Input { return in }
-	}
 	if d.Revocations == nil {
 		d.Revocations = func() []observe.Revocation { return nil }
 	}
@@ -218,6 +218,8 @@ type Pipeline struct {
 	urgent    chan struct{}   // receives while an alert waits that a rule could act on
 	indexed   map[string]bool // clusters with an index of hashed accessors
 	noSources map[string]bool // clusters without sources
+	canSeal   bool
+	crowds    []subjectKey // of the incidents that many subjects make together
 	armed     map[escalation.Action]struct{}
 	approve   map[escalation.Action]struct{}
 	budgets   map[escalation.Action]escalation.Budget
@@ -225,7 +227,11 @@ type Pipeline struct {
 	// recognizes says that alerts may be provisional: see confirm.go.
 	recognizes bool
 
-	deciding          Decided // used again for each alert: it has 4 kB
+	// These have kilobytes each, and are reused.
+	deciding Decided  // for each alert
+	snap     snapshot // for each job
+	taken    job      // for each call of Take
+
 	inFlight          *inFlight
 	notedUses         *notedUses
 	otherManager      screen.OtherManager
@@ -246,11 +252,13 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 	}
 	return &Pipeline{
 		Memory: deps.Memory, cfg: cfg, deps: deps, report: deps.Report, urgent: make(chan struct{}),
-		indexed: indexed, noSources: noSources, nodes: nodesOf(cfg.Clusters), budgets: Budgets(cfg.Decide),
+		indexed: indexed, noSources: noSources, nodes: nodesOf(cfg.Clusters), budgets: Budgets(cfg.Decide), canSeal: cfg.CanSeal(),
 		armed: inMode(cfg.Decide, config.ModeArmed), approve: inMode(cfg.Decide, config.ModeApprove),
 		recognizes:   deps.Recognize != nil && !cfg.Publish.All() && !deps.Rules.NeedsLookups(),
 		otherManager: screen.OtherManager{ArmedNode: cfg.Decide.ArmedNode},
 		notedUses:    newNotedUses(),
+		snap:         newSnapshot(),
+		crowds:       crowdsOf(cfg.Clusters),
 	}
 }
 
@@ -269,7 +277,8 @@ func (p *Pipeline) Take(ctx context.Context, batch source.Batch) (Result, error)
 
 // TakeInto is Take with the memory of earlier decisions, which it overwrites.
 func (p *Pipeline) TakeInto(ctx context.Context, batch source.Batch, room []Decided) (Result, error) {
-	j := p.newJob(batch)
+	j := &p.taken
+	p.resetJob(j, batch)
 	j.result.Decided = room[:0]
 	err := p.process(ctx, j)
 	return j.result, err

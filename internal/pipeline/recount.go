@@ -19,7 +19,7 @@ func (p *Pipeline) recount(in *Observed) {
 	a := in.Alert
 	ofToken := p.countForToken(in)
 	claim, fired := escalation.ClaimEndingIn(a)
-	if claim.Rule == "" || in.common == "" || in.Rule != "" && !fired {
+	if claim.Rule == "" || in.common == "" || (in.Rule != "" && !fired) {
 		return
 	}
 	if last, ok := p.fired[in.common]; !fired {
@@ -28,9 +28,12 @@ func (p *Pipeline) recount(in *Observed) {
 		if ok && a.Record.Time.Sub(last).Abs() <= claim.Within || near < claim.Times || p.deps.Tuned(claim.Rule) {
 			return
 		}
+		if p.deps.Offline && p.ruleThatMayAct(a) != "" { // in.Rule does not tell
+			return
+		}
 		raised := *a
 		raised.Rule.ID, raised.Rule.MovedTo = claim.Rule, a.Rule.Shown()
-		rule := p.deps.Rules.MayAct(&raised, p.cfg.Declared.PlaceOf(a.Record))
+		rule := p.ruleThatMayAct(&raised)
 		if rule == "" || p.declared(in.Cluster).Of(in.Identity, a.Record).Job != "" ||
 			escalation.Weigh(p.windows, in.Cluster, &raised).Verdict() != escalation.Proved {
 			return

@@ -45,13 +45,29 @@ func (snap *snapshot) maintenanceAt(d *declared.Declared, at time.Time) string {
 	return last.window
 }
 
-// takeSnapshot reads what deciding about the batch needs.
-func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) {
-	snap := &snapshot{
-		now: p.deps.Now(), guards: make(map[string]escalation.State),
-		incidents: make(map[subjectKey]*incident.Incident), changed: make(map[string]*incident.Incident),
-		triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]subjectKey),
+func newSnapshot() snapshot {
+	return snapshot{
+		guards: make(map[string]escalation.State), incidents: make(map[subjectKey]*incident.Incident),
+		changed: make(map[string]*incident.Incident), triggers: make(map[alert.Key]response.Trigger), unordered: make(map[alert.Key]subjectKey),
 	}
+}
+
+// reset empties the snapshot, and keeps the memory of its maps.
+func (snap *snapshot) reset(now time.Time) {
+	clear(snap.guards)
+	clear(snap.incidents)
+	clear(snap.changed)
+	clear(snap.triggers)
+	clear(snap.unordered)
+	*snap = snapshot{
+		now: now, guards: snap.guards, incidents: snap.incidents, changed: snap.changed, triggers: snap.triggers, unordered: snap.unordered,
+	}
+}
+
+// takeSnapshot reads what deciding about the batch needs. The result is valid until the next call.
+func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) {
+	snap := &p.snap
+	snap.reset(p.deps.Now())
 	snap.confirmer = confirmer{Pipeline: p, ctx: ctx}
 	snap.trace = func(source lineage.Source, s lineage.Suspicion) (lineage.Part, error) {
 		return lineage.Trace(context.WithoutCancel(ctx), source, s) // a decided batch is stored whole
@@ -67,7 +83,8 @@ func (p *Pipeline) takeSnapshot(ctx context.Context, j *job) (*snapshot, error) 
 	if err := p.recordSeals(ctx, j.identified); err != nil {
 		return nil, err
 	}
-	for _, in := range j.identified {
+	for i := range j.identified {
+		in := &j.identified[i]
 		if in.own() {
 			continue
 		}
@@ -144,7 +161,7 @@ func (p *Pipeline) settings(origin config.Origin) escalation.State {
 	state := escalation.State{
 		Cluster: origin.Cluster, NoSources: p.noSources[origin.Cluster], ForeignSource: origin.Foreign(),
 		ArmedNode: decide.ArmedNode, Armed: p.armed, Approve: p.approve,
-		NoCarrier:   !p.cfg.CanSeal(),
+		NoCarrier:   !p.canSeal,
 		NoResponder: p.deps.Unable(origin.Cluster),
 		ObserveOnly: decide.ObserveOnly, StaleAfter: decide.StaleAfter, Changed: p.cfg.Changed, ChangeWait: decide.WaitAfterChange,
 		DrillWithin: decide.DrilledWithin,

@@ -75,7 +75,7 @@ func (p *Pipeline) decodeWait(detail string, now time.Time) (d Decided, err erro
 		return d, err
 	}
 	d.Alert, d.Verdict, d.Identity, d.Decision, d.ledTo = w.Alert, w.Verdict, w.Identity, w.Decision, w.LedTo
-	d.Origin, d.Rule, d.Arrived = p.originOf(d.Alert), p.deps.Rules.MayAct(d.Alert, p.cfg.Declared.PlaceOf(d.Alert.Record)), now
+	d.Origin, d.Rule, d.Arrived = p.originOf(d.Alert), p.ruleThatMayAct(d.Alert), now
 	d.common = escalation.Note(p.windows, d.Cluster, d.Alert, p.accepted(now))
 	d.addGoals() // 0.1.0 kept no LedTo
 	if w.Subject != "" {

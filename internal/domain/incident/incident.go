@@ -50,16 +50,18 @@ type Sighting struct {
 	Again    bool // the alert belongs to the incident already, and was decided again
 }
 
+// Takes reports whether a sighting would join current, which may be nil, or open an incident.
+func Takes(current *Incident, at time.Time, wanted escalation.Action) bool {
+	return wanted >= escalation.Watch || (current != nil && current.Open(at))
+}
+
 // Join adds a sighting to the subject's incident, if there is an open one, or opens one if the sighting is worth it. It
 // returns nil where there is nothing to keep: no subject, or nothing but ordinary acts.
 func Join(current *Incident, s Sighting) *Incident {
-	if s.Subject == "" {
+	if s.Subject == "" || !Takes(current, s.At, s.Decision.Wanted) {
 		return nil
 	}
 	if current == nil || !current.Open(s.At) {
-		if s.Decision.Wanted < escalation.Watch {
-			return nil
-		}
 		current = &Incident{ID: idOf(s), Cluster: s.Cluster, Subject: s.Subject, Opened: s.At}
 	}
 	next := *current

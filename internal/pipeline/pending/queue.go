@@ -171,6 +171,9 @@ func (e *Entry[T]) value() (zero T) {
 func (q *Queue[T]) List(reason Reason) (list []Entry[T]) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if q.sizes[reason] == 0 {
+		return nil
+	}
 	for _, group := range slices.Backward(slices.Sorted(maps.Keys(q.groups[reason]))) {
 		for _, e := range q.groups[reason][group] {
 			list = append(list, *e)

@@ -4,6 +4,7 @@ package replay
 
 import (
 	"context"
+	"hash/maphash"
 	"slices"
 	"time"
 
@@ -78,7 +79,7 @@ func New(opts Options) *Replay {
 	r.deps = pipeline.Deps{
 		Store: r.past, Resolver: resolver{opts.Who}, Screen: screen.New(nobody, screen.NopRequestLog{}), Rules: opts.Rules, Meaning: opts.Meaning,
 		Now: func() time.Time { return r.now }, Memory: pipeline.NewMemory(), Hooks: pipeline.Hooks{Explain: opts.Explain},
-		Revocations: r.recentRevocations,
+		Revocations: r.recentRevocations, Offline: true,
 	}
 	if opts.Recall != nil {
 		r.deps.Recall = opts.recall
@@ -243,8 +244,9 @@ const maxKeys = 200_000
 // past is the store of a replay.
 type past struct {
 	pipeline.Discard
-	known map[alert.Key]bool
-	keys  []alert.Key // a ring
+	seed  maphash.Seed
+	known map[uint64]bool // by the hashes of keys
+	keys  []uint64        // a ring
 	next  int
 	seals map[string][]time.Time // that were decided, by cluster
 
@@ -253,7 +255,10 @@ type past struct {
 }
 
 func newPast() *past {
-	return &past{known: make(map[alert.Key]bool), seals: make(map[string][]time.Time), incidents: make(map[subjectKey]incident.Incident)}
+	return &past{
+		seed: maphash.MakeSeed(), known: make(map[uint64]bool),
+		seals: make(map[string][]time.Time), incidents: make(map[subjectKey]incident.Incident),
+	}
 }
 
 // addSeal notes a seal for as long as it counts.
@@ -261,7 +266,8 @@ func (p *past) addSeal(cluster string, at time.Time) {
 	p.seals[cluster] = append(slices.DeleteFunc(p.seals[cluster], func(old time.Time) bool { return at.Sub(old) > 24*time.Hour }), at)
 }
 
-func (p *past) remember(key alert.Key) {
+func (p *past) remember(alertKey alert.Key) {
+	key := maphash.Comparable(p.seed, alertKey)
 	if len(p.keys) < maxKeys {
 		p.keys = append(p.keys, key)
 	} else {
@@ -271,11 +277,13 @@ func (p *past) remember(key alert.Key) {
 	p.known[key] = true
 }
 
+func (p *past) knows(key alert.Key) bool { return p.known[maphash.Comparable(p.seed, key)] }
+
 // Known tells which alerts were there before.
 func (p *past) Known(_ context.Context, alerts []*alert.Alert) (map[alert.Key]bool, error) {
 	known := make(map[alert.Key]bool)
 	for _, a := range alerts {
-		if p.known[a.Key] {
+		if p.knows(a.Key) {
 			known[a.Key] = true
 		}
 	}

@@ -45,7 +45,7 @@ func (t Trial) Run(ctx context.Context, lines *recorded.Lines) (Report, error) {
 		present = b
 		counts.note(present.faults...)
 		for _, a := range present.alerts {
-			if replays[0].past.known[a.Key] { // it stands in two files
+			if replays[0].past.knows(a.Key) { // it stands in two files
 				continue
 			}
 			counts.add(a, &present)

@@ -71,24 +71,33 @@ func BenchmarkScanBesideDecoding(b *testing.B) {
 	})
 }
 
-// The peak is that of the process, so this comes last.
+// Ten times the identities, with two reads each. The peak is that of the process, so this comes last.
 func BenchmarkScanOfManyIdentities(b *testing.B) {
+	few, many := logOfIdentities(b, 10_000), logOfIdentities(b, 100_000)
+	var once, tenfold time.Duration
+	for b.Loop() {
+		once += cpuOf(func() { scanFile(b, few) })
+		tenfold += cpuOf(func() { scanFile(b, many) })
+	}
+	b.ReportMetric(tenfold.Seconds()/float64(b.N), "cpu-s/scan")
+	b.ReportMetric(tenfold.Seconds()/once.Seconds(), "times-a-tenth")
+}
+
+func logOfIdentities(b *testing.B, identities int) (path string) {
 	const record = `{"auth":{"accessor":"acc%[1]d","client_token":"hmac-sha256:%064[1]x","display_name":"kubernetes-ns-sa%[1]d",` +
 		`"entity_id":"%08[1]x-0000-4000-8000-000000000000","metadata":{"role":"r%[2]d"},"policies":["default","p%[2]d"]},` +
 		`"request":{"id":"r%[3]d","mount_point":"secret/","mount_type":"kv","operation":"read","path":"secret/data/app%[4]d/key%[5]d",` +
 		`"remote_address":"10.3.%[6]d.7"},"time":%[7]q,"type":"response"}` + "\n"
-	path := filepath.Join(b.TempDir(), "audit.log")
+	path = filepath.Join(b.TempDir(), "audit.log")
 	file, err := os.Create(path)
 	must(b, err)
 	out, began := bufio.NewWriter(file), time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
-	for n := range 2 * 100_000 {
+	for n := range 2 * identities {
 		who, at := n/2, began.Add(time.Duration(n)*50*time.Millisecond)
 		fmt.Fprintf(out, record, who, who%500, n, who%5000, n%2, who%250, at.Format(time.RFC3339Nano))
 	}
 	must(b, errors.Join(out.Flush(), file.Close()))
-	for b.Loop() {
-		scanFile(b, path)
-	}
+	return path
 }
 
 func cpuOf(work func()) time.Duration {

@@ -59,6 +59,7 @@ func Run(ctx context.Context, files []string, opts Options) (Result, error) {
 	next := func(context.Context) (batch, bool, error) {
 		some, err := lines.Next(atOnce)
 		b := p.parse(some)
+		lines.Recycle(some)
 		b.faults, lines.Faults = append(b.faults, lines.Faults...), nil
 		return b, len(some)+len(b.faults) > 0, err
 	}

@@ -200,6 +200,28 @@ func BenchmarkDaemonBesideTheRelease(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
+// BenchmarkDaemonBesideTheLastRelease gives the same backlog by turns to the daemon of 0.2.0 and to today's. The aim is a
+// cpu-times-release of at most 1.
+func BenchmarkDaemonBesideTheLastRelease(b *testing.B) {
+	released := testbed.OldProgram(b, today, testbed.Release020, "enrich")
+	current := []byte(read(b, today, "build/bin/enrich"))
+	var then, now served
+	for b.Loop() {
+		then.addTimes(serveBacklog(b, released, backlog, false))
+		now.addTimes(serveBacklog(b, current, backlog, false))
+	}
+	b.ReportMetric(then.cpu.Seconds()/float64(b.N), "release-cpu-s")
+	b.ReportMetric(now.cpu.Seconds()/float64(b.N), "cpu-s")
+	b.ReportMetric(now.cpu.Seconds()/then.cpu.Seconds(), "cpu-times-release")
+	b.ReportMetric(now.wall.Seconds()/then.wall.Seconds(), "wall-times-release")
+	b.ReportMetric(0, "ns/op")
+}
+
+func (s *served) addTimes(other served) {
+	s.wall += other.wall
+	s.cpu += other.cpu
+}
+
 // BenchmarkTenTimesTheBacklog aims at a time-ratio of at most 11, and at the same memory.
 func BenchmarkTenTimesTheBacklog(b *testing.B) {
 	program := []byte(read(b, today, "build/bin/enrich"))
