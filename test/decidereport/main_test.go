@@ -89,7 +89,7 @@ func TestTheDaemonDecidesAsAScan(t *testing.T) {
 func TestARestartChangesNoDecision(t *testing.T) {
 	t.Parallel()
 	program := alertsProgram(t)
-	for _, story := range []string{"insider-list-then-read", "break-glass-root-child"} {
+	for _, story := range []string{"insider-list-then-read", "break-glass-root-child", "batch-token-exfiltration"} {
 		for _, seed := range []string{"1", "2"} {
 			var out bytes.Buffer
 			args := []string{"-parity", filepath.Join(stories, story), "-restart", seed, "-alerts", program, "-pack", "../../ossec-snippets"}

@@ -76,6 +76,9 @@ func (r *Reference) learnSiteOrigin() {
 
 func (r *Reference) learnActivity(o Observation, trusted bool) {
 	isNewFolder := r.learnInto(&r.identity.profile, o)
+	if r.verb == endpoint.Mint { // trusted or not: a new signing role would otherwise page for each of its users
+		r.site.noteUser(Feature{Key: r.Folder.Key}, isNewFolder, r.today)
+	}
 	if !trusted {
 		return
 	}

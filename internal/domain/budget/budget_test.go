@@ -85,3 +85,16 @@ func TestAHeldCallIsInADigestIfItIsGraverThanThoseAboutItsIncident(t *testing.T)
 		}
 	}
 }
+
+func TestAWorseStageOfAKnownIncidentPassesASpentBudget(t *testing.T) {
+	var d Day
+	call := callOf("eve", "rule")
+	d.Allow(call, 1, noon)
+	if d.Allow(call, 1, noon) {
+		t.Fatal("the budget is not spent")
+	}
+	call.Escalates = true
+	if !d.Allow(call, 1, noon) {
+		t.Error("the worse stage is held back")
+	}
+}

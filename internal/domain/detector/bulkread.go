@@ -19,6 +19,8 @@ const (
 	personWeekly        = 24
 	sweepSecrets        = 60
 	unknownSecrets      = 20
+	secretsAway         = 3
+	unknownSecretsAway  = 5
 )
 
 var bulkRead = Detector{
@@ -37,7 +39,9 @@ var bulkRead = Detector{
 		{1, "secret in `declared.critical_paths` that the identity does not usually read"},
 		{sweepSecrets, "secrets outside the identity's folders are high"},
 		{personWeekly, "secrets outside a person's folders in a week, and 1.5 times the site's 98th percentile"},
-		{unknownSecrets, "secrets without a history: medium for a root token, for a newcomer and outside the declared networks, low in the site's first days"},
+		{unknownSecrets, "secrets without a history: medium for a root token, a newcomer, or outside the declared networks; otherwise low"},
+		{secretsAway, "unusual secrets are low for a machine's token that has left your networks"},
+		{unknownSecretsAway, "secrets are the same without a history"},
 	},
 	runsOn:   func(in *Input) bool { return !in.Denied && in.does(baseline.ReadingSecrets) },
 	detect:   detectBulkRead,
@@ -51,13 +55,14 @@ const (
 	weekOutOfScope  Basis = "week-out-of-scope"
 	criticalSecrets Basis = "critical-secrets"
 	noHistory       Basis = "no-history"
+	unusualAway     Basis = "unusual-away"
 )
 
 func detectBulkRead(in *Input) Finding {
 	if !in.Baseline.HasHistory() || in.IsRoot() {
-		return strongest(readWithoutHistory(in), readCritical(in))
+		return strongest(readWithoutHistory(in), readCritical(in), readAway(in))
 	}
-	f := strongest(readOutOfScope(in), readMany(in), readOverWeek(in), readCritical(in))
+	f := strongest(readOutOfScope(in), readMany(in), readOverWeek(in), readCritical(in), readAway(in))
 	f.AlertOnly = mayHaveNewTask(in)
 	return f
 }
@@ -136,6 +141,19 @@ func readCritical(in *Input) Finding {
 	return Finding{Basis: criticalSecrets, Confidence: Medium, Observed: critical}
 }
 
+// readAway needs only a few secrets: an engineer who borrows a service's token reads what the service reads.
+func readAway(in *Input) Finding {
+	least := secretsAway
+	if !in.Baseline.HasHistory() {
+		least = unknownSecretsAway
+	}
+	unfamiliar := in.Activity.Reads.Unfamiliar
+	if in.IsSum || unfamiliar < least || !in.hasMachineTokenLeftSite() {
+		return Finding{}
+	}
+	return Finding{Basis: unusualAway, Confidence: Low, Observed: unfamiliar}
+}
+
 // readWithoutHistory judges root tokens and unknown identities against the site. In its first days, every nightly job is unknown.
 func readWithoutHistory(in *Input) Finding {
 	usual, reads := in.Baseline, in.Activity.Reads
@@ -163,6 +181,8 @@ func describeBulkRead(f Finding) string {
 		return fmt.Sprintf("Within a week it read %s outside its usual folders", secrets)
 	case criticalSecrets:
 		return fmt.Sprintf("It read %s that it does not usually read", display.Count(f.Observed, "critical secret"))
+	case unusualAway:
+		return fmt.Sprintf("It read %s that it does not usually read", secrets)
 	case noHistory:
 		return fmt.Sprintf("It read %s, and has no history of that", secrets)
 	default:

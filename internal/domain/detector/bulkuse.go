@@ -2,7 +2,9 @@ package detector
 
 import (
 	"fmt"
+	"slices"
 
+	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/platform/display"
 )
@@ -23,6 +25,7 @@ var bulkUse = Detector{
 		{keyUsesPerHour, "decrypted items or signatures"},
 		{credentialsAnHour, "credentials or certificates"},
 		{newRoles, "roles that the identity does not use"},
+		{1, "certificate or SSH key signed: for a machine that never asks for one, or for a person by a role that few use"},
 	},
 	runsOn: func(in *Input) bool {
 		verb := in.Endpoint.Verb
@@ -37,14 +40,18 @@ const (
 	highRate    Basis = "high-rate"
 	unusedRoles Basis = "unused-roles"
 	keyMaterial Basis = "key-material"
+	unusualSign Basis = "unusual-signing"
 )
+
+// signedKinds are kinds of package endpoint.
+var signedKinds = []string{"certificates", "SSH credentials"}
 
 func detectBulkUse(in *Input) Finding {
 	least := credentialsAnHour
 	if in.Endpoint.Verb == endpoint.Use {
 		least = keyUsesPerHour
 	}
-	return strongest(takeKeyMaterial(in), detectHighRate(in, least), useNewRoles(in))
+	return strongest(takeKeyMaterial(in), detectHighRate(in, least), useNewRoles(in), signUnusually(in))
 }
 
 func takeKeyMaterial(in *Input) Finding {
@@ -87,8 +94,28 @@ func useNewRoles(in *Input) Finding {
 	return f
 }
 
+// signUnusually finds the first use of a signing role. Revoking the token does not end what it has signed.
+func signUnusually(in *Input) Finding {
+	usual := in.Baseline
+	canJudge := usual.HasOwnHistory() && usual.RoleHasHistory() && usual.IsPastFirstWeek()
+	if !canJudge || !slices.Contains(signedKinds, in.Endpoint.Kind) || in.Endpoint.Verb != endpoint.Mint {
+		return Finding{}
+	}
+	switch {
+	case usual.IsUsual(usual.Folder.Key):
+		return Finding{}
+	case usual.Machine && usual.IsUsual(usual.Activity.Key): // a certificate manager gets new roles
+		return Finding{}
+	case !usual.Machine && usual.FolderReaders() >= baseline.ManyReaders:
+		return Finding{}
+	}
+	return Finding{Basis: unusualSign, Confidence: Medium, Observed: in.Activity.NewRoles, Detail: in.Endpoint.Kind}
+}
+
 func describeBulkUse(f Finding) string {
 	switch f.Basis {
+	case unusualSign:
+		return fmt.Sprintf("It got %s from a role that it does not use", f.Detail)
 	case keyMaterial:
 		return fmt.Sprintf("It asked for %s, which it does not usually do", f.Detail)
 	case unusedRoles:

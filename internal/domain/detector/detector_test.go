@@ -58,6 +58,16 @@ func TestOrdinaryChangesAreQuietOrLow(t *testing.T) {
 			s.as("svc2", "kubernetes", "10.8.0.1", agent)
 			return s.as("svc1", "kubernetes", "10.8.0.2", agent).read(3, "svc1")
 		}},
+		{"a gateway fails over, and the services keep their tokens", "", func(s *site) (last detector.Result) {
+			var running []client
+			for _, name := range services {
+				running = append(running, s.as(name, "kubernetes", pods, agent))
+			}
+			for _, in := range running[:2] {
+				last = in.at("10.8.0.1", agent).read(3, in.who)
+			}
+			return last
+		}},
 		{"a person travels with a new client", "new-origin 1", func(s *site) detector.Result {
 			return s.as("dev1", "userpass", abroad, "curl/8").read(3, services...)
 		}},
@@ -138,6 +148,13 @@ func TestFindingsAboutBehaviour(t *testing.T) {
 		{"a person's script crawls", "bulk-read 3, enumeration 1", func(s *site) detector.Result {
 			return developer(s).crawl(8, folders("team", 9)...)
 		}},
+		{"it has tried Vault's settings before", "bulk-read 3, enumeration 2", func(s *site) detector.Result {
+			in := developer(s)
+			for _, setting := range []string{"auth", "audit", "mounts"} {
+				in.do("read", "system", "sys/", setting, true)
+			}
+			return in.crawl(8, folders("team", 9)...)
+		}},
 		{"a service logs in again for each few secrets", "bulk-read 2 alert-only", func(s *site) detector.Result {
 			service(s).read(4, "svc2")
 			service(s).read(4, "svc3")
@@ -157,6 +174,24 @@ func TestFindingsAboutBehaviour(t *testing.T) {
 				last = in.do("update", "transit", "transit/", "decrypt/cards", false)
 			}
 			return last
+		}},
+		{"a service's token reads three other secrets from the internet", "bulk-read 1, token-replay 3, new-origin 2", func(s *site) detector.Result {
+			return service(s).at(abroad, "curl/8").read(3, "svc2")
+		}},
+		{"it reads only what the service reads", "token-replay 3, new-origin 2", func(s *site) detector.Result {
+			return service(s).at(abroad, "curl/8").read(3, "svc1")
+		}},
+		{"a service has an SSH key signed", "bulk-use 2", func(s *site) detector.Result {
+			return service(s).do("update", "ssh", "ssh/", "sign/root", false)
+		}},
+		{"a person signs with a role that no colleague uses", "bulk-use 2", func(s *site) detector.Result {
+			return developer(s).do("update", "ssh", "ssh/", "sign/root", false)
+		}},
+		{"a person signs with the role of the colleagues", "", func(s *site) detector.Result {
+			for _, name := range []string{"dev2", "dev3", "ops"} {
+				s.as(name, "userpass", office, browser).do("update", "ssh", "ssh/", "sign/deploy", false)
+			}
+			return developer(s).do("update", "ssh", "ssh/", "sign/deploy", false)
 		}},
 		{"a person deletes", "destruction 2", func(s *site) detector.Result { return developer(s).each("delete", 3, services...) }},
 		{"an administrator deletes policies", "destruction 2", func(s *site) (last detector.Result) {
@@ -187,5 +222,17 @@ func TestTheReasonHasCountsAndQuotesUntrustedWords(t *testing.T) {
 		if !strings.Contains(why, want) {
 			t.Errorf("%q lacks %q", why, want)
 		}
+	}
+}
+
+func TestTheReleasedFactHandsKeepsItsScale(t *testing.T) {
+	owner := service(newSite(10))
+	thief := owner.at(abroad, "curl/8")
+	if hands := thief.read(1, "svc1").Facts.Hands; hands != 4 {
+		t.Errorf("the token has left: hands is %d", hands)
+	}
+	owner.read(1, "svc1")
+	if hands := thief.read(1, "svc1").Facts.Hands; hands != 5 {
+		t.Errorf("it has two holders: hands is %d", hands)
 	}
 }

@@ -14,6 +14,7 @@ const (
 	machineDeniedPaths    = 10
 	machineDeniedSettings = 3
 	personDeniedPaths     = 30
+	scriptDeniedSettings  = 3
 )
 
 var enumeration = Detector{
@@ -27,6 +28,7 @@ var enumeration = Detector{
 		{machineDeniedPaths, "paths denied to a machine"},
 		{machineDeniedSettings, "of Vault's settings denied to a machine"},
 		{personDeniedPaths, "paths denied to any other client"},
+		{scriptDeniedSettings, "of Vault's settings denied to a script that lists folders are medium: an export has no need of them"},
 	},
 	runsOn:   func(in *Input) bool { return in.Denied || in.Endpoint.Verb == endpoint.List },
 	detect:   detectEnumeration,
@@ -65,7 +67,10 @@ func detectListing(in *Input) Finding {
 func detectProbing(in *Input) Finding {
 	search := in.Activity.Search
 	f := Finding{Basis: deniedPaths, Observed: search.Denied}
+	isScript := search.Pace.Quick >= scriptListsFolders
 	switch {
+	case !in.Baseline.Machine && isScript && search.DeniedSettings >= scriptDeniedSettings:
+		f.Confidence = Medium
 	case !in.Baseline.Machine:
 		f.Confidence = gradeAmount(search.Denied, personDeniedPaths)
 		f.AlertOnly = f.Confidence == Medium // an export tool runs into the folders of other teams

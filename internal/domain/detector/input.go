@@ -47,6 +47,11 @@ type Input struct {
 // isExposed reports whether the request comes from the internet, or from outside the declared networks.
 func (in *Input) isExposed() bool { return in.Outside || in.Origin.IsPublic() }
 
+// hasMachineTokenLeftSite reports whether a machine's token was at home in a private network, and now comes from an exposed one.
+func (in *Input) hasMachineTokenLeftSite() bool {
+	return in.Baseline.Machine && in.Token.IsAway(in.Origin) && in.isExposed() && !in.Token.Exposed
+}
+
 func (in *Input) does(activity baseline.Feature) bool {
 	return in.Baseline.Activity.Key == activity.Key
 }

@@ -22,7 +22,7 @@ func releasedFacts(in *Input, findings Findings, routine bool) baseline.Facts {
 		return facts
 	}
 	facts.Why = findings.Why()
-	facts.Hands = int(findings.Highest(Credential))
+	facts.Hands = releasedHands(findings)
 	facts.NewPlace = slices.ContainsFunc(findings, func(f Finding) bool { return f.Basis == newNetwork })
 	facts.Repeats = slices.ContainsFunc(findings, func(f Finding) bool { return f.Repeats })
 	facts.Repeats = facts.Repeats && len(findings.Escalating()) == 0
@@ -34,6 +34,24 @@ func releasedFacts(in *Input, findings Findings, routine bool) baseline.Facts {
 		facts.Deed = 0
 	}
 	return facts
+}
+
+// releasedHands has a scale of 0 to 5. Above High, a second holder and each further finding that pages add one.
+func releasedHands(findings Findings) int {
+	const most = 5
+	if highest := findings.Highest(Credential); highest < High {
+		return int(highest)
+	}
+	hands := int(High) - 1
+	for _, f := range findings {
+		if f.Category() == Credential && f.Confidence >= Medium {
+			hands++
+		}
+		if f.Basis == twoHolders {
+			hands++
+		}
+	}
+	return min(hands, most)
 }
 
 // isRoutine reports whether the identity has done as much of this before, from here.

@@ -41,7 +41,7 @@ func replayFromOtherNetwork(in *Input) Finding {
 	f := Finding{Basis: otherNetwork, Detail: in.Origin.Place().Name}
 	alternates := in.Activity.Alternations > 0
 	clientDiffers := in.Token.HasOtherClient(in.Origin)
-	hasLeftSite := in.Baseline.Machine && in.isExposed() && !in.Token.Exposed && place != baseline.Shared
+	hasLeftSite := in.hasMachineTokenLeftSite() && place != baseline.Shared
 	switch {
 	case alternates && (hasLeftSite || (clientDiffers && in.isExposed())):
 		f.Basis = twoHolders
@@ -61,10 +61,13 @@ func gradeMove(in *Input) Confidence {
 	usual := in.Baseline
 	isSurprise := usual.IsPastFirstWeek() && usual.HasHistory() && !usual.TokensUsuallyMove()
 	isAbrupt := in.Activity.Abrupt || in.Activity.Alternations > 0
+	keepsClient := !in.Token.HasOtherClient(in.Origin)
 	switch {
+	case usual.Machine && keepsClient && usual.Place() == baseline.Shared: // a gateway of many services has failed over
+		return None
 	case isSurprise && (usual.Machine || isAbrupt):
 		return Medium
-	case usual.Machine && !in.Token.HasOtherClient(in.Origin):
+	case usual.Machine && keepsClient:
 		return None
 	case usual.Machine || isAbrupt:
 		return Low

@@ -13,7 +13,7 @@ var replacements = map[string][]string{
 	"machine-in-other-hands":   {"stolen-token", "compromised-machine"},
 	"patient-thief":            {"compromised-machine", "secret-harvesting"},
 	"patient-thief-in-batches": {"compromised-machine", "secret-harvesting"},
-	"stolen-credential":        {"stolen-token", "compromised-machine", "secret-harvesting"},
+	"stolen-credential":        {"stolen-token", "compromised-machine", "secret-harvesting", "audit-sabotage"},
 	"second-holder":            {"stolen-token"},
 	"theft":                    {"stolen-token", "compromised-machine", "secret-harvesting"},
 	"theft-goes-on":            {"attacker-returns"},

@@ -138,6 +138,30 @@ rules:
       - {baseline: {machine: true}, session: {growing: true, findings: {credential: 1, collection: 3}}}
       - {baseline: {machine: true}, session: {growing: true, findings: {credential: 2, collection: 1, privilege: 2}}}
 
+  - name: audit-sabotage
+    description: >
+      A session changes the audit devices, and either borrows a machine's token, or registers a plugin from outside the declared networks
+      after an attempt to make an audit device write a program (CVE-2025-6000). It needs no history.
+    when: >
+      not declared.ceremony and declared.job == "" and outcome != "denied"
+      and (baseline.machine and "A1" in rule.rows and session.findings.credential >= 2 and "token-replay" in session.findings.kinds
+      or outside and "C11" in rule.rows and any(session.signals, .row == "A2") and any(around, .row == "A3"))
+    severity: 14
+    action: revoke
+    implies: other-hands
+    cooldown: 10m
+    reasons: ["a session of {actor.name} from {address} tampers with the audit devices"]
+    references: [T1562.008, CVE-2025-6000]
+    matches:
+      - {baseline: {machine: true}, rule: {rows: [A1]}, session: {findings: {credential: 2, kinds: [token-replay]}}}
+      - {outside: true, rule: {rows: [C11]}, session: {signals: [{row: A2}]}, around: [{row: A3}]}
+    ignores:
+      - {baseline: {machine: true}, rule: {rows: [A1]}, session: {findings: {credential: 2, kinds: [new-origin]}}}
+      - {rule: {rows: [A1]}, session: {findings: {credential: 2, kinds: [token-replay]}}}
+      - {outside: true, rule: {rows: [C11]}, session: {signals: [{row: A2}]}}
+      - {outside: true, rule: {rows: [C11]}, around: [{row: A2}, {row: A3}]}
+      - {rule: {rows: [C11]}, session: {signals: [{row: A2}]}, around: [{row: A3}]}
+
   - name: secret-harvesting
     description: >
       A session searches Vault, and takes what it finds. For a machine with a history, that needs no address and no User-Agent.
