@@ -236,3 +236,18 @@ func TestTheReleasedFactHandsKeepsItsScale(t *testing.T) {
 		t.Errorf("it has two holders: hands is %d", hands)
 	}
 }
+
+func TestAnUnansweredRequestHasTheFindingsOfItsSession(t *testing.T) {
+	owner := service(newSite(10))
+	thief := owner.at(abroad, "curl/8")
+	thief.read(1, "svc1")
+	owner.recordType = "request"
+	thief.recordType = "request"
+
+	got := thief.do("delete", "system", "sys/", "audit/file", false)
+	expect(t, got, "token-replay 3, new-origin 2")
+	if news := got.Findings.News(); len(news) > 0 {
+		t.Errorf("it counts as news: %s", summary(news))
+	}
+	expect(t, owner.read(1, "svc1"), "")
+}

@@ -45,9 +45,29 @@ func (t *Tracker) Observe(baselines *baseline.Baselines, r Request) Result {
 		return Result{}
 	case !isAnswer:
 		facts := baseline.Facts{Covers: baselines.Covers(r.Cluster, r.Subject) && !r.exemptFromBaseline()}
-		return Result{Facts: facts, SessionFacts: facts}
+		return Result{Findings: t.standingFindings(baselines, r), Facts: facts, SessionFacts: facts}
 	}
 	return t.observeAnswer(baselines, r)
+}
+
+// standingFindings returns what the session had before a request that Vault has not answered yet, and changes nothing.
+// Some requests, such as the removal of an audit device, leave no other record.
+func (t *Tracker) standingFindings(baselines *baseline.Baselines, r Request) Findings {
+	token, found := t.tokens.Peek(tokenKey(r.Cluster, tokenName(r.Record)))
+	if !found {
+		return nil
+	}
+	t.input = Input{Request: r, Token: token, Origin: baselines.OriginOf(r.Record, r.Network)}
+	own, found := t.activities.Peek(sessionKey(&t.input))
+	if !found || own.isOver(r.Record.Time) {
+		return nil
+	}
+	return slices.Clone(own.Findings)
+}
+
+// tokenName tells tokens apart. A batch token has no accessor.
+func tokenName(record *alert.Record) string {
+	return cmp.Or(record.Actor().Accessor, record.Auth.ClientToken, record.ClientToken)
 }
 
 func (t *Tracker) observeAnswer(baselines *baseline.Baselines, r Request) Result {
@@ -86,7 +106,7 @@ func (t *Tracker) inputOf(baselines *baseline.Baselines, r Request) *Input {
 		Origin: baselines.OriginOf(record, r.Network), Baseline: &t.reference,
 	}
 	in := &t.input
-	in.Token = t.tokenOf(r.Cluster, cmp.Or(actor.Accessor, record.Auth.ClientToken, record.ClientToken))
+	in.Token = t.tokenOf(r.Cluster, tokenName(record))
 	in.Token.settleAt(in.Origin, in.isExposed())
 	if actor.EntityID == "" && in.Token.Subject != "" {
 		in.Subject = in.Token.Subject

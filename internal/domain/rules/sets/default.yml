@@ -140,12 +140,13 @@ rules:
 
   - name: audit-sabotage
     description: >
-      A session changes the audit devices, and either borrows a machine's token, or registers a plugin from outside the declared networks
+      A session changes the audit devices, and either borrows a machine's token, or comes from an unusual place and registers a plugin
       after an attempt to make an audit device write a program (CVE-2025-6000). It needs no history.
     when: >
       not declared.ceremony and declared.job == "" and outcome != "denied"
       and (baseline.machine and "A1" in rule.rows and session.findings.credential >= 2 and "token-replay" in session.findings.kinds
-      or outside and "C11" in rule.rows and any(session.signals, .row == "A2") and any(around, .row == "A3"))
+      or (outside or session.findings.credential >= 1)
+      and "C11" in rule.rows and any(session.signals, .row == "A2") and any(around, .row == "A3"))
     severity: 14
     action: revoke
     implies: other-hands
@@ -155,6 +156,7 @@ rules:
     matches:
       - {baseline: {machine: true}, rule: {rows: [A1]}, session: {findings: {credential: 2, kinds: [token-replay]}}}
       - {outside: true, rule: {rows: [C11]}, session: {signals: [{row: A2}]}, around: [{row: A3}]}
+      - {rule: {rows: [C11]}, session: {signals: [{row: A2}], findings: {credential: 1}}, around: [{row: A3}]}
     ignores:
       - {baseline: {machine: true}, rule: {rows: [A1]}, session: {findings: {credential: 2, kinds: [new-origin]}}}
       - {rule: {rows: [A1]}, session: {findings: {credential: 2, kinds: [token-replay]}}}
