@@ -12,6 +12,9 @@ import (
 
 // trackLosses hands the lines of the sources to the tracker, our own requests too.
 func (p *Pipeline) trackLosses(batch []Accepted) {
+	if p.deps.Offline { // there are no statistics of agents to compare the counts with
+		return
+	}
 	now := p.deps.Now()
 	for i := range batch {
 		if a := &batch[i]; a.Trust == config.Declared && a.Cluster != "" && a.Alert.Kind != alert.KindReport {

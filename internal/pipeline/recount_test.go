@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/escalation"
 )
 
 // readsUncounted are requests of one token for which analysisd raises 100611 only, as it does on a busy manager.
@@ -49,6 +50,19 @@ func TestTheArticlesRuleFiresByTheDaemonsOwnCount(t *testing.T) {
 				t.Errorf("rule %s: %s", last.Alert.Rule.Shown(), last.Input.Evidence)
 			}
 		})
+	}
+}
+
+func TestAnOfflinePipelineCountsAsTheDaemonDoes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.deps.Resolver = new(staff)
+	w.deps.Offline = true
+	if ninth := readsUncounted(t, w, 9, time.Second); ninth.Decision.Wanted == escalation.Seal {
+		t.Errorf("nine reads: %+v", ninth.Decision)
+	}
+	if tenth := readsUncounted(t, w, 1, time.Second); tenth.Decision.Action != escalation.Seal || tenth.Event == nil {
+		t.Errorf("ten reads: %+v, event %v", tenth.Decision, tenth.Event)
 	}
 }
 

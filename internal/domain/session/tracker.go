@@ -57,7 +57,8 @@ func (t *Tracker) Observe(cluster, subject string, record *alert.Record, revocat
 	if r.loggedIn {
 		t.noteLogin(r, revocations)
 	}
-	used, known := t.Tokens.get(keyOf(cluster, r.token))
+	tokenKey := keyOf(cluster, r.token)
+	used, known := t.Tokens.get(tokenKey)
 	if !known {
 		used.Owner = r.subject
 	}
@@ -66,9 +67,9 @@ func (t *Tracker) Observe(cluster, subject string, record *alert.Record, revocat
 	}
 	if used.Credential != 0 && !record.Cut && used.Client != keyOf(r.client) { // it has left the client that logged in
 		used.Credential = 0
-		t.Tokens.put(keyOf(cluster, r.token), used)
+		t.Tokens.put(tokenKey, used)
 	}
-	current := t.sessionOf(cluster, r.token, r.address)
+	current := t.sessionOfToken(used, cluster, r.token, r.address)
 	t.Latest.put(r.subject, current)
 	t.noteChild(r, used, current)
 	if r.passwordSet != 0 {
@@ -113,6 +114,11 @@ func (t *Tracker) End(cluster, subject string, at time.Time) {
 // sessionOf returns the session to which a token's requests from an address belong.
 func (t *Tracker) sessionOf(cluster, name, address string) key {
 	known, _ := t.Tokens.get(keyOf(cluster, name))
+	return t.sessionOfToken(known, cluster, name, address)
+}
+
+// sessionOfToken is sessionOf for a token that was looked up already.
+func (t *Tracker) sessionOfToken(known token, cluster, name, address string) key {
 	if known.Session != 0 && known.Address == keyOf(address) {
 		return known.Session
 	}

@@ -27,3 +27,13 @@ func TestTheMemoryLimitGrowsWithWhatIsAlive(t *testing.T) {
 	})
 	runtime.KeepAlive(windows)
 }
+
+func TestTheRoomForGarbageGrowsWithALargeHeap(t *testing.T) {
+	t.Parallel()
+	const mib = 1 << 20
+	for alive, want := range map[uint64]uint64{4 * mib: 96 * mib, 32 * mib: 96 * mib, 240 * mib: 96 * mib, 1000 * mib: 400 * mib} {
+		if room := alive * uint64(garbagePercent(alive)) / 100; room != want {
+			t.Errorf("%d MiB alive: room for %d MiB, want %d", alive/mib, room/mib, want/mib)
+		}
+	}
+}

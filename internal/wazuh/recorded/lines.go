@@ -34,7 +34,11 @@ func (l *Line) Fault(err error) Fault { return Fault{File: l.file, Line: l.numbe
 
 // compare gives lines an order that does not depend on where they stand.
 func (l *Line) compare(other *Line) int {
-	return cmp.Or(cmp.Compare(l.round, other.round), l.At.Compare(other.At), cmp.Compare(l.place, other.place), bytes.Compare(l.Text, other.Text))
+	order := cmp.Or(cmp.Compare(l.round, other.round), l.At.Compare(other.At), cmp.Compare(l.place, other.place))
+	if order != 0 {
+		return order
+	}
+	return bytes.Compare(l.Text, other.Text)
 }
 
 // Lines gives the lines of files in the order of their time, wherever they stand within a bounded lateness. It is for
