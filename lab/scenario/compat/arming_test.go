@@ -113,7 +113,7 @@ func (s *bareSite) decideAlert(program string) {
 
 // The revoking rules that came after 0.2.0, and the retired ones that an armed site of each release keeps.
 const (
-	newRules    = "stolen-token compromised-machine secret-harvesting"
+	newRules    = "stolen-token compromised-machine audit-sabotage secret-harvesting"
 	keptFrom010 = "machine-in-other-hands patient-thief stolen-credential second-holder"
 	keptFrom020 = "stolen-credential second-holder theft"
 )
