@@ -23,7 +23,7 @@ type history struct {
 }
 
 // setup is a set of flags. Without any there is one node with a Shamir seal, and every act is armed.
-type setup uint8
+type setup uint16
 
 const (
 	threeNodes    setup = 1 << iota
@@ -34,10 +34,15 @@ const (
 	severalManagers // they share the store, and an order expires with its manager's lease
 	slowLog         // each line takes two seconds to the manager
 	slowLookups     // the first question about each token times out
+	retiredRule     // an upgraded site still has the rule stolen-credential; only named histories set it
 )
+
+// drawnSetups is how many of the flags a random history can have.
+const drawnSetups = 8
 
 var setupNames = []string{
 	"three-nodes", "auto-unseal", "no-resort", "shared-address", "tight-budgets", "several-managers", "slow-log", "slow-lookups",
+	"retired-rule",
 }
 
 func (s setup) has(flag setup) bool { return s&flag != 0 }
@@ -153,7 +158,7 @@ func histories() *rapid.Generator[history] {
 			}
 			return int(mix(mix(salt+field)+n) % uint64(below))
 		}
-		for i := range setupNames {
+		for i := range drawnSetups {
 			if rapid.Bool().Draw(t, "setup") {
 				h.setup |= 1 << i
 			}

@@ -32,7 +32,7 @@ func (m *manager) newPipeline() *pipeline.Pipeline {
 	self := func(string) screen.Self { return screen.Self{Accessors: []string{accessor(m.own)}} }
 	return pipeline.New(m.settings(), pipeline.Deps{
 		Store: pipelineStore{graphStore: graphStore{m.world}}, Resolver: resolver{m.world},
-		Screen: screen.New(self, &m.ownRequests), Rules: loadRules(),
+		Screen: screen.New(self, &m.ownRequests), Rules: m.rules(),
 		Seals: seals{m}, Memory: m.memory, Now: m.clock, Recall: m.recall, Revocations: m.revocations.All,
 	})
 }

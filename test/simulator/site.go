@@ -27,11 +27,24 @@ const (
 //go:embed site.yml
 var siteRules []byte
 
-var loadRules = sync.OnceValue(func() *escalation.RuleSet {
+var loadRules = sync.OnceValue(func() *rules.Set {
 	set, err := rules.Load(func(string) ([]byte, error) { return siteRules, nil }, "default", "/site.yml")
 	must(err)
-	return set.RuleSet
+	return set
 })
+
+var loadWithRetiredRule = sync.OnceValue(func() *rules.Set {
+	set, err := loadRules().Keeping(rules.Acceptance{escalation.Revoke: {"stolen-credential"}})
+	must(err)
+	return set
+})
+
+func (w *world) rules() *escalation.RuleSet {
+	if w.setup.has(retiredRule) {
+		return loadWithRetiredRule().RuleSet
+	}
+	return loadRules().RuleSet
+}
 
 // equipment is what takes long to make, and serves one history after the other.
 type equipment struct {
