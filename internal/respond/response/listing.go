@@ -248,6 +248,8 @@ func (s *State) isNews(g *Goal, c *credential) bool {
 	switch {
 	case c.Kind == lineage.Lease && g.Action == escalation.Revoke: // it ends with its token
 		c.stage = stageExempt
+	case c.Kind == lineage.Lost && g.State == PlanClosed && c.At.After(g.Ended): // nothing was left to make credentials with
+		c.stage = stageExempt
 	case !told && g.State == PlanClosed, !told && endable && c.Kind != lineage.Unknown, endable && changed:
 		return true
 	default:
