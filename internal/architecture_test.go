@@ -33,7 +33,7 @@ var limits = []limit{
 	{from: in("domain"), except: in("domain/rules", "domain/lineage"),
 		only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson",
 			"github.com/dlclark/regexp2", "github.com/hashicorp/golang-lru/v2/simplelru")),
-		why: "domain decides without clock, file or network; rules reads rule files"},
+		why: "domain decides without clock, file or network: add a package that uses none of them to the list named pure"},
 	{from: in("domain/lineage"), only: slices.Concat(pure, in("context", "domain")), why: "it passes its caller's deadline to a source"},
 	{from: in("platform/display", "platform/report"), only: pure, why: "pure packages import them"},
 	{from: in("respond/order"), only: slices.Concat(pure, in("crypto", "domain/wazuh")), why: "whether an order is obeyed is a pure decision"},

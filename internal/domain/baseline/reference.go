@@ -76,7 +76,7 @@ func (r *Reference) IsNewcomer() bool {
 // IsFirstDay reports whether the identity was not seen before today.
 func (r *Reference) IsFirstDay() bool { return r.identity.First == r.today }
 
-// IsUsual reports whether a feature is usual for the identity. The role covers a newcomer, and a person.
+// IsUsual reports whether a feature is usual for the identity: see profile.settled. The role covers a newcomer, and a person.
 func (r *Reference) IsUsual(feature Key) bool {
 	if r.identity.usual(feature, r.today) {
 		return true

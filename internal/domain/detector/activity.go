@@ -42,8 +42,8 @@ type Reads struct {
 	Secrets, Folders int
 	Unfamiliar       int // that the identity does not usually read
 	OutOfScope       int // unfamiliar, and in a folder where it does not usually work
-	Weight           int // of the unfamiliar ones, by how few identities use them
-	Critical         int // unfamiliar, and in declared.critical_paths
+	Weight           int // of those out of scope, by how few identities use their folders
+	Critical         int // in declared.critical_paths, and not usual for the identity itself
 	NewlyGranted     int // out of scope, and allowed by a policy that an operator has just written
 	Escalated        int // allowed by a right that the identity has just gained
 	EscalatedBy      string

@@ -109,7 +109,7 @@ func readOutOfScope(in *Input) Finding {
 	if usual.Machine {
 		threshold = max(machineOutOfScope, usual.UsualSessionReads()) // a backup finds new folders every night
 	}
-	f := Finding{Basis: outOfScope, Observed: reads.OutOfScope}
+	f := Finding{Basis: outOfScope, Observed: reads.OutOfScope} // people get the count; the threshold applies to the weight
 	f.Confidence = gradeAmount(netOfWrites(in, reads.Weight), threshold)
 	if !usual.Machine && !usual.IsPastFirstWeek() { // people's folders are not known yet
 		f.Confidence = min(f.Confidence, Low)

@@ -23,7 +23,7 @@ var enumeration = Detector{
 		"because a program knows its paths. A person's script is low.",
 	Thresholds: []Threshold{
 		{machineListsFolders, "folders listed by a machine"},
-		{scriptListsFolders, "folders listed by any other client, each within a second of the last"},
+		{scriptListsFolders, "folders listed by any other client within a second of the one before"},
 		{listPeakFactor, "times the usual number of folders"},
 		{machineDeniedPaths, "paths denied to a machine"},
 		{machineDeniedSettings, "of Vault's settings denied to a machine"},

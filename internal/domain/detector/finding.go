@@ -121,6 +121,9 @@ func (all Findings) Why() baseline.Sentence {
 	sentences := make([]string, len(sorted))
 	for i, f := range sorted {
 		sentences[i] = f.String()
+		if f.Session == 0 && !f.isAboutOrigin() {
+			sentences[i] += " (all its sessions together)"
+		}
 	}
 	return baseline.Sentence(strings.Join(sentences, ". "))
 }

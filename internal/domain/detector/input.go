@@ -30,7 +30,7 @@ func (r *Request) IsRoot() bool { return slices.Contains(r.Record.Auth.Policies,
 // Input is all that a detector may look at. The counts include the present request.
 type Input struct {
 	Request
-	Endpoint endpoint.Request
+	Endpoint endpoint.Request // with the verb Other, as for metadata, Baseline has no activity, asset or folder
 	Denied   bool
 	Origin   baseline.Origin
 

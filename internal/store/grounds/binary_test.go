@@ -96,7 +96,6 @@ func fillByKind(v reflect.Value, n uint64, part func(v reflect.Value, suffix str
 
 func readFilled(text []byte) (Grounds, error) { return Read(text, alert.Key{}, identity.Identity{}) }
 
-// If this fails, the new field has no JSON form: add it to document.
 func TestEachFieldIsReadAsItWasWritten(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -107,7 +106,8 @@ func TestEachFieldIsReadAsItWasWritten(t *testing.T) {
 		}
 		got, err := readFilled(text)
 		if d := difference(want, got); d != "" || err != nil {
-			t.Errorf("%v, -written +read:\n%s", err, d)
+			const advice = "give a new field a JSON form in document, and name it in later; or in notFilled, if it is not stored"
+			t.Errorf("%s\nerror: %v, -written +read:\n%s", advice, err, d)
 		}
 	})
 }

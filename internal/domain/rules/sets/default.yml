@@ -95,7 +95,7 @@ rules:
 
   # ---- Responses. Each takes two independent findings of the request's own session ---------------------------------
   - name: stolen-token
-    description: The credential has provably left its holder, and the session does anything unusual or serious.
+    description: The credential has provably left its holder, or a password spray has found it, and the session does anything unusual or serious.
     when: >
       session.findings.credential == 3 and declared.job == ""
       and (max(session.findings.discovery, session.findings.collection, session.findings.impact, session.findings.privilege) >= 1
