@@ -36,7 +36,8 @@ func (p *Pipeline) resetJob(j *job, batch source.Batch) {
 		p.trackBuffer(buffer)
 	}
 	all := slices.Grow(j.parsed, len(batch.Alerts))[:len(batch.Alerts)]
-	wait.All(len(all), func(i int) { all[i] = p.attribute(batch.Source, batch.Alerts[i]) })
+	alerts := batch.Alerts // so that the closure does not move the batch to the heap
+	wait.All(len(all), func(i int) { all[i] = p.attribute(j.source, alerts[i]) })
 	now := p.deps.Now()
 	j.parsed = all[:0]
 	for _, a := range all {
@@ -121,12 +122,15 @@ func (p *Pipeline) accept(ctx context.Context, parsed []Accepted) ([]Accepted, e
 	}
 	p.inFlight.addKnown(known)
 	accepted := parsed[:0]
-	for _, a := range parsed {
+	for i, a := range parsed {
 		first := !known[a.Alert.Key]
 		p.report(Arrived{a.Source, a.Alert, first})
-		if first {
-			known[a.Alert.Key] = true // a second arrival may be in the same batch
-			accepted = append(accepted, a)
+		if !first {
+			continue
+		}
+		accepted = append(accepted, a)
+		if i < len(parsed)-1 { // a second arrival may follow in the same batch
+			known[a.Alert.Key] = true
 		}
 	}
 	p.trackLosses(accepted)

@@ -46,17 +46,18 @@ func BenchmarkScanBesideDecoding(b *testing.B) {
 	if *company == "" {
 		b.Skip("name a company: make bench COMPANY=FOLDER")
 	}
-	var decoding, once time.Duration
+	var once time.Duration
 	b.Run("once", func(b *testing.B) {
 		path := repeated(b, 1)
+		var decoding, scanning time.Duration
 		for b.Loop() {
 			decoding += cpuOf(func() { decodeFields(b, path) })
-			once += cpuOf(func() { scanFile(b, path) })
+			scanning += cpuOf(func() { scanFile(b, path) })
 		}
-		decoding, once = decoding/time.Duration(b.N), once/time.Duration(b.N)
-		b.ReportMetric(decoding.Seconds(), "cpu-s/decoding")
+		once = scanning / time.Duration(b.N)
+		b.ReportMetric(decoding.Seconds()/float64(b.N), "cpu-s/decoding")
 		b.ReportMetric(once.Seconds(), "cpu-s/scan")
-		b.ReportMetric(once.Seconds()/decoding.Seconds(), "times-decoding")
+		b.ReportMetric(scanning.Seconds()/decoding.Seconds(), "times-decoding")
 	})
 	b.Run("tenfold", func(b *testing.B) {
 		path := repeated(b, 10)

@@ -69,25 +69,27 @@ const (
 
 func (c *census) overview() Overview {
 	o := Overview{Requests: c.all.requests.count(), Refused: c.all.refused.count(), Uncounted: c.uncounted, Kinds: []Kind{}}
-	actors, kinds := make([]Actor, 0, len(c.actors)), make(map[string]Kind)
+	o.Busiest = []Actor{}
+	o.MostDenied = []Actor{}
+	kinds := make(map[string]Kind)
 	for _, a := range c.actors {
 		a.Requests, a.Refused = a.requests.count(), a.refused.count()
 		if a.isRoot() {
 			a.Kind = kindRoot
 		}
-		if actors = append(actors, a.Actor); a.Kind != kindAddress {
+		if a.Refused > 0 {
+			o.MostDenied = addToTop(o.MostDenied, a.Actor, mostDeniedFirst)
+		}
+		if a.Kind != kindAddress {
+			o.Busiest = addToTop(o.Busiest, a.Actor, busiestFirst)
 			kinds[a.Kind] = Kind{a.Kind, kinds[a.Kind].Identities + 1, kinds[a.Kind].Requests + a.Requests}
 			o.Identities++
 		}
 	}
 	o.Kinds = slices.AppendSeq(o.Kinds, maps.Values(kinds))
 	slices.SortFunc(o.Kinds, func(a, b Kind) int { return cmp.Or(b.Identities-a.Identities, strings.Compare(a.Kind, b.Kind)) })
-	slices.SortFunc(actors, busiestFirst)
 	o.RootTokens = len(c.roots)
 	o.Root = c.busiestRoots()
-	o.Busiest = firstOf(actors, func(a Actor) bool { return a.Kind != kindAddress })
-	slices.SortStableFunc(actors, func(a, b Actor) int { return b.Refused - a.Refused })
-	o.MostDenied = firstOf(actors, func(a Actor) bool { return a.Refused > 0 })
 	o.Wide, o.Judged = c.rights.wide(c.actors)
 	o.Step, o.Activity = c.activity()
 	return o
@@ -96,6 +98,8 @@ func (c *census) overview() Overview {
 func busiestFirst(a, b Actor) int {
 	return cmp.Or(b.Requests-a.Requests, strings.Compare(a.Subject, b.Subject), strings.Compare(a.Accessor, b.Accessor))
 }
+
+func mostDeniedFirst(a, b Actor) int { return cmp.Or(b.Refused-a.Refused, busiestFirst(a, b)) }
 
 func (c *census) busiestRoots() []Actor {
 	roots := make([]Actor, 0, len(c.roots))
@@ -108,14 +112,11 @@ func (c *census) busiestRoots() []Actor {
 	return roots[:min(len(roots), maxListed)]
 }
 
-func firstOf(actors []Actor, wanted func(Actor) bool) []Actor {
-	first := []Actor{}
-	for _, a := range actors {
-		if len(first) < maxListed && wanted(a) {
-			first = append(first, a)
-		}
-	}
-	return first
+// addToTop inserts an actor into a sorted list, and keeps the first maxListed.
+func addToTop(top []Actor, a Actor, compare func(a, b Actor) int) []Actor {
+	place, _ := slices.BinarySearchFunc(top, a, compare)
+	top = slices.Insert(top, place, a)
+	return top[:min(len(top), maxListed)]
 }
 
 // activity takes the shortest period of which maxPeriods cover the log: an hour, six hours, or whole days.
