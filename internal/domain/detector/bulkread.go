@@ -15,7 +15,7 @@ const (
 	machineOutOfScope   = 10
 	personSecrets       = 30
 	personScriptSecrets = 15
-	personOutOfScope    = 25
+	personOutOfScope    = 24
 	personWeekly        = 24
 	sweepSecrets        = 60
 	unknownSecrets      = 20

@@ -163,6 +163,9 @@ func TestFindingsAboutBehaviour(t *testing.T) {
 		{"a person reads a few secrets that no identity uses", "bulk-read 2", func(s *site) detector.Result {
 			return developer(s).read(7, "infra")
 		}},
+		{"three of them are enough for a second finding", "bulk-read 1", func(s *site) detector.Result {
+			return developer(s).read(3, "infra")
+		}},
 		{"a person reads a critical secret", "bulk-read 2", func(s *site) detector.Result {
 			in := developer(s)
 			in.critical = true
