@@ -90,7 +90,7 @@ func countRead(in *Input) {
 		return
 	}
 	a.Reads.Unfamiliar++
-	if !usual.IsInScope() {
+	if usual.SiteHasHistory() && !usual.IsInScope() { // without a history every folder is unknown
 		countOutOfScopeRead(in)
 	}
 }

@@ -177,3 +177,13 @@ func FuzzRestore(f *testing.F) {
 		s.Propose()
 	})
 }
+
+// A new daemon sees a job at work, and then gets the baselines of enrich scan --learn.
+func TestReadsBeforeAnyHistoryAreNotOutOfScopeLater(t *testing.T) {
+	learned, s := newSite(10), newSite(0)
+	s.now = learned.now
+	backup := s.as("backup", "approle", "10.3.0.7", "python-requests/2.31")
+	backup.read(12, services...)
+	s.Baselines = learned.Baselines
+	expect(t, backup.read(1, "svc1"), "bulk-read 1") // the finding from before stands, and does not grow
+}
