@@ -83,7 +83,7 @@ func TestAnUpgradeArmsNothingNew(t *testing.T) {
 		modes    = "seal observe, revoke armed, disable armed"
 		general  = "stolen-credential returns-after-revocation second-holder"
 		old      = "machine-in-other-hands patient-thief patient-thief-in-batches " + general
-		revoking = "stolen-token compromised-machine secret-harvesting"
+		revoking = "stolen-token compromised-machine audit-sabotage secret-harvesting"
 		fresh    = revoking + " stolen-password attacker-returns"
 	)
 	first := load(t, "").OfFirstRelease()
