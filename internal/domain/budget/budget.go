@@ -65,7 +65,8 @@ func Read(text []byte) (Day, error) {
 func dateOf(at time.Time) string { return at.UTC().Format(time.DateOnly) }
 
 // Allow reports whether a call goes out at once, with a budget of perDay calls. The first call of each finding on a day
-// always does, and so does a worse stage of an incident that people know of. It is free where it exceeds the budget or its actor's share, so that no actor can take more by variety.
+// always does, and so does a worse stage of an incident that people know of. It is free where it exceeds the budget or
+// its actor's share, so that no actor can take more by variety.
 func (d *Day) Allow(c Call, perDay int, now time.Time) bool {
 	if date := dateOf(now); d.Date != date {
 		*d = Day{V: version, Date: date, Waiting: d.Waiting, Next: d.Next}

@@ -158,7 +158,11 @@ func readAway(in *Input) Finding {
 func readWithoutHistory(in *Input) Finding {
 	usual, reads := in.Baseline, in.Activity.Reads
 	amount := netOfWrites(in, reads.Secrets)
-	if amount < unknownSecrets && !(in.Outside && 2*amount >= unknownSecrets) {
+	least := unknownSecrets
+	if in.Outside {
+		least = unknownSecrets / 2
+	}
+	if amount < least {
 		return Finding{}
 	}
 	peak := usual.OwnPeak(baseline.ReadingSecrets)

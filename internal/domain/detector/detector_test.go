@@ -178,7 +178,7 @@ func TestFindingsAboutBehaviour(t *testing.T) {
 			}
 			return last
 		}},
-		{"a service's token reads three other secrets from the internet", "bulk-read 1, token-replay 3, new-origin 2", func(s *site) detector.Result {
+		{"a service's token reads other secrets abroad", "bulk-read 1, token-replay 3, new-origin 2", func(s *site) detector.Result {
 			return service(s).at(abroad, "curl/8").read(3, "svc2")
 		}},
 		{"it reads only what the service reads", "token-replay 3, new-origin 2", func(s *site) detector.Result {

@@ -147,7 +147,8 @@ func TestAStoredRowOpens(t *testing.T) {
 	}
 	want := []baseline.View{{
 		Cluster: "prod", Subject: "entity:e-1", Name: "svc1", Kind: "machine", Role: "kubernetes:svc", Days: 11,
-		Since: monday, Last: monday.Add(240 * time.Hour), Items: []baseline.Item{{Class: "network", Name: "10.1.0.0/16", State: "usual", Days: 11}},
+		Since: monday, Last: monday.Add(240 * time.Hour),
+		Items: []baseline.Item{{Class: "network", Name: "10.1.0.0/16", State: "usual", Days: 11}},
 	}}
 	if diff := cmp.Diff(want, b.Find("e-1")); diff != "" {
 		t.Error(diff)

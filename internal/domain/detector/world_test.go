@@ -58,7 +58,8 @@ func (in client) do(operation, mountType, mount, path string, denied bool) detec
 	in.site.now = in.site.now.Add(in.site.pace)
 	role := strings.Trim(in.who, "0123456789")
 	record := &alert.Record{
-		Type: cmp.Or(in.recordType, "response"), Time: in.site.now, Operation: operation, MountType: mountType, MountPoint: mount, Path: mount + path,
+		Type: cmp.Or(in.recordType, "response"), Time: in.site.now, Operation: operation,
+		MountType: mountType, MountPoint: mount, Path: mount + path,
 		RemoteAddress: in.from, UserAgent: in.agent, HasAuth: true,
 		Auth: alert.Auth{
 			Accessor: in.token, EntityID: in.who, DisplayName: in.method + "-" + in.who, Policies: []string{role},

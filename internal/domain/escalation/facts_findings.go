@@ -9,7 +9,7 @@ import (
 
 // FindingFacts sum up findings of the detectors. Findings of different categories are independent of each other.
 type FindingFacts struct {
-	Credential int               `expr:"credential" doc:"Highest confidence that the credential is in other hands: 0 none, 1 low, 2 medium, 3 high."`
+	Credential int               `expr:"credential" doc:"Highest confidence that the credential is compromised: 0 none, 1 low, 2 medium, 3 high."`
 	Discovery  int               `expr:"discovery" doc:"The same for listing and probing."`
 	Collection int               `expr:"collection" doc:"The same for reading secrets, and for using keys and dynamic credentials."`
 	Impact     int               `expr:"impact" doc:"The same for deleting, overwriting and revoking."`

@@ -84,7 +84,8 @@ func TestTheReportTellsWhoWouldHaveBeenRevokedAndWhen(t *testing.T) {
 		t.Fatalf("%+v", report)
 	}
 	got := report.Results[0].Done[0]
-	if got.Action != escalation.Revoke || got.Name != "svc-fraud" || got.Rule != "stolen-token" || got.First.Request == "" || got.First.At.IsZero() {
+	if got.Action != escalation.Revoke || got.Name != "svc-fraud" || got.Rule != "stolen-token" ||
+		got.First.Request == "" || got.First.At.IsZero() {
 		t.Errorf("%+v", got)
 	}
 }
