@@ -10,6 +10,10 @@ linters:
       line-length: 140
     nestif:
       min-complexity: 4
+  exclusions:
+    rules:
+      - linters: [lll]
+        source: ' doc:"' # a struct tag cannot be wrapped
 issues:
   new-from-rev: b74f1de0
   max-issues-per-linter: 0

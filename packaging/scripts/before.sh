@@ -6,7 +6,7 @@ refuse() {
 
 case $role in manager) needed=wazuh-analysisd ;; *) needed=wazuh-execd ;; esac
 if [ ! -e "/var/ossec/bin/$needed" ] || ! getent group wazuh >/dev/null; then
-  refuse "there is no Wazuh $role on this machine. Install wazuh-$role (4.4 to 4.14) first"
+  refuse "there is no Wazuh $role on this machine. Install wazuh-$role 4.14 first"
 fi
 if [ -n "$was" ] && [ "$was" != "$version" ] && [ "$(printf '%s\n' "$was" "$version" | sort -V | tail -n 1)" = "$was" ]; then
   refuse "$version is older than $was, which is on this machine, and cannot read what that has written. upgrade.md in /usr/share/doc says how to go back"
