@@ -1,7 +1,5 @@
 package detector
 
-import "slices"
-
 // all is the table of detectors, in the order in which their findings are shown.
 var all = []*Detector{
 	&tokenReplay,
@@ -18,9 +16,6 @@ var all = []*Detector{
 	&auditTampering,
 	&decoyUse,
 }
-
-// All returns the detectors.
-func All() []*Detector { return slices.Clone(all) }
 
 // Detector finds one technique.
 type Detector struct {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
+	"custom-vault/test/testbed"
 )
 
 var update = flag.Bool("update", false, "write the tables of docs/rules.md")
@@ -26,12 +26,12 @@ func TestThePageNamesEveryFact(t *testing.T) {
 	if err := WriteFacts(&want); err != nil {
 		t.Fatal(err)
 	}
-	between(t, page, "facts", want.String())
+	testbed.Between(t, page, "facts", want.String(), *update)
 	want.Reset()
 	if err := WriteKeys(&want); err != nil {
 		t.Fatal(err)
 	}
-	between(t, page, "keys", want.String())
+	testbed.Between(t, page, "keys", want.String(), *update)
 }
 
 // Every example of the page is a good file of rules, and its own examples come out.
@@ -56,29 +56,5 @@ func TestTheExamplesOfThePageAreGood(t *testing.T) {
 				t.Errorf("example %d: %v", i+1, failures)
 			}
 		}
-	}
-}
-
-// between holds that a text stands between two marks of the page.
-func between(t *testing.T, page, name, want string) {
-	t.Helper()
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	begin, end := "<!-- "+name+": begin -->\n", "<!-- "+name+": end -->"
-	before, rest, ok := strings.Cut(string(text), begin)
-	got, after, closed := strings.Cut(rest, end)
-	if !ok || !closed {
-		t.Fatalf("%s has no marks %s", page, name)
-	}
-	if *update {
-		if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if got != want {
-		t.Errorf("%s is not up to date (-update mends it):\n%s", page, cmp.Diff(want, got))
 	}
 }
