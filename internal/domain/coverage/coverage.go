@@ -115,8 +115,8 @@ func (m *Meter) Lacks(site Site) []Lack {
 	}
 	if lacksUserAgent {
 		if lacksAddresses {
-			userAgent.Cost += " Without addresses as well, a person's stolen token pages but is not revoked." +
-				" A machine that starts to list and read secrets is still revoked."
+			userAgent.Cost += " Without addresses as well, a person's stolen token can page, but is rarely revoked." +
+				" A machine with a history that starts to list and read secrets is still revoked."
 		}
 		lacks = append(lacks, userAgent)
 	}
@@ -210,7 +210,7 @@ func shortHistory(site Site) Lack {
 		Signal:   History,
 		Cause:    TooShort,
 		Evidence: fmt.Sprintf("%s of activity learned, and the first %d are not over.", display.Count(site.DaysLearned, "day"), daysToLearn),
-		Cost:     "Bulk reads are only watched: they do not page, and are not stopped.",
+		Cost:     "In the first two days most bulk reads are only watched. Until the week is over, people are judged mainly by volume.",
 		Fix:      "Wait, or learn from older audit logs.",
 		Command:  "enrich scan --learn --cluster " + display.ShellWord(site.Cluster) + " /var/log/vault/audit.log*",
 	}

@@ -188,7 +188,7 @@ func describeBulkRead(f Finding) string {
 	case unusualAway:
 		return fmt.Sprintf("It read %s that it does not usually read", secrets)
 	case noHistory:
-		return fmt.Sprintf("It read %s, and has no history of that", secrets)
+		return fmt.Sprintf("It read secrets on %d different paths, and has no history of that", f.Observed)
 	default:
 		return fmt.Sprintf("It read %s; its usual maximum is %d", secrets, f.Usual)
 	}

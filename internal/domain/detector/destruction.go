@@ -28,7 +28,7 @@ var destruction = Detector{
 		{machineOverwrites, "secrets overwritten by a machine"},
 		{personOverwrites, "secrets overwritten by a person"},
 		{personOverwritesAway, "secrets changed outside a person's folders"},
-		{deletedSettings, "policies, roles, entities or mounts deleted by a person"},
+		{deletedSettings, "policies, roles, entities or mounts deleted, except by a machine that administers Vault"},
 		{endedAccessesInAnHour, "revocations within an hour"},
 	},
 	runsOn: func(in *Input) bool {

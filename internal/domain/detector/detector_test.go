@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"custom-vault/internal/domain/detector"
 )
@@ -253,4 +254,23 @@ func TestAnUnansweredRequestHasTheFindingsOfItsSession(t *testing.T) {
 		t.Errorf("it counts as news: %s", summary(news))
 	}
 	expect(t, owner.read(1, "svc1"), "")
+}
+
+func TestRequestRecordsCountWhereNoResponseArrives(t *testing.T) {
+	unanswered := func(in client, silence time.Duration) client {
+		in.site.now = in.site.now.Add(silence)
+		in.recordType = "request"
+		return in
+	}
+	playAll(t, []story{
+		{"a service crawls", "bulk-read 2, enumeration 2", func(s *site) detector.Result {
+			return unanswered(service(s), 10*time.Minute).crawl(3, folders("team", 8)...)
+		}},
+		{"a person deletes", "destruction 2", func(s *site) detector.Result {
+			return unanswered(developer(s), 10*time.Minute).each("delete", 3, services...)
+		}},
+		{"many requests are in flight at once", "", func(s *site) detector.Result {
+			return unanswered(service(s), 0).crawl(3, folders("team", 8)...)
+		}},
+	})
 }

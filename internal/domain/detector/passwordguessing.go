@@ -13,8 +13,9 @@ const (
 
 var passwordGuessing = Detector{
 	Kind: "password-guessing", Category: Credential, Technique: "T1110",
-	Summary: "Logins from one network with one client keep failing. High when one then succeeds for a user who does not " +
-		"usually come from there, or with that client. Failures from elsewhere never count against a user.",
+	Summary: "Logins from one network with one client keep failing. A success that follows, for a user who does not usually " +
+		"come from there or with that client, is high after many names and medium after one. " +
+		"Failures from elsewhere never count against a user.",
 	Thresholds: []Threshold{
 		{guessedNames, "names that fail and do not then log in"},
 		{guessedPasswords, "failures with one name"},

@@ -15,6 +15,7 @@ import (
 // Tracker counts what sessions do, and runs the detectors. It is not safe for concurrent use.
 type Tracker struct {
 	state
+	answers map[string]*answers // by cluster
 
 	// These are reused for each request, so that they need no allocation.
 	input     Input
@@ -22,7 +23,9 @@ type Tracker struct {
 }
 
 // NewTracker returns a tracker that has seen nothing.
-func NewTracker() *Tracker { return &Tracker{state: newState()} }
+func NewTracker() *Tracker {
+	return &Tracker{state: newState(), answers: make(map[string]*answers)}
+}
 
 // Result is what the tracker says about a request.
 type Result struct {
@@ -31,19 +34,21 @@ type Result struct {
 	Facts, SessionFacts baseline.Facts
 }
 
-// Observe judges a request, and then lets the baselines learn from it. Only the record of Vault's answer counts.
+// Observe judges a request, and then lets the baselines learn from it. Only the record of Vault's answer counts,
+// unless the cluster sends none.
 func (t *Tracker) Observe(baselines *baseline.Baselines, r Request) Result {
 	record := r.Record
 	if record.Cut {
 		return Result{}
 	}
 	isAnswer := record.Type == "response" && record.Outcome() != alert.Asked
+	counts := t.answersOf(r.Cluster).observe(isAnswer, record.Time)
 	switch acting := record.Actor().Acting; {
 	case acting == alert.ActingLogin && isAnswer:
 		return Result{Findings: t.observeFailedLogin(baselines, r)}
 	case acting != alert.ActingToken && acting != alert.ActingLoggedIn && acting != alert.ActingJWT:
 		return Result{}
-	case !isAnswer:
+	case !counts:
 		facts := baseline.Facts{Covers: baselines.Covers(r.Cluster, r.Subject) && !r.exemptFromBaseline()}
 		return Result{Findings: t.standingFindings(baselines, r), Facts: facts, SessionFacts: facts}
 	}

@@ -190,9 +190,10 @@ rules:
       - {session: {findings: {discovery: 2, collection: 2}}}
 
   - name: stolen-password
-    description: A login with a guessed password, or with one that another identity has just set, takes or destroys far more than usual.
+    description: A login with a guessed password, or with one that another identity has just set, takes or destroys far more than usual, or uses a decoy.
     when: >
-      any(session.signals, .row in ["F3", "C8"]) and session.growing and max(session.findings.collection, session.findings.impact) >= 2
+      any(session.signals, .row in ["F3", "C8"]) and session.growing
+      and (max(session.findings.collection, session.findings.impact) >= 2 or "decoy-use" in session.findings.kinds and declared.job == "")
       and actor.entity != "" and not declared.responder
     severity: 14
     action: disable
@@ -201,7 +202,9 @@ rules:
     cooldown: 10m
     reasons: ["the password of {actor.name} is stolen, so revoking the token is not enough. {session.findings.why}"]
     references: [T1078, T1110]
-    matches: [{actor: {entity: e-1}, session: {signals: [{row: F3}], growing: true, findings: {collection: 2}}}]
+    matches:
+      - {actor: {entity: e-1}, session: {signals: [{row: F3}], growing: true, findings: {collection: 2}}}
+      - {actor: {entity: e-1}, session: {signals: [{row: C8}], growing: true, findings: {kinds: [decoy-use]}}}
     ignores:
       - {actor: {entity: e-1}, session: {signals: [{row: F3}], growing: true, findings: {collection: 1}}}
       - {actor: {entity: e-1}, session: {signals: [{row: F3}], findings: {collection: 2}}}
