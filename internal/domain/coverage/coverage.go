@@ -249,7 +249,7 @@ func (m *Meter) judgeTypes() (Lack, bool) {
 		Signal:   Records,
 		Cause:    OnlyRequests,
 		Evidence: "The log has request records, but no response records.",
-		Cost:     "Logins, new tokens and the results of requests cannot be seen, so nothing is learned and most detectors are blind.",
+		Cost:     "Logins, new tokens and the results of requests cannot be seen, so guessed passwords and changed rights are no findings.",
 		Fix:      "Remove the filter that drops them from the audit device or the log shipper.",
 		Command:  "vault audit list -detailed",
 	}
