@@ -278,6 +278,9 @@ func (r *run) play(ctx context.Context) (err error) {
 	if err := r.thefts.open(hurting); err != nil {
 		return err
 	}
+	if r.fleet != nil {
+		r.awaitRevocations(hurting)
+	}
 	if err := r.stream.judge(hurting, &r.report, r.thefts.open); err != nil {
 		return err
 	}
@@ -286,6 +289,17 @@ func (r *run) play(ctx context.Context) (err error) {
 		r.report.Fleet = new(r.fleet.Judge(hurting))
 	}
 	return context.Cause(hurting)
+}
+
+// gapUncertainty is how long before a loss its reported gap can begin, with statistics each second.
+const gapUncertainty = 5 * time.Second
+
+// awaitRevocations keeps the last, deliberate loss apart from the thefts. A gap that begins before a revocation has ended
+// rightly reopens it, and the report would count that as a second plan.
+func (r *run) awaitRevocations(ctx context.Context) {
+	if r.await(ctx) { // if not, the report says what is missing
+		pause.For(ctx, gapUncertainty)
+	}
 }
 
 // hurt returns when the load, the kills and the ills are over.
