@@ -8,7 +8,7 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// Feature is something that a profile can have a mark for. The zero value means that the request has none.
+// Feature is a network, client, activity or folder that a profile counts. The zero value means that the request has none.
 type Feature struct {
 	Key  Key
 	Name string

@@ -12,7 +12,7 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// Signal is something that detection needs.
+// Signal is an input that the detectors need, such as client addresses.
 type Signal string
 
 // The signals.

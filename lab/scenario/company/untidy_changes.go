@@ -1,5 +1,3 @@
-// If you work on detection, please do not read this file before its first score has been taken.
-
 package company
 
 import (
