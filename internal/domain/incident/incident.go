@@ -28,6 +28,10 @@ type Incident struct {
 	Alerts  int
 	Highest escalation.Action
 	Rule    string // the rule that asked for Highest
+
+	Type     Type
+	Severity Severity
+	Actor    string // whom the title names: the identity of the alert that set Type
 }
 
 // Open reports whether a further alert at that time still belongs to the incident.

@@ -41,6 +41,10 @@ const (
 	Taught     Kind = "taught"     // a person has reset a baseline, or handed some over
 	Closed     Kind = "closed"     // a person has judged an incident
 
+	Acknowledged Kind = "acknowledged" // an operator has taken an incident on
+	Assigned     Kind = "assigned"     // an incident has another assignee, or none
+	Commented    Kind = "commented"    // an operator has added a note to an incident
+
 	Credentialed Kind = "credentialed" // a passkey, an invitation or a token of the console was added or removed
 	Asserted     Kind = "asserted"     // a person has signed for an act with a passkey
 )
@@ -71,6 +75,10 @@ type Entry struct {
 	Happened time.Time `json:"happened,omitzero"`  // when that took place which led to this, by Vault's clock; where an incident is closed, when its first alert came
 	AlertID  string    `json:"alert_id,omitempty"`
 	Alert    string    `json:"alert,omitempty"` // SHA-256 of the alert's line in alerts.json, without its newline
+	// Assignee is set in an entry of kind Assigned, unless it removes the assignee.
+	Assignee string `json:"assignee,omitempty"`
+	// Comment is the operator's own text in an entry of kind Commented.
+	Comment string `json:"comment,omitempty"`
 	// Sums are SHA-256 sums of what the entry rests on, by name: files, the plan that a person was shown.
 	Sums map[string]string `json:"sums,omitempty"`
 	// Key is the public key that the heads are signed with from now on.
@@ -90,6 +98,8 @@ const (
 func (e Entry) Encode() (string, error) {
 	e.At, e.Due, e.Happened = e.At.UTC(), e.Due.UTC(), e.Happened.UTC()
 	e.Text = display.Clip(e.Text, maxText)
+	e.Comment = display.Clip(e.Comment, maxText)
+	e.Assignee = display.Clip(e.Assignee, maxWord)
 	for _, word := range []*string{&e.By, &e.ID, &e.Act, &e.Action, &e.Outcome, &e.Cluster, &e.Incident, &e.Subject, &e.AlertID, &e.Alert, &e.Key} {
 		*word = display.Clip(*word, maxWord)
 	}
