@@ -32,6 +32,8 @@ const (
 	KindHalted   Kind = "halted"   // somebody has stopped all responses
 	KindResumed  Kind = "resumed"  // and lets them go out again
 
+	KindAcknowledged Kind = "acknowledged" // an operator is working on an incident
+
 	KindCredential Kind = "credential" // an invitation, a passkey or an API token was added or removed
 
 	KindNewcomers Kind = "newcomers" // many actors were not seen before that day, and nobody knows who they are
@@ -56,7 +58,7 @@ func Kinds() []Kind {
 	return []Kind{
 		KindEnriched, KindResponse, KindIntruder, KindGap, KindFault, KindStore, KindLedger, KindNewcomers, KindRepeats,
 		KindForeignSource, KindNoSources, KindOtherManager, KindClosed, KindApproval, KindHalted, KindResumed, KindUndelivered, KindSilentLog, KindCanary,
-		KindCredential,
+		KindCredential, KindAcknowledged,
 	}
 }
 

@@ -88,7 +88,7 @@ func (e Event) WazuhLevel() int {
 		return 10
 	case KindNewcomers, KindRepeats:
 		return 5
-	case KindLedger, KindClosed, KindCanary:
+	case KindLedger, KindClosed, KindAcknowledged, KindCanary:
 	}
 	return 3
 }
