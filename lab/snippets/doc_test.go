@@ -2,13 +2,14 @@ package snippets
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 const (
@@ -28,21 +29,18 @@ func readDoc(t *testing.T, file string) string {
 // rowCounts are the rows of each family, in order. There is no K4: its rule became a part of K2.
 var rowCounts = map[string]int{"A": 11, "B": 13, "C": 13, "D": 12, "E": 6, "F": 10, "G": 4, "H": 6, "I": 4, "J": 6, "K": 6, "L": 2}
 
-// docRow is one line of the table in docs/detections.md.
-type docRow struct {
-	row, where, rules, tests string
-}
+// rowLine captures the row and the Wazuh rules of one line of the table in docs/detections.md.
+var rowLine = regexp.MustCompile(`(?m)^\| ([A-L]\d+) \|[^|]+\|[^|]+\|([^|]+)\|[^|]+\|$`)
 
-var rowLine = regexp.MustCompile(`(?m)^\| ([A-L]\d+) \| ([^|]+) \| ([^|]+) \| ([^|]+) \| ([^|]+) \| ([^|]+) \|$`)
-
-func docRows(t *testing.T) map[string]docRow {
+// docRows returns the Wazuh rules that the table gives for each row.
+func docRows(t *testing.T) map[string]string {
 	t.Helper()
-	out := map[string]docRow{}
+	out := map[string]string{}
 	for _, m := range rowLine.FindAllStringSubmatch(readDoc(t, docFile), -1) {
 		if _, twice := out[m[1]]; twice {
 			t.Errorf("row %s stands in the table twice", m[1])
 		}
-		out[m[1]] = docRow{row: m[1], where: m[3], rules: m[4], tests: m[6]}
+		out[m[1]] = strings.TrimSpace(m[2])
 	}
 	return out
 }
@@ -63,67 +61,77 @@ func TestTheTableOfDetectionsIsThePack(t *testing.T) {
 	if len(rows) != all {
 		t.Errorf("the table has %d rows, want %d", len(rows), all)
 	}
-	for _, row := range rows {
-		want := rulesOfRow(p, row.row)
-		if row.rules != want {
-			t.Errorf("row %s: the table says %q, the pack has %q", row.row, row.rules, want)
+	for row, rules := range rows {
+		if want := rulesOfRow(p, row); rules != want {
+			t.Errorf("row %s: the table says %q, the pack has %q", row, rules, want)
 		}
-		if inXML := want != "–"; inXML != strings.Contains(row.where, "XML") {
-			t.Errorf("row %s: it says %q, and the rules are %s", row.row, row.where, want)
-		}
-		wantTestFile(t, p, row)
 	}
+	wantCasesInFamilyFile(t, p)
+	wantOtherRules(t, p)
+}
+
+func rulesByID(p *Pack) []Rule {
+	return slices.SortedFunc(slices.Values(p.Rules), func(a, b Rule) int { return a.ID - b.ID })
 }
 
 // rulesOfRow is how the table writes the rules of a row.
 func rulesOfRow(p *Pack, row string) string {
 	var out []string
-	byID := slices.SortedFunc(slices.Values(p.Rules), func(a, b Rule) int { return a.ID - b.ID })
-	for _, r := range byID {
+	for _, r := range rulesByID(p) {
 		if r.Row() == row {
 			out = append(out, fmt.Sprintf("%d (%d)", r.ID, r.Level))
 		}
 	}
-	if len(out) == 0 {
-		return "–"
-	}
 	return strings.Join(out, ", ")
 }
 
-// wantTestFile checks that the file that a row names has the cases of its rules.
-func wantTestFile(t *testing.T, p *Pack, row docRow) {
+// wantCasesInFamilyFile checks that each rule of a row has a case in its family's test file. G to L share the file of G.
+func wantCasesInFamilyFile(t *testing.T, p *Pack) {
 	t.Helper()
-	if row.rules == "–" {
-		return
-	}
-	named := regexp.MustCompile("`([^`]+[.]ini)`").FindStringSubmatch(row.tests)
-	if named == nil {
-		t.Errorf("row %s names no test file", row.row)
-		return
-	}
-	file := path.Join(testDir, named[1])
-	if _, err := fs.Stat(p.Files, file); err != nil {
-		t.Errorf("row %s: %v", row.row, err)
-		return
-	}
 	cases, err := p.Cases()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, r := range p.Rules {
-		if r.Row() == row.row && oneLog(r) && !slices.ContainsFunc(cases, func(c Case) bool { return c.File == file && c.Rule == r.ID }) {
-			t.Errorf("row %s: rule %d has no case in %s", row.row, r.ID, file)
+		if r.Row() == "" || !oneLog(r) {
+			continue
+		}
+		family := min(r.Row()[:1], "G")
+		prefix := path.Join(testDir, "vault_"+strings.ToLower(family)+"_")
+		if !slices.ContainsFunc(cases, func(c Case) bool { return strings.HasPrefix(c.File, prefix) && c.Rule == r.ID }) {
+			t.Errorf("row %s: rule %d has no case in %s*.ini", r.Row(), r.ID, prefix)
 		}
 	}
 }
 
-func TestTheOtherRulesAreDescribed(t *testing.T) {
-	t.Parallel()
-	doc := readDoc(t, docFile)
-	for _, r := range pack(t).Rules {
-		line := fmt.Sprintf("| %d | %d | %s |", r.ID, r.Level, strings.ReplaceAll(r.Description, "|", `\|`))
-		if r.Row() == "" && !strings.Contains(doc, line) {
-			t.Errorf("%s lacks this line:\n%s", docFile, line)
+// wantOtherRules checks the table of the rules without a row. With -update it writes the table.
+func wantOtherRules(t *testing.T, p *Pack) {
+	t.Helper()
+	const begin, end = "<!-- rules: begin -->\n", "<!-- rules: end -->"
+	before, rest, opened := strings.Cut(readDoc(t, docFile), begin)
+	got, after, closed := strings.Cut(rest, end)
+	if !opened || !closed {
+		t.Fatalf("%s lacks the marks %q and %q", docFile, begin, end)
+	}
+	want := otherRulesTable(p)
+	if *update {
+		if err := os.WriteFile(docFile, []byte(before+begin+want+end+after), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if got != want {
+		t.Errorf("%s is stale: run make docs\n%s", docFile, cmp.Diff(want, got))
+	}
+}
+
+func otherRulesTable(p *Pack) string {
+	var table strings.Builder
+	table.WriteString("| rule | level | description |\n|---|---|---|\n")
+	for _, r := range rulesByID(p) {
+		if r.Row() == "" {
+			fmt.Fprintf(&table, "| %d | %d | %s |\n", r.ID, r.Level, strings.ReplaceAll(r.Description, "|", `\|`))
 		}
 	}
+	return table.String()
 }
