@@ -2,14 +2,12 @@ package commands
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/cli/view"
-	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
@@ -17,7 +15,9 @@ import (
 )
 
 func newIncident(opts *cli.Options) *cobra.Command {
-	return cli.Group("incident", "Show what somebody did, and what is left to do", newIncidentList(opts), newIncidentShow(opts), newIncidentSearch(opts), newIncidentRotate(opts), newIncidentClose(opts), newIncidentTest(opts), newIncidentCertificate(opts))
+	return cli.Group("incident", "List, read, triage and close incidents",
+		newIncidentList(opts), newIncidentShow(opts), newIncidentSearch(opts), newIncidentAck(opts), newIncidentAssign(opts),
+		newIncidentComment(opts), newIncidentRotate(opts), newIncidentClose(opts), newIncidentTest(opts), newIncidentCertificate(opts))
 }
 
 func newIncidentShow(opts *cli.Options) *cobra.Command {
@@ -80,7 +80,7 @@ func newIncidentList(opts *cli.Options) *cobra.Command {
 	})
 	command.Flags().StringVar(&which.Since, "since", "", "only those with an alert since a `time`: 2026-11-24, 2026-11-24T14:00:00Z, or 30d or 12h ago")
 	command.Flags().StringVar(&which.Least, "least", "notify", "only those for which a rule asked for this `action` at least")
-	command.Flags().BoolVar(&which.Open, "open", false, "only those that nobody has closed")
+	command.Flags().BoolVar(&which.Open, "open", false, "only incidents without a verdict")
 	return command
 }
 
@@ -90,23 +90,6 @@ func newIncidentSearch(opts *cli.Options) *cobra.Command {
 			found, err := history.Incidents(ctx, access.StoreReader(), casefile.Wanted{Words: words})
 			return view.Incidents(found), err
 		})
-}
-
-func newIncidentClose(opts *cli.Options) *cobra.Command {
-	var verdict string
-	var closing service.Closing
-	command := cli.Asking(opts, "close ID", "Close an incident, and say what it was", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
-		if err := closing.Verdict.UnmarshalText([]byte(verdict)); err != nil {
-			return nil, cli.Usage(err)
-		}
-		closing.ID = args[0]
-		found, err := api.CloseIncident.Call(ctx, daemon, closing)
-		return view.Said(found), err
-	})
-	command.Flags().StringVar(&verdict, "verdict", "", "`true` (an attack), false (a false alarm) or benign (real and harmless)")
-	command.Flags().StringVar(&closing.Why, "why", "", "`reason`, which the event and the ledger show")
-	_ = errors.Join(command.MarkFlagRequired("verdict"), command.MarkFlagRequired("why")) // there are such flags
-	return command
 }
 
 func newIncidentTest(opts *cli.Options) *cobra.Command {

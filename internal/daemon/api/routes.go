@@ -25,6 +25,14 @@ var (
 		"Allow responses again")
 	CloseIncident = route("POST", "/v1/incidents/{id}/close", access.Close, (*service.Service).CloseIncident,
 		"Give an incident a verdict: true, false or benign")
+	CloseIncidents = route("POST", "/v1/incidents/close", access.Close, (*service.Service).CloseIncidents,
+		"Close several incidents with one verdict")
+	Acknowledge = route("POST", "/v1/incidents/{id}/acknowledge", access.Close, (*service.Service).Acknowledge,
+		"Acknowledge an incident")
+	Assign = route("POST", "/v1/incidents/{id}/assign", access.Close, (*service.Service).Assign,
+		"Assign an incident, or remove its assignee")
+	AddComment = route("POST", "/v1/incidents/{id}/comments", access.Close, (*service.Service).AddComment,
+		"Add a comment to an incident")
 	Release = route("POST", "/v1/incidents/{id}/release", access.Seal, (*service.Service).Release,
 		"End the watch over a seal")
 	Rotate = route("POST", "/v1/incidents/{id}/rotate", access.Close, (*service.Service).Rotate,
