@@ -37,9 +37,6 @@ func TestAMessageLinksToAnIncidentWhoseHeadlineTheStoreGives(t *testing.T) {
 		if link == nil {
 			t.Fatalf("there is no link: %s", text)
 		}
-		if summary, err := d.monitor.current().summary(ctx, link[1]); err != nil || summary.Headline == "" {
-			t.Errorf("%+v, %v", summary, err)
-		}
 	case <-time.After(patience):
 		t.Fatal("no message comes")
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/store"
@@ -14,7 +13,7 @@ import (
 
 // notifyPeople makes the destinations besides Wazuh. Each has a publisher of its own, so that none waits for another.
 func (inst *instance) notifyPeople() error {
-	site := notify.Site{Console: inst.cfg.Console.URL, Dashboard: inst.cfg.Wazuh.Dashboard, Summary: inst.summary}
+	site := notify.Site{Console: inst.cfg.Console.URL, Dashboard: inst.cfg.Wazuh.Dashboard}
 	for _, to := range inst.cfg.Destinations() {
 		name := event.Destination(to.Name)
 		receiver, err := notify.New(to, inst.cas.Notify[to.Name], site, inst.store.Outbox(name), inst.report)
@@ -33,15 +32,6 @@ func (inst *instance) notifyPeople() error {
 		inst.receivers, inst.publishers[name] = append(inst.receivers, receiver), publisher
 	}
 	return nil
-}
-
-// summary reads an incident for a message about it.
-func (inst *instance) summary(ctx context.Context, id string) (notify.Summary, error) {
-	n, err := casefile.Read(ctx, inst.store.Reader(), id, time.Now())
-	if err != nil {
-		return notify.Summary{}, err
-	}
-	return notify.Summary{Headline: n.Sentence, Actor: n.Actor.Name, Addresses: n.Addresses}, nil
 }
 
 // route says from now on what goes where, and gives up what waits for destinations that there are no more.

@@ -21,9 +21,9 @@ func checkChannel(to config.Notify, fail config.FailFunc) {
 
 // Place is where in a chat a message goes.
 type Place struct {
-	Channel string // empty: the webhook knows
-	Thread  string // of an earlier message, as the chat calls it; empty: the message begins one
-	Calls   bool   // a reply has to be seen in the channel
+	Channel   string // empty: the webhook knows
+	Thread    string // of an earlier message, as the chat calls it; empty: the message begins one
+	Broadcast bool   // a reply has to be seen in the channel
 }
 
 // saysOK checks the answer of a chat's incoming webhook, which is "ok". A wrong address gets a web page, with status

@@ -34,7 +34,6 @@ type Destination struct {
 	site    Site
 	access  accessToken
 	threads Threads
-	bursts  bursts
 	report  report.Func
 
 	mu       sync.Mutex
@@ -69,7 +68,7 @@ func New(cfg config.Notify, cas []byte, site Site, threads Threads, reports repo
 	if problem != nil {
 		return nil, fmt.Errorf("notify: %s: %w", cfg.Name, problem)
 	}
-	return &Destination{cfg: cfg, kind: k, web: web, site: site, threads: threads, bursts: make(bursts), report: reports}, nil
+	return &Destination{cfg: cfg, kind: k, web: web, site: site, threads: threads, report: reports}, nil
 }
 
 // Name is that in the configuration.
@@ -134,15 +133,16 @@ func (d *Destination) Bundle(rows []event.Row) []publish.Bundle {
 		item.ID = row.EventID
 		all, byID[row.EventID] = append(all, item), row
 	}
-	notices, now := d.kind.notices(all), time.Now()
-	for at, n := range notices {
-		group := make([]event.Row, len(n))
-		for i, t := range n {
-			group[i] = byID[t.ID]
+	now := time.Now()
+	for _, n := range d.kind.notices(all) {
+		bundle := publish.Bundle{Send: func(ctx context.Context) error { return d.send(ctx, n) }}
+		for _, item := range n.Items {
+			bundle.Rows = append(bundle.Rows, byID[item.ID])
 		}
-		bundles = append(bundles, publish.Bundle{
-			Rows: group, Gathers: d.bursts.gathers(n, notices[at+1:], now), Send: func(ctx context.Context) error { return d.send(ctx, n) },
-		})
+		if d.kind.together {
+			bundle.NotBefore = n.notBefore(now)
+		}
+		bundles = append(bundles, bundle)
 	}
 	return bundles
 }
@@ -150,11 +150,11 @@ func (d *Destination) Bundle(rows []event.Row) []publish.Bundle {
 func (d *Destination) send(ctx context.Context, n Notice) error {
 	began := time.Now()
 	_, failure := d.sendInThread(ctx, n)
+	if failure == errNothingToSend {
+		return nil
+	}
 	if failure != nil && ctx.Err() != nil {
 		return ctx.Err() // the daemon ends: that says nothing about the destination
-	}
-	if failure == nil && d.kind.together {
-		d.bursts.note(n, time.Now())
 	}
 	return d.judge(failure, time.Since(began))
 }
@@ -168,16 +168,16 @@ type Answer struct {
 
 // Try sends a sample at once, whatever waits. Where it is taken, what waits follows.
 func (d *Destination) Try(ctx context.Context, sample event.Event) (Answer, error) {
-	body, err := sample.Encode()
+	message, err := event.MessageFor(event.Analysisd, sample)
 	if err != nil {
 		return Answer{}, err
 	}
-	item, err := Of(event.Row{EventID: sample.ID, Body: body, Created: time.Now()})
+	item, err := Of(event.Row{EventID: sample.ID, Body: event.Route{}.Copy(message).Body, Created: time.Now()})
 	if err != nil {
 		return Answer{}, err
 	}
 	began := time.Now()
-	text, failure := d.sendInThread(ctx, Notice{item})
+	text, failure := d.sendInThread(ctx, noticeOf(item))
 	answer := Answer{Delivered, text, time.Since(began)}
 	if failure != nil {
 		answer.Outcome, answer.Text = failure.Outcome, failure.Text

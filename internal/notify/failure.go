@@ -30,7 +30,7 @@ const (
 	Rejected      Outcome = "rejected"      // the destination never takes this message
 	BadAnswer     Outcome = "bad-answer"    // nobody can tell from the answer whether the message has arrived
 	Timeout       Outcome = "timeout"       // no answer within the deadline
-	TLSFailed     Outcome = "tls"           // the certificate is not to be believed
+	TLSFailed     Outcome = "tls"           // the certificate is not trusted
 	Unreachable   Outcome = "unreachable"   // no connection, or it broke
 	Forbidden     Outcome = "forbidden"     // link-local, or a metadata service
 	Misconfigured Outcome = "misconfigured" // a file with a secret cannot be used
@@ -72,11 +72,11 @@ func failed(err error) *Failure {
 	case errors.As(err, &notTLS):
 		return failure(TLSFailed, "the server does not speak TLS there")
 	case errors.As(err, &alert), strings.Contains(err.Error(), "remote error: tls:"):
-		return failure(TLSFailed, "the server refuses the TLS connection: does it want a client certificate?")
+		return failure(TLSFailed, "the server rejects the TLS connection: it may require a client certificate")
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
 		return failure(Timeout, "no answer within the deadline")
 	case errors.As(err, &dns):
-		return failure(Unreachable, "DNS does not know the host of the address")
+		return failure(Unreachable, "DNS cannot resolve the host")
 	case errors.As(err, &operation) && operation.Op == "dial":
 		return failure(Unreachable, "no connection: %v", innermost(operation.Err))
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, &operation):

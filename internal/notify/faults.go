@@ -10,9 +10,9 @@ import (
 func (s State) Report(r *catalog.Report, name string, q event.Queue) {
 	switch waiting := display.Count(q.Waiting(), "event"); {
 	case s.Failure != nil && r.Lasted(s.Since):
-		r.Add(catalog.NotifyAway, name, "%s takes no notifications: %s; waiting: %s", name, s.Failure, waiting).Since = s.Since
+		r.Add(catalog.NotifyAway, name, "%s is not accepting notifications: %s; waiting: %s", name, s.Failure, waiting).Since = s.Since
 	case q.Stalled(r.Now):
-		r.Add(catalog.NotifyAway, name, "%s takes notifications too slowly; waiting: %s, the oldest for %s", name, waiting,
+		r.Add(catalog.NotifyAway, name, "%s accepts notifications too slowly; waiting: %s, the oldest for %s", name, waiting,
 			r.Age(q.OldestPending))
 	}
 	if s.Failure != nil || s.LastSuccess.IsZero() && q.Waiting() > 0 {

@@ -34,7 +34,7 @@ var embedding = []struct {
 func mayDial(_, address string, _ syscall.RawConn) error {
 	to, err := netip.ParseAddrPort(address)
 	if err != nil {
-		return fmt.Errorf("%w (it is none that is known)", errForbidden)
+		return fmt.Errorf("%w (it cannot be parsed)", errForbidden)
 	}
 	if forbidden(to.Addr()) {
 		return errForbidden

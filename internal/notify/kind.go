@@ -26,9 +26,10 @@ var kinds = register(
 // kind is one kind of destination: its part of the configuration, and how it sends.
 type kind struct {
 	config.NotifyKind
-	perMinute int  // messages that it bears, if the configuration does not say
-	together  bool // one message tells of several events of an incident
-	send      sendFunc
+	perMinute   int  // messages that it bears, if the configuration does not say
+	together    bool // it is for people: one message covers several events of an incident, and shows its view
+	everyUpdate bool // it also gets alerts that change nothing in their incident
+	send        sendFunc
 	// open stands in place of send in a kind that reads files first. The problem's path is a key of the destination.
 	open func(config.Notify) (sendFunc, *config.Problem)
 }
@@ -68,11 +69,11 @@ func CheckFiles(cfg config.Config) (found []config.Problem) {
 // notices are the messages that tell of events.
 func (k kind) notices(items []Item) []Notice {
 	if k.together {
-		return Together(items)
+		return groupByIncident(items)
 	}
 	single := make([]Notice, len(items))
 	for i := range items {
-		single[i] = items[i : i+1]
+		single[i] = noticeOf(items[i])
 	}
 	return single
 }

@@ -44,7 +44,7 @@ func checkMail(to config.Notify, fail config.FailFunc) {
 	}
 	check := func(key, address string) {
 		if parsed, err := netmail.ParseAddress(address); address != "" && (err != nil || parsed.Address != address) {
-			fail(key, "%q is no mail address such as soc@example.com", address)
+			fail(key, "%q is not a mail address such as soc@example.com", address)
 		}
 	}
 	check("from", to.Text("from"))
@@ -53,7 +53,7 @@ func checkMail(to config.Notify, fail config.FailFunc) {
 	}
 	switch provider := to.Text("oauth_url"); {
 	case provider == "" && to.Text("oauth_client_id")+to.Text("oauth_scope") != "":
-		fail("oauth_url", "is missing: it names who gives the tokens")
+		fail("oauth_url", "is missing: it names the token endpoint")
 	case provider == "" && to.Proxy != "":
 		fail("proxy", "mail has no use for it")
 	case provider == "":
@@ -143,7 +143,7 @@ func (d *Destination) mailTo(ctx context.Context, letter Letter, to ...string) *
 	id := func(name string) string { return name + ".custom-vault@" + domain }
 	message := mail.NewMsg()
 	if err := errors.Join(message.From(d.cfg.Text("from")), message.To(to...)); err != nil {
-		return failure(Misconfigured, "from or to is no address")
+		return failure(Misconfigured, "from or to is not a mail address")
 	}
 	message.SetMessageIDWithValue(id(letter.ID))
 	if letter.Thread != "" {
@@ -168,7 +168,7 @@ func (d *Destination) mailTo(ctx context.Context, letter Letter, to ...string) *
 func (d *Destination) mailClient(ctx context.Context) (*mail.Client, *Failure) {
 	address, err := url.Parse(d.cfg.URL)
 	if err != nil {
-		return nil, failure(Misconfigured, "url is no address")
+		return nil, failure(Misconfigured, "url is not a valid URL")
 	}
 	trusted := d.web.transport.TLSClientConfig.Clone()
 	if trusted.ServerName == "" {
@@ -240,16 +240,16 @@ func mailFailure(err error) *Failure {
 	case strings.Contains(err.Error(), "does not support STARTTLS"):
 		return failure(TLSFailed, "the mail server offers no TLS")
 	case strings.Contains(err.Error(), "SMTP A"): // AUTH, or Auth
-		return failure(Unauthorized, "the mail server takes no password in a way that is known")
+		return failure(Unauthorized, "the mail server offers no supported authentication method")
 	}
 	text := fmt.Sprintf("the mail server answers %d", code)
 	switch {
 	case code == 530, code == 534, code == 535, code == 538: // RFC 4954, 6
 		return failure(Unauthorized, "%s: user or password is wrong", text)
 	case code >= 500 && (refused == nil || refused.Reason == mail.ErrSMTPMailFrom):
-		return failure(Unauthorized, "%s: it takes no mail from this host or this sender", text)
+		return failure(Unauthorized, "%s: it rejects mail from this host or this sender", text)
 	case (code >= 500 || code == 452) && refused != nil && refused.Reason == mail.ErrSMTPRcptTo: // 452: the mailbox is full
-		return failure(NotFound, "%s: it takes no mail for an address in \"to\"", text)
+		return failure(NotFound, "%s: it rejects mail for an address in \"to\"", text)
 	case code >= 500:
 		return failure(Rejected, "%s", text)
 	case code >= 400:

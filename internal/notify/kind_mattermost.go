@@ -22,7 +22,7 @@ func mattermostKind() kind {
 // needs a person begins a new one.
 func (d *Destination) sendMattermost(ctx context.Context, n Notice, before thread) (answer, thread, *Failure) {
 	to := Place{Channel: d.cfg.Text("channel"), Thread: before.At}
-	if n.callsAnew(before) {
+	if n.pagesAgain(before) || before.At == n.Thread() { // that is what a webhook leaves
 		to.Thread = ""
 	}
 	message, err := Mattermost(n, to)
@@ -34,7 +34,7 @@ func (d *Destination) sendMattermost(ctx context.Context, n Notice, before threa
 		ID string `json:"id"`
 	}
 	if json.Unmarshal(a.body, &post) != nil || post.ID == "" {
-		return a, before, failure(BadAnswer, "this is no answer of Mattermost: %s", a.said)
+		return a, before, failure(BadAnswer, "the response is not from Mattermost: %s", a.said)
 	}
 	return a, thread{At: post.ID}, nil
 }
@@ -46,7 +46,7 @@ const maxMattermost = 8000
 // Mattermost writes a message for an incoming webhook (https://developers.mattermost.com/integrate/webhooks/incoming),
 // or a post where a channel is named (https://developers.mattermost.com/api-documentation, Create a post).
 func Mattermost(n Notice, to Place) (Message, error) {
-	whole := n.story().markdownText(maxMattermost / 3)
+	whole := n.story().markdownText(maxMattermost / 4)
 	if to.Channel == "" {
 		return jsonMessage(map[string]string{"text": whole})
 	}

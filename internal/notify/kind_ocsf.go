@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -108,42 +109,43 @@ type (
 
 // OCSF writes an event for systems that know the Open Cybersecurity Schema Framework: as a detection finding, what
 // people answer and find about an incident as an incident finding, and a response as a remediation activity.
-func OCSF(t Item) (Message, error) {
-	s := Notice{t}.story()
+func OCSF(n Notice) (Message, error) {
+	t, s := n.Items[0], n.story()
 	e := ocsfEvent{
-		Activity: 1, Class: detectionFinding, Time: t.At.UnixMilli(), Severity: grade(s.level, 5, 4, 3, 1), Message: t.Sentence,
+		Activity: 1, Class: detectionFinding, Time: t.At.UnixMilli(), Severity: grade(t.WazuhLevel(), 5, 4, 3, 1), Message: t.Sentence,
 		Metadata: ocsfMetadata{Version: ocsfVersion, Product: ocsfProduct{source, source}, UID: t.ID, Correlation: t.Incident},
 		Unmapped: map[string]json.RawMessage{"custom_vault": t.Body},
 	}
-	finding := ocsfFinding{UID: t.ID, Title: s.title, Text: s.text, Created: e.Time, Link: s.link, Types: []string{string(t.Kind)}}
-	for _, o := range t.observables() {
+	finding := ocsfFinding{UID: t.ID, Title: cmp.Or(s.headline, s.text), Text: s.text, Created: e.Time, Link: s.link, Types: []string{string(t.Kind)}}
+	for _, o := range n.observables() {
 		kind := [...]int{aUser: 4, anAddress: 2, aResource: 10}[o.what] // User Name, IP Address, Resource UID
 		e.Observables = append(e.Observables, ocsfObservable{"unmapped.custom_vault." + o.field, kind, o.value})
 	}
 	switch {
 	case t.Response != nil:
 		e.remediate(t.Response)
-	case t.Approval != nil || t.Kind == event.KindClosed:
+	case !t.isAlert():
 		e.Class, e.Findings, e.Group = incidentFinding, []ocsfFinding{finding}, &ocsfGroup{"responders of " + source}
-		e.Findings[0].UID = Notice{t}.Thread()
+		e.Findings[0].UID = n.Thread()
 		e.Activity, e.StatusID = 2, 2 // updated, in progress
 		if t.Kind == event.KindClosed {
 			e.Activity, e.StatusID = 3, 5 // closed
-		} else if t.Approval.State == event.ApprovalWaiting {
+		} else if t.isTrouble() {
 			e.StatusID = 3 // on hold, until people have answered
 		}
 	default:
-		e.Finding, e.IsAlert = &finding, s.level >= 12
-		e.addEvidence(t)
+		e.Finding, e.IsAlert = &finding, t.WazuhLevel() >= 12
+		e.addEvidence(n)
 	}
 	e.Category, e.Type = e.Class/1000, e.Class*100+e.Activity
 	return jsonMessage(e)
 }
 
 // addEvidence says who made the request, from where, and what it was about.
-func (e *ocsfEvent) addEvidence(t Item) {
+func (e *ocsfEvent) addEvidence(n Notice) {
+	t := n.Items[0]
 	var evidence ocsfEvidence
-	for _, o := range t.observables() {
+	for _, o := range n.observables() {
 		switch {
 		case o.what == aUser && evidence.Actor == nil:
 			evidence.Actor = &ocsfActor{User: ocsfUser{Name: o.value}}

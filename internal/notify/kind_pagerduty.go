@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"maps"
 	"net/http"
 	"time"
 
 	"custom-vault/internal/config"
-	"custom-vault/internal/platform/display"
 )
 
 func pagerDutyKind() kind {
@@ -21,17 +21,16 @@ func pagerDutyKind() kind {
 	}
 }
 
-// sendPagerDuty sends events with the routing key, which stands in their body. After "resolve" each event would open a
-// new incident there, so only those are sent that are worth a call.
+// sendPagerDuty sends events with the routing key, which stands in their body.
 func (d *Destination) sendPagerDuty(ctx context.Context, n Notice, before thread) (a answer, after thread, f *Failure) {
-	if before.Over && !n.Calls() && n[0].WazuhLevel() < d.cfg.Level {
-		return answer{}, before, nil
-	}
 	key, f := d.token()
 	if f != nil {
 		return answer{}, before, f
 	}
 	events, after := pagerDutyEvents(n, key, before)
+	if len(events) == 0 {
+		return answer{}, after, errNothingToSend
+	}
 	for _, e := range events {
 		message, err := jsonMessage(e)
 		if err != nil {
@@ -72,40 +71,47 @@ type (
 	}
 )
 
-// pagerDutyEvents tell the Events API v2 of a notice. The alerts there follow our incident: they are triggered,
-// acknowledged when somebody has answered, and resolved when somebody has closed it. routingKey is that of the service. A
-// summary has at most 1,024 characters (https://developer.pagerduty.com/docs/send-alert-event).
+// pagerDutyEvents are the requests to the Events API v2 for a notice (https://developer.pagerduty.com/docs/send-alert-event).
 func pagerDutyEvents(n Notice, routingKey string, before thread) (events []pagerDuty, after thread) {
-	s, e := n.story(), n[0]
-	key, settle, after := n.page(before)
-	if key != "" {
-		summary := plain.write(1024, words(s.text))
-		if s.headline != "" {
-			summary = s.shortTitle(1024)
-		}
-		m := pagerDuty{RoutingKey: routingKey, DedupKey: key, Action: "trigger", Client: source, Payload: &pagerPayload{
-			Summary: summary, Source: plain.write(200, words(cmp.Or(s.cluster, source))),
-			Severity: grade(s.level, "critical", "error", "warning", "info"), Component: "vault",
-			Group: plain.write(200, words(s.cluster)), Class: string(e.Kind),
-			Details: map[string]string{
-				"what happened": plain.write(4000, words(s.text)), "what to do": plain.write(4000, s.next...),
-				"belongs to": plain.write(1000, s.facts()...),
-			},
-		}}
-		if len(s.addresses) > 0 {
-			m.Payload.Details["from"] = plain.write(1000, words(display.Words(s.addresses, 64)))
-		}
-		if !e.At.IsZero() {
-			m.Payload.Timestamp = e.At.UTC().Format(time.RFC3339)
-		}
-		if s.link != "" {
-			m.Links = []pagerLink{{s.link, s.linkText()}}
-		}
-		events = append(events, m)
+	steps, after := n.pagerSteps(before)
+	for _, key := range steps.resolve {
+		events = append(events, pagerDuty{RoutingKey: routingKey, DedupKey: key, Action: "resolve"})
 	}
-	for _, open := range settle {
-		action := map[bool]string{true: "acknowledge", false: "resolve"}[s.step == acknowledged]
-		events = append(events, pagerDuty{RoutingKey: routingKey, DedupKey: open, Action: action})
+	// An open alert only logs a trigger. One that was resolved at PagerDuty pages again, so only a new status is worth it.
+	logsStatus := n.reason(before) == reasonUpdate && !before.Over && n.status(before) != before.Status
+	if steps.trigger || logsStatus {
+		s := n.story()
+		trigger := pagerDuty{RoutingKey: routingKey, DedupKey: after.At, Action: "trigger", Client: source, Payload: pagerPayloadOf(s, n.main())}
+		if s.link != "" {
+			trigger.Links = []pagerLink{{s.link, s.linkText()}}
+		}
+		events = append(events, trigger)
+	}
+	if steps.acknowledge {
+		for _, key := range append([]string{after.At}, after.Open...) {
+			events = append(events, pagerDuty{RoutingKey: routingKey, DedupKey: key, Action: "acknowledge"})
+		}
 	}
 	return events, after
+}
+
+// maxPagerSummary is the longest summary, in characters.
+const maxPagerSummary = 1024
+
+func pagerPayloadOf(s story, e Item) *pagerPayload {
+	payload := &pagerPayload{
+		Summary: s.shortTitle(maxPagerSummary), Source: plain.write(200, words(cmp.Or(s.cluster, source))),
+		Severity: scale(s.severity, "critical", "error", "warning", "info"), Component: "vault",
+		Group: plain.write(200, words(s.cluster)), Class: string(e.Kind),
+		Details: map[string]string{
+			"what happened": plain.write(4000, words(s.text)), "evidence": plain.write(4000, words(s.evidenceText())),
+			"from": plain.write(1000, words(s.origins)), "status": plain.write(4000, words(s.status)),
+			"what to do": plain.write(4000, s.next...), "belongs to": plain.write(1000, s.footer...),
+		},
+	}
+	maps.DeleteFunc(payload.Details, func(_, text string) bool { return text == "" })
+	if !e.At.IsZero() {
+		payload.Timestamp = e.At.UTC().Format(time.RFC3339)
+	}
+	return payload
 }

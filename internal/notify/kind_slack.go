@@ -45,7 +45,11 @@ var slackErrors = map[string]Outcome{
 // sendSlack posts to a channel, where one is named: later messages about the same incident become replies. An incoming
 // webhook does not say where its message is.
 func (d *Destination) sendSlack(ctx context.Context, n Notice, before thread) (answer, thread, *Failure) {
-	message, err := Slack(n, Place{Channel: d.cfg.Text("channel"), Thread: before.At, Calls: n.callsAnew(before)})
+	to := Place{Channel: d.cfg.Text("channel")}
+	if to.Channel != "" && before.At != n.Thread() { // that is what a webhook leaves
+		to.Thread, to.Broadcast = before.At, n.pagesAgain(before)
+	}
+	message, err := Slack(n, to)
 	a, f := d.ask(ctx, "Bearer", Request{Message: message}, err)
 	var says struct {
 		OK    bool   `json:"ok"`
@@ -55,13 +59,13 @@ func (d *Destination) sendSlack(ctx context.Context, n Notice, before thread) (a
 	_ = json.Unmarshal(a.body, &says) // an answer that is no JSON does not say ok
 	switch outcome, known := slackErrors[says.Error]; {
 	case known && f != nil && a.status == http.StatusOK:
-		return a, before, &Failure{Outcome: outcome, Text: "Slack refuses the message: " + a.said, After: f.After}
+		return a, before, &Failure{Outcome: outcome, Text: "Slack rejects the message: " + a.said, After: f.After}
 	case f != nil || d.cfg.Text("channel") == "":
 		return a, before, cmp.Or(f, saysOK(a))
 	case !says.OK:
-		return a, before, failure(BadAnswer, "this is no answer of Slack: %s", a.said)
+		return a, before, failure(BadAnswer, "the response is not from Slack: %s", a.said)
 	}
-	return a, thread{At: cmp.Or(before.At, says.At)}, nil // a reply has a time of its own
+	return a, thread{At: cmp.Or(to.Thread, says.At)}, nil // a reply has a time of its own
 }
 
 // Slack's text: https://docs.slack.dev/messaging/formatting-message-text
@@ -106,12 +110,12 @@ const maxSlack = 3000
 // (https://docs.slack.dev/reference/methods/chat.postMessage).
 func Slack(n Notice, to Place) (Message, error) {
 	s := n.story()
-	m := slackMessage{Channel: to.Channel, Thread: to.Thread, Broadcast: to.Calls, Text: slackText(s.shortTitle(300))}
+	m := slackMessage{Channel: to.Channel, Thread: to.Thread, Broadcast: to.Broadcast, Text: slackText(s.shortTitle(300))}
 	section := func(text string) {
 		m.Blocks = append(m.Blocks, slackBlock{Type: "section", Text: &slackWords{"mrkdwn", text, true}})
 	}
-	if s.headline != "" {
-		section("*" + mrkdwn.write(1000, words(s.title)) + "*")
+	if s.title() != "" {
+		section("*" + mrkdwn.write(1000, words(s.title())) + "*")
 	}
 	paragraphs := s.paragraphs()
 	for _, paragraph := range paragraphs[:len(paragraphs)-1] {
@@ -120,6 +124,6 @@ func Slack(n Notice, to Place) (Message, error) {
 	if s.link != "" {
 		section("<" + slackText(s.link) + "|" + s.linkText() + ">")
 	}
-	m.Blocks = append(m.Blocks, slackBlock{Type: "context", Elements: []slackWords{{"mrkdwn", mrkdwn.write(maxSlack, s.facts()...), true}}})
+	m.Blocks = append(m.Blocks, slackBlock{Type: "context", Elements: []slackWords{{"mrkdwn", mrkdwn.write(maxSlack, s.footer...), true}}})
 	return jsonMessage(m)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"regexp"
 	"strconv"
-	"strings"
 
 	"custom-vault/internal/config"
 )
@@ -87,7 +86,7 @@ func Teams(n Notice) (Message, error) {
 		b := teamsBlock{Type: "RichTextBlock"}
 		for _, p := range all {
 			run := style
-			run.Type, run.Text = "TextRun", plain.write(2500, p)
+			run.Type, run.Text = "TextRun", plain.write(1500, p)
 			if p.command {
 				run.Font = "Monospace"
 			}
@@ -96,12 +95,11 @@ func Teams(n Notice) (Message, error) {
 		return b
 	}
 	paragraphs := s.paragraphs()
-	if s.headline == "" { // the event's own beginning is the title
-		paragraphs[0] = []piece{words(strings.TrimSpace(s.text[len(s.title):]))}
-	}
 	card := teamsCard{Schema: "http://adaptivecards.io/schemas/adaptive-card.json", Type: "AdaptiveCard", Version: "1.4",
 		Teams: teamsWidth{"Full"}}
-	card.Body = append(card.Body, block(teamsRun{Weight: "Bolder"}, words(s.title)))
+	if s.title() != "" {
+		card.Body = append(card.Body, block(teamsRun{Weight: "Bolder"}, words(s.title())))
+	}
 	for i, paragraph := range paragraphs {
 		if paragraph[0].text != "" {
 			card.Body = append(card.Body, block(teamsRun{Subtle: i == len(paragraphs)-1}, paragraph[:min(len(paragraph), 12)]...))

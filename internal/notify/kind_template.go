@@ -22,7 +22,7 @@ func templateKind() kind {
 			Name: "template", Needs: []string{"template_file"}, Takes: []string{"token_file", "sign_key_files"},
 			Keys: []config.NotifyKey{{Name: "template_file", Path: true, Doc: "For template: the file with the message."}},
 		},
-		perMinute: 600, together: true, open: openTemplate,
+		perMinute: 600, together: true, everyUpdate: true, open: openTemplate,
 	}
 }
 
@@ -39,8 +39,8 @@ func openTemplate(to config.Notify) (sendFunc, *config.Problem) {
 	if err != nil {
 		return nil, &config.Problem{Path: "template_file", Text: err.Error()}
 	}
-	return func(d *Destination, ctx context.Context, n Notice, _ thread) (answer, thread, *Failure) {
-		message, err := form.Write(n)
+	return func(d *Destination, ctx context.Context, n Notice, before thread) (answer, thread, *Failure) {
+		message, err := form.Write(n, n.reason(before).pages())
 		if err != nil {
 			return answer{}, thread{}, failure(Rejected, "the message cannot be written: %v", err)
 		}
@@ -56,6 +56,8 @@ type Template struct{ template *template.Template }
 // templateData is what a template can name. Title, Text and Next are for people: they call nobody and hold no link.
 type templateData struct {
 	Title, Text, Next, Cluster safe
+	Evidence, Status           safe // of the incident; may be empty
+	Pages                      bool
 	Link                       safe // to the console or the dashboard; may be empty
 	Kind, Incident             string
 	Key                        string // the same in each repeat
@@ -110,8 +112,8 @@ func NewTemplate(text string) (*Template, error) {
 	}
 	t := &Template{parsed}
 	for _, n := range samples() {
-		if _, err := t.Write(n); err != nil {
-			return nil, fmt.Errorf("with an event of kind %s: %w", n[0].Kind, err)
+		if _, err := t.Write(n, true); err != nil {
+			return nil, fmt.Errorf("with an event of kind %s: %w", n.main().Kind, err)
 		}
 	}
 	return t, nil
@@ -153,13 +155,13 @@ func samples() []Notice {
 		Request: &event.Request{Path: "secret/x"}, Decision: &event.Decision{Action: "notify"},
 	}
 	var all []Notice
-	for _, e := range []event.Event{full, event.Sample("nobody", now), event.Undeliverable("there", now)} {
+	for _, e := range []event.Event{full, event.Sample("alice", now), event.Undeliverable("there", now)} {
 		body, err := e.Encode()
 		if err != nil {
 			continue // they are short
 		}
 		if item, err := Of(event.Row{EventID: e.ID, Body: body, Created: now}); err == nil {
-			all = append(all, Notice{item})
+			all = append(all, noticeOf(item))
 		}
 	}
 	return all
@@ -168,13 +170,15 @@ func samples() []Notice {
 // maxTemplated is the longest message that a template may make, in bytes.
 const maxTemplated = 1 << 20
 
-// Write fills the template in.
-func (t *Template) Write(n Notice) (Message, error) {
-	s, e := n.story(), n[0]
+// Write fills the template in. pages says that the message needs attention.
+func (t *Template) Write(n Notice, pages bool) (Message, error) {
+	s, e := n.story(), n.main()
 	to := templateData{
 		Title: safe(s.shortTitle(300)), Text: safe(plain.write(4000, words(s.text))), Next: safe(plain.write(4000, s.next...)),
 		Kind: string(e.Kind), Cluster: safe(s.cluster), Incident: s.incident, Link: safe(s.link),
-		Key: n.Key(), Thread: n.Thread(), Severity: grade(s.level, "critical", "error", "warning", "info"), Level: s.level, Count: len(n),
+		Key: n.Key(), Thread: n.Thread(), Severity: grade(e.WazuhLevel(), "critical", "error", "warning", "info"), Level: e.WazuhLevel(),
+		Evidence: safe(plain.write(4000, words(s.evidenceText()))), Status: safe(plain.write(4000, words(s.status))),
+		Pages: pages, Count: len(n.Items),
 		Time: e.At.UTC().Format(time.RFC3339),
 	}
 	decoder := json.NewDecoder(bytes.NewReader(e.Body))

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"custom-vault/internal/config"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 )
 
@@ -60,9 +61,9 @@ func (d *Destination) updateTheHive(ctx context.Context, n Notice, before thread
 	}
 	var changes []change
 	s, after, alert := n.story(), before, "/api/v1/alert/"+url.PathEscape(before.At)
-	if n.callsAnew(before) {
+	if n.pagesAgain(before) {
 		changes = append(changes,
-			change{http.MethodPatch, alert, hiveUpdate{Title: s.shortTitle(500), Severity: hiveSeverity(max(s.level, before.Level))},
+			change{http.MethodPatch, alert, hiveUpdate{Title: s.shortTitle(500), Severity: hiveSeverity(max(s.severity, before.Severity))},
 				"manageAlert/update"},
 			change{http.MethodPatch, alert, hiveUpdate{Status: "New"}, "manageAlert/reopen"})
 	}
@@ -94,7 +95,7 @@ func (d *Destination) updateTheHive(ctx context.Context, n Notice, before thread
 	return a, after, f
 }
 
-func hiveSeverity(level int) int { return grade(level, 4, 3, 2, 1) }
+func hiveSeverity(severity incident.Severity) int { return scale(severity, 4, 3, 2, 1) }
 
 // maxObservables bounds those of one alert.
 const maxObservables = 50
@@ -102,7 +103,7 @@ const maxObservables = 50
 // hiveObservables are those of a notice whose hashes are not among seen. The types are among TheHive's default ones.
 func hiveObservables(n Notice, seen []string) (fresh []hiveObservable, all []string) {
 	all = slices.Clone(seen)
-	for _, o := range n[0].observables() {
+	for _, o := range n.observables() {
 		hash := fmt.Sprintf("%.6x", sha256.Sum256(fmt.Append(nil, o.what, o.value)))
 		if !slices.Contains(all, hash) && len(all) < maxObservables {
 			kind := [...][2]string{aUser: {"other", "user"}, anAddress: {"ip", "client"}, aResource: {"uri_path", "resource"}}[o.what]
@@ -140,10 +141,10 @@ type hiveAlert struct {
 // TheHiveAlert writes a new alert for TheHive 5. type, source and sourceRef together name it: there is one for each
 // incident (https://docs.strangebee.com/thehive/api-docs/#operation/Create%20Alert).
 func TheHiveAlert(n Notice) (Request, error) {
-	s, e := n.story(), n[0]
+	s, e := n.story(), n.main()
 	alert := hiveAlert{
 		Type: "vault", Source: source, SourceRef: n.Thread(), Title: s.shortTitle(500), Description: s.markdownText(8000),
-		Severity: hiveSeverity(s.level), Tags: []string{source, string(e.Kind)}, Link: s.link,
+		Severity: hiveSeverity(s.severity), Tags: []string{source, string(e.Kind)}, Link: s.link,
 	}
 	alert.Observables, _ = hiveObservables(n, nil)
 	if !e.At.IsZero() {

@@ -36,7 +36,8 @@ type cloudEvent struct {
 }
 
 // CloudEvent tells of one event as Wazuh gets it, in a CloudEvents envelope.
-func CloudEvent(t Item) (Message, error) {
+func CloudEvent(n Notice) (Message, error) {
+	t := n.Items[0]
 	e := cloudEvent{
 		SpecVersion: "1.0", ID: t.ID, Source: "/custom-vault", Type: "custom-vault." + string(t.Kind), Subject: t.Incident,
 		ContentType: "application/json", Data: t.Body,

@@ -37,7 +37,7 @@ func TestARightThatTheHiveDeniesIsReported(t *testing.T) {
 
 func TestAFindingHasEvidenceAndResources(t *testing.T) {
 	t.Parallel()
-	m, err := OCSF(told(t, bob())[0])
+	m, err := OCSF(told(t, bob()))
 	got := gjson.GetBytes(m.Body, "[evidences.0.actor.user.name,evidences.0.src_endpoint.ip,resources.0.uid]").Raw
 	if err != nil || got != `["bob","10.40.3.7","secret/data/payroll"]` {
 		t.Errorf("%s, %v", got, err)

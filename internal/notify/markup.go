@@ -58,8 +58,8 @@ var markdown = form{words: coding(escaping(`()!`), backticks), command: backtick
 // markdownText is a whole message in Markdown, with at most so many bytes in each paragraph.
 func (s story) markdownText(most int) string {
 	var text []string
-	if s.headline != "" {
-		text = append(text, "**"+markdown.write(1000, words(s.title))+"**")
+	if s.title() != "" {
+		text = append(text, "**"+markdown.write(1000, words(s.title()))+"**")
 	}
 	for _, paragraph := range s.paragraphs() {
 		text = append(text, markdown.write(most, paragraph...))

@@ -124,7 +124,7 @@ func row(t *testing.T, e event.Event) event.Row {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return event.Row{EventID: e.ID, Body: m.Body, Created: time.Date(2026, 12, 18, 3, 4, 5, 0, time.UTC)}
+	return event.Row{EventID: e.ID, Body: event.Route{}.Copy(m).Body, Created: time.Date(2026, 12, 18, 3, 4, 5, 0, time.UTC)}
 }
 
 var sample = event.Event{V: 1, Kind: event.KindIntruder, ID: "0123456789abcdef", Cluster: "prod", Incident: "inc-1", Sentence: "Somebody uses our token."}

@@ -10,7 +10,7 @@ import (
 type observable struct {
 	what  observed
 	value string
-	field string // of the event; empty: it is from the incident's summary
+	field string // of the event; empty: it is from the incident's view
 }
 
 type observed int
@@ -25,7 +25,11 @@ const (
 const maxAddresses = 5
 
 // observables are the user, the addresses and the resource that an event and its incident name.
-func (t Item) observables() (all []observable) {
+func (n Notice) observables() (all []observable) {
+	t := n.main()
+	if i := slices.IndexFunc(n.Items, Item.isAlert); i >= 0 {
+		t = n.Items[i]
+	}
 	add := func(what observed, value, field string) {
 		if _, err := netip.ParseAddr(value); value == "" || what == anAddress && err != nil {
 			return
@@ -41,8 +45,12 @@ func (t Item) observables() (all []observable) {
 		add(anAddress, cmp.Or(r.ClientAddress, r.RemoteAddress), map[bool]string{true: "request.remote_address", false: "request.client_address"}[r.ClientAddress == ""])
 		add(aResource, r.Path, "request.path")
 	}
-	add(aUser, t.Summary.Actor, "")
-	for _, address := range t.Summary.Addresses[:min(len(t.Summary.Addresses), maxAddresses)] {
+	if n.View == nil {
+		return all
+	}
+	add(aUser, n.View.Actor.Name, "")
+	addresses := addressesOf(n.View)
+	for _, address := range addresses[:min(len(addresses), maxAddresses)] {
 		add(anAddress, address, "")
 	}
 	return all

@@ -77,7 +77,7 @@ func TestEachEventIsAsTheSchemaWantsIt(t *testing.T) {
 		bob(), event.Sample("alice", at), event.Lost(event.Gap{Reason: "gone"}, "x"), event.Asked(question), event.Asked(answer), event.Undeliverable("chat", at),
 		event.Closed(incident.Incident{ID: "inc-1"}, incident.Attack, "alice", "x", at), response("dispatched", "seal"), response("sealed", "seal"), response("partly", "seal"), response("failed", "seal"), response("proved", "revoke"), response("held", "disable"), response("enabled", "disable"),
 	} {
-		m, err := OCSF(told(t, e)[0])
+		m, err := OCSF(told(t, e))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,7 +2,6 @@ package notify
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"flag"
 	"os"
@@ -50,11 +49,11 @@ func told(t *testing.T, events ...event.Event) Notice {
 		if err != nil {
 			t.Fatal(err)
 		}
-		one, err := Of(event.Row{EventID: e.ID, Body: m.Body, Created: at})
+		one, err := Of(event.Row{EventID: e.ID, Body: event.Route{}.Copy(m).Body, Created: at})
 		if err != nil {
 			t.Fatal(err)
 		}
-		n = append(n, one)
+		n.Items = append(n.Items, one)
 	}
 	return n
 }
@@ -79,9 +78,9 @@ func messages(t *testing.T, n Notice) map[string][]byte {
 		}
 		all[kind] = m.Body
 	}
-	m, err := CloudEvent(n[0])
+	m, err := CloudEvent(n)
 	add("webhook", m, err)
-	m, err = OCSF(n[0])
+	m, err = OCSF(n)
 	add("ocsf", m, err)
 	m, err = Slack(n, Place{Channel: "C024BE91L"})
 	add("slack", m, err)
@@ -103,7 +102,7 @@ func messages(t *testing.T, n Notice) map[string][]byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, err = template.Write(n)
+	m, err = template.Write(n, true)
 	add("template", m, err)
 	return all
 }
@@ -127,16 +126,17 @@ func looks(n Notice) string {
 
 // aboutBob is the notice that the manual shows.
 func aboutBob(t *testing.T) Notice {
-	site := Site{Console: "https://vault-console.example.com", Summary: func(context.Context, string) (Summary, error) {
-		return Summary{Headline: "bob read 32 secrets within 20 minutes from 10.40.3.7", Actor: "bob", Addresses: []string{"10.40.3.7"}}, nil
-	}}
-	return site.complete(t.Context(), told(t, bob()), true)
+	return Site{Console: "https://vault-console.example.com", View: theft}.complete(t.Context(), told(t, bob()), true)
 }
 
 // Each page shows the message that custom-vault really sends.
 func TestThePagesShowTheMessages(t *testing.T) {
 	t.Parallel()
-	for kind, body := range messages(t, aboutBob(t)) {
+	raw := aboutBob(t)
+	raw.View = nil
+	bodies := messages(t, aboutBob(t))
+	bodies["ocsf"] = messages(t, raw)["ocsf"]
+	for kind, body := range bodies {
 		sample := indented(t, body)
 		page := "../../docs/notify.md"
 		text, err := os.ReadFile(page)
@@ -163,7 +163,7 @@ func TestThePagesShowTheMessages(t *testing.T) {
 				t.Fatal(err)
 			}
 		} else if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("%s is not up to date (-update mends it):\n%s", page, diff)
+			t.Errorf("%s is not up to date (-update writes it):\n%s", page, diff)
 		}
 	}
 }

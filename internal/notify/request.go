@@ -72,8 +72,8 @@ func (d *Destination) ask(ctx context.Context, scheme string, request Request, e
 }
 
 // sendEvent sends a notice of one event, signed, in the form that write gives it.
-func (d *Destination) sendEvent(ctx context.Context, n Notice, write func(Item) (Message, error)) (answer, thread, *Failure) {
-	message, err := write(n[0])
+func (d *Destination) sendEvent(ctx context.Context, n Notice, write func(Notice) (Message, error)) (answer, thread, *Failure) {
+	message, err := write(n)
 	if err != nil {
 		return answer{}, thread{}, failure(Rejected, "the event cannot be written: %v", err)
 	}

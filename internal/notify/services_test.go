@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -108,7 +109,7 @@ func TestWhatTheServicesAnswer(t *testing.T) {
 func TestOneIncidentIsOneThread(t *testing.T) {
 	t.Parallel()
 	first := event.Event{V: 1, Kind: event.KindEnriched, ID: "1", Level: 12, Incident: "inc-1", Sentence: "bob reads much."}
-	second := event.Event{V: 1, Kind: event.KindResponse, ID: "2", Incident: "inc-1", Sentence: "Vault is sealed."}
+	second := acknowledging
 	for kind, c := range map[string]struct {
 		channel, answer string
 		joined          func(first, second request) bool
@@ -123,7 +124,7 @@ func TestOneIncidentIsOneThread(t *testing.T) {
 			return gjson.Get(a.body, "dedup_key").String() == "inc-1" && gjson.Get(b.body, "dedup_key").String() == "inc-1"
 		}},
 		"opsgenie": {"", `{}`, func(a, b request) bool {
-			return gjson.Get(a.body, "alias").String() == "inc-1" && strings.Contains(b.path, "/inc-1/notes?identifierType=alias")
+			return gjson.Get(a.body, "alias").String() == "inc-1" && strings.Contains(b.path, "/inc-1/acknowledge?identifierType=alias")
 		}},
 		"thehive": {"", `{"_id":"~4"}`, func(a, b request) bool {
 			return strings.HasSuffix(a.path, "/api/v1/alert") && strings.HasSuffix(b.path, "/api/v1/alert/~4/comment")
@@ -190,29 +191,31 @@ func TestALostThreadIsBegunAnew(t *testing.T) {
 	}
 }
 
-// An attack goes on after the first message. Only news calls people again at once.
-func TestABurstIsGathered(t *testing.T) {
+func TestTheChangesOfAnIncidentWaitFiveSecondsFromTheFirst(t *testing.T) {
 	t.Parallel()
-	alert := func(incident string, level int) event.Event {
-		return event.Event{V: 1, Kind: event.KindEnriched, ID: fmt.Sprint(incident, level), Level: level, Incident: incident, Sentence: "bob reads much."}
+	first := time.Now().Add(-time.Second)
+	rowAt := func(e event.Event, created time.Time) event.Row {
+		r := row(t, e)
+		r.Created = created
+		return r
 	}
-	d, _ := of(t, serve(t, status(200)), "slack", "")
-	if err := send(t, d, alert("inc-1", 13)); err != nil {
-		t.Fatal(err)
+	other := alertOf("other", 12)
+	other.Incident = "inc-2"
+	rows := []event.Row{
+		rowAt(alertOf("a", 12), first), rowAt(event.Undeliverable("chat", at), first), rowAt(other, first.Add(time.Hour)),
+		rowAt(responseOf("proved"), first.Add(time.Second)),
 	}
-	same, verdict := row(t, alert("inc-1", 12)), row(t, event.Event{V: 1, Kind: event.KindClosed, ID: "v", Incident: "inc-1"})
-	if !d.Bundle([]event.Row{same})[0].Gathers {
-		t.Error("more of the same is sent at once")
+	chat, _ := of(t, serve(t, status(200)), "slack", "")
+	got := chat.Bundle(rows)
+	if len(got) != 3 || len(got[0].Rows) != 2 || !got[0].NotBefore.Equal(first.Add(5*time.Second)) {
+		t.Fatalf("%+v", got)
 	}
-	for name, rows := range map[string][]event.Row{
-		"a higher level": {row(t, alert("inc-1", 14))}, "another incident": {row(t, alert("inc-2", 12))}, "an event before the verdict": {same, verdict},
-	} {
-		if d.Bundle(rows)[0].Gathers {
-			t.Errorf("%s waits", name)
-		}
+	if got[1].NotBefore.After(time.Now()) || got[2].NotBefore.After(time.Now()) {
+		t.Error("an event without an incident waits, or one from before the clock was set back")
 	}
-	if first := d.bursts["inc-1"]; d.bursts.gathers(Notice{first.first}, nil, first.sent.Add(gatherFor)) {
-		t.Error("a burst waits for ever")
+	webhook, _ := of(t, serve(t, status(200)), "webhook", "")
+	if got := webhook.Bundle(rows); len(got) != len(rows) || !got[0].NotBefore.IsZero() {
+		t.Errorf("a webhook gets %+v", got)
 	}
 }
 
@@ -224,8 +227,10 @@ func TestAResolvedIncidentStaysResolved(t *testing.T) {
 	response := func(state string) event.Event {
 		return event.Event{V: 1, Kind: event.KindResponse, ID: state, Incident: "inc-1", Response: &event.Response{State: state}}
 	}
-	if err := send(t, d, sample, event.Event{V: 1, Kind: event.KindClosed, ID: "v", Incident: "inc-1"}, response("enabled"), response("reopened")); err != nil {
-		t.Fatal(err)
+	for _, e := range []event.Event{sample, closing, response("enabled"), response("reopened")} {
+		if err := send(t, d, e); err != nil {
+			t.Fatal(err)
+		}
 	}
 	var got []string
 	for _, r := range s.requests() {

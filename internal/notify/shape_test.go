@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 )
 
 // evil is what somebody may call himself who wants to speak through our messages.
@@ -22,9 +24,13 @@ const evil = "@here @channel <!channel> <@U1> <https://evil.example|click> [clic
 func hostile(t *testing.T, text string) Notice {
 	t.Helper()
 	e := bob()
-	e.Sentence, e.Cluster, e.Do = "bob read "+text+". Why: "+text+". Next: "+e.Do+".", text, "ask \"x` rm -rf / `\", then: `vault token revoke -accessor abc`"
+	e.Sentence, e.Cluster, e.Wording.Text = "bob read "+text, text, "bob read "+text
 	n := told(t, e, e)
-	n[0].Summary = Summary{Headline: text + " read much", Addresses: []string{text, "10.0.0.1"}}
+	n.View = &incidentview.View{
+		Header: incidentview.Header{Title: text, Status: incident.StatusOpen, StatusText: text}, Summary: text,
+		Origins: []incidentview.Origin{{Address: text}, {Address: "10.0.0.1"}}, Evidence: []incidentview.Evidence{{Text: text}, {Text: text}},
+		Next: []event.Step{{Text: "Ask x` rm -rf / `", Commands: []string{"vault token revoke -accessor abc", "x` @here `"}}},
+	}
 	return n
 }
 
@@ -163,39 +169,6 @@ func TestAnApprovalIsAskedForWithTheCommand(t *testing.T) {
 	}
 }
 
-// A burst is one message with a count, and what ends an incident is told behind it.
-func TestABurstIsOneMessage(t *testing.T) {
-	t.Parallel()
-	e := func(id, incident string, level int) event.Event {
-		return event.Event{Kind: event.KindEnriched, ID: id, Incident: incident, Level: level, Sentence: "event " + id}
-	}
-	all := told(t, e("a", "inc-1", 12), e("b", "inc-2", 12), e("c", "inc-1", 14), e("d", "inc-1", 12), event.Event{Kind: event.KindClosed, ID: "e", Incident: "inc-1"}, e("f", "inc-1", 12), e("g", "", 12), e("h", "", 12))
-	var got []string
-	for _, n := range Together(all) {
-		ids := ""
-		for _, told := range n {
-			ids += told.ID
-		}
-		got = append(got, ids)
-	}
-	if want := []string{"a", "b", "cd", "e", "f", "g", "h"}; !slices.Equal(got, want) {
-		t.Errorf("messages about %q, want %q", got, want)
-	}
-	s := Together(all)[2].story()
-	if s.text != "event c" || !strings.Contains(plain.write(1000, s.facts()...), "1 more event") {
-		t.Errorf("%+v", s)
-	}
-}
-
-// The alert that leads to an approval has a higher level than the approval, and a stuck seal has a higher one than its
-// end.
-func TestACountHidesNoApprovalAndNoOutcome(t *testing.T) {
-	t.Parallel()
-	if got := Together(told(t, alertOf("e", 15), question(event.ApprovalWaiting), responseOf("stuck"), responseOf("sealed"))); len(got) != 4 {
-		t.Errorf("%d messages", len(got))
-	}
-}
-
 func TestAStrangersCommandIsNone(t *testing.T) {
 	t.Parallel()
 	got := pieces("ask \"a\\\"` evil `\" first: `vault \"x\" y`; then `enrich status`. It's `half")
@@ -228,7 +201,7 @@ func TestNoFieldInATemplateCallsAnybody(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, err := template.Write(hostile(t, evil))
+	m, err := template.Write(hostile(t, evil), true)
 	if found := acts.Find(m.Body); err != nil || found != nil {
 		t.Errorf("%v: the message has %q", err, found)
 	}

@@ -5,37 +5,32 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"custom-vault/internal/domain/incidentview"
 )
 
 // Site is what messages say beyond their events. The zero value adds nothing.
 type Site struct {
 	Console, Dashboard string // addresses; empty: there is none
-	// Summary reads an incident as it stands now. It may be nil.
-	Summary func(ctx context.Context, incident string) (Summary, error)
+	// View reads an incident as it stands now. It may be nil.
+	View func(ctx context.Context, incident string) (incidentview.View, error)
 }
 
-// Summary is an incident at a glance. All of it may be a stranger's text.
-type Summary struct {
-	Headline  string
-	Actor     string
-	Addresses []string // the oddest first
-}
+// viewTime is how long a message waits for its incident's view. Then it goes out with the event alone.
+const viewTime = 2 * time.Second
 
-// summaryTime is how long a message waits for its incident's summary. Then it goes out with the event alone.
-const summaryTime = 2 * time.Second
-
-// complete gives a notice its link, and if it is for people the summary of its incident.
+// complete gives a notice its link, and if it is for people the view of its incident.
 func (s Site) complete(ctx context.Context, n Notice, forPeople bool) Notice {
-	first := n[0]
-	first.Link = s.link(first)
-	if forPeople && first.Incident != "" && s.Summary != nil {
-		ctx, cancel := context.WithTimeout(ctx, summaryTime)
-		defer cancel()
-		if summary, err := s.Summary(ctx, first.Incident); err == nil {
-			first.Summary = summary
-		}
+	n.Link, n.HasConsole = s.link(n.Items[0]), s.Console != ""
+	if !forPeople || n.incident() == "" || s.View == nil {
+		return n
 	}
-	return append(Notice{first}, n[1:]...)
+	ctx, cancel := context.WithTimeout(ctx, viewTime)
+	defer cancel()
+	if view, err := s.View(ctx, n.incident()); err == nil {
+		n.View = &view
+	}
+	return n
 }
 
 // link leads to the incident's page in the console, or else to its events in Wazuh's dashboard. It grants nothing, and holds

@@ -3,36 +3,49 @@ package notify
 import (
 	"context"
 	"encoding/json"
+	"fmt"
+	"slices"
 	"time"
 
-	"custom-vault/internal/config"
+	"custom-vault/internal/domain/incident"
 )
 
-// thread is what a destination was told of an incident so far. The zero value is: nothing.
+// thread is what a destination has been sent of an incident. The zero value is: nothing. It is stored.
 type thread struct {
 	V int `json:"v"`
-	// At is where the last call is, as the service names it: a post, an alert, a key.
-	At    string   `json:"at"`
-	Open  []string `json:"open,omitempty"`  // earlier calls that a pager still has open
-	Level int      `json:"level,omitempty"` // the highest of a call
-	Over  bool     `json:"over,omitempty"`  // a pager was told that the incident is closed
-	Seen  []string `json:"seen,omitempty"`  // hashes of the observables that TheHive has
+	// At is where the last page is, as the service names it: a post, an alert, a key.
+	At       string            `json:"at"`
+	Severity incident.Severity `json:"severity"` // the highest
+	Status   incident.Status   `json:"status,omitempty"`
+	Outline  string            `json:"outline,omitempty"` // see Notice.outline
+	Trouble  string            `json:"trouble,omitempty"` // the last event that paged for an approval or a failure
+	Over     bool              `json:"over,omitempty"`    // a pager's alert is resolved
+	Seen     []string          `json:"seen,omitempty"`    // hashes of the observables that TheHive has
+
+	// Version 1 had a pager's alert for each page, and levels in place of severities.
+	Open  []string `json:"open,omitempty"`
+	Level int      `json:"level,omitempty"`
 }
 
-const threadVersion = 1
+const threadVersion = 2
 
-// maxOpen bounds the calls that are open at a pager for one incident. For one more the oldest is resolved.
-const maxOpen = 10
-
-// parseThread also reads what 0.1.0 has kept: the place alone, or a word where the place is the incident.
-func parseThread(text, incident string) (t thread) {
+// parseThread also reads version 1, and what 0.1.0 has kept: the place alone, or a word where the place is the incident.
+func parseThread(text, id string) (t thread) {
+	err := json.Unmarshal([]byte(text), &t)
 	switch {
-	case json.Unmarshal([]byte(text), &t) == nil && t.V >= threadVersion:
+	case err == nil && t.V >= threadVersion:
 		return t
+	case err == nil && t.V == 1:
+		t.Severity, t.Level = severityAt(t.Level), 0
 	case text == "known", text == "resolved":
-		return thread{At: incident, Over: text == "resolved"}
+		t = thread{At: id, Over: text == "resolved"}
+	default:
+		t = thread{At: text}
 	}
-	return thread{At: text}
+	if t.Over {
+		t.Status = incident.StatusClosed
+	}
+	return t
 }
 
 func (t thread) String() string {
@@ -41,57 +54,86 @@ func (t thread) String() string {
 	return string(text)
 }
 
-// callsAnew reports whether a notice needs a person although people were told of its incident before: a question, a
-// response in trouble, or a graver alert. A reply or a note would reach nobody who has put the first call aside.
-func (n Notice) callsAnew(before thread) bool {
-	e := n[0]
-	return before.At != "" && n.Calls() && (e.Approval != nil || e.Response != nil || e.WazuhLevel() > max(before.Level, config.NotifyLevel-1))
+// outline changes when further alerts are worth a message. Counts that only grow are not in it.
+func (n Notice) outline() string {
+	if n.View == nil {
+		return ""
+	}
+	return fmt.Sprint(n.View.Type, " ", n.View.Status, " ", len(n.View.Evidence), " ", len(addressesOf(n.View)))
 }
 
-// page says what a pager is to be told. key is the alert that gets the notice, if any: a new one for each call, since an
-// acknowledged alert wakes nobody. settle are the alerts that are to be acknowledged or resolved, as the notice's step says;
-// beside a key they are to be resolved.
-func (n Notice) page(before thread) (key string, settle []string, after thread) {
-	after = before
-	switch step := stepOf(n[0].Event); {
-	case step == acknowledged || step == over:
-		if before.At == "" {
-			after.At = n.Thread()
-		}
-		if settle = append([]string{after.At}, before.Open...); step == over {
-			after.Open, after.Over = nil, true
-		}
-		return "", settle, after
-	case before.At == "":
-		after.At = n.Thread()
-	case n.callsAnew(before) && !before.Over:
-		after.At = n.Thread() + "-" + n.Key() // the same in each retry
-		if after.Open = append([]string{before.At}, before.Open...); len(after.Open) >= maxOpen {
-			after.Open, settle = after.Open[:maxOpen-1], after.Open[maxOpen-1:]
-		}
+// remember adds to the place that a kind has returned what the next notice is compared with.
+func (n Notice) remember(before, place thread) thread {
+	after := place
+	after.Status, after.Outline, after.Trouble = n.status(before), n.outline(), before.Trouble
+	if trouble, found := n.trouble(); found {
+		after.Trouble = trouble.ID
 	}
-	after.Over = false
-	return after.At, settle, after
+	after.Severity = max(before.Severity, n.severity())
+	if n.reason(before) == reasonAcknowledged && before.At != "" { // the view may be ahead, by an alert that has yet to page
+		after.Severity = max(before.Severity, min(n.severity(), n.alertSeverity()))
+	}
+	if after.At == "" { // the kind has no threads
+		after.At = n.Thread()
+	}
+	return after
 }
+
+// pagerSteps are the requests to a pager for one notice, in this order.
+type pagerSteps struct {
+	resolve     []string // keys
+	trigger     bool     // the key in the thread
+	acknowledge bool
+}
+
+// pagerSteps keeps one alert open for an incident, with the incident's id as its key. An acknowledged alert wakes no one,
+// so a further page resolves it and triggers it again.
+func (n Notice) pagerSteps(before thread) (steps pagerSteps, after thread) {
+	why, isOpen := n.reason(before), before.At != "" && !before.Over
+	after = thread{At: n.Thread()}
+	open := slices.Concat([]string{before.At}, before.Open)
+	switch {
+	case why == reasonClosed && before.At == "":
+		steps.resolve, after.Over = []string{after.At}, true // the store may have lost the thread
+	case why == reasonClosed:
+		steps.resolve, after.Over = open, true
+	case why.pages() && isOpen:
+		steps.resolve, steps.trigger = open, true
+	case why.pages():
+		steps.trigger = true
+	case why == reasonAcknowledged && !isOpen:
+		steps.trigger, steps.acknowledge = true, true
+	default:
+		steps.acknowledge, after = why == reasonAcknowledged, before
+	}
+	return steps, after
+}
+
+// errNothingToSend ends a notice that needs no request. It says nothing about the destination's health.
+var errNothingToSend = &Failure{Text: "there is nothing to send"}
 
 // sendInThread sends a notice, and returns what the destination says. If the store does not know where the incident's
-// earlier messages are, or cannot keep it, people are told all the same: in a new place.
+// earlier messages are, or cannot keep it, the notice is sent all the same: in a new place.
 func (d *Destination) sendInThread(ctx context.Context, n Notice) (string, *Failure) {
 	n = d.site.complete(ctx, n, d.kind.together)
-	incident, kept := n[0].Incident, ""
-	if incident != "" {
-		kept, _ = d.threads.Thread(ctx, incident)
+	if n.incident() == "" || !d.kind.together {
+		a, _, f := d.kind.send(d, ctx, n, thread{})
+		return a.said, f
 	}
-	before := parseThread(kept, incident)
-	a, after, f := d.kind.send(d, ctx, n, before)
+	kept, _ := d.threads.Thread(ctx, n.incident())
+	before := parseThread(kept, n.incident())
+	if n.reason(before) == reasonUnchanged && !d.kind.everyUpdate {
+		return "", errNothingToSend
+	}
+	a, place, f := d.kind.send(d, ctx, n, before)
 	if before.At != "" && f != nil && f.Outcome == Rejected { // what it belongs to may be gone, or locked
-		a, after, f = d.kind.send(d, ctx, n, thread{})
+		a, place, f = d.kind.send(d, ctx, n, thread{})
 	}
-	if after.Level = before.Level; n.Calls() {
-		after.Level = max(after.Level, n[0].WazuhLevel())
+	if f != nil && f != errNothingToSend {
+		return a.said, f
 	}
-	if f == nil && incident != "" && after.At != "" && after.String() != kept {
-		_ = d.threads.KeepThread(ctx, incident, after.String(), time.Now())
+	if after := n.remember(before, place).String(); after != kept {
+		_ = d.threads.KeepThread(ctx, n.incident(), after, time.Now())
 	}
 	return a.said, f
 }

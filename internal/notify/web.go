@@ -55,7 +55,7 @@ func newWeb(cfg config.Notify, cas []byte) (*web, error) {
 	if cfg.Proxy != "" {
 		proxy, err := url.Parse(cfg.Proxy)
 		if err != nil {
-			return nil, errors.New("proxy is no address")
+			return nil, errors.New("proxy is not a valid URL")
 		}
 		transport.Proxy = http.ProxyURL(proxy)
 	}
@@ -85,7 +85,7 @@ func ownCertificate(cfg config.Notify) (tls.Certificate, error) {
 	}
 	pair, err := tls.X509KeyPair(certificate, key)
 	if err != nil {
-		return pair, fmt.Errorf("certificate_file and key_file do not belong together, or one of them is no PEM file: %w", err)
+		return pair, fmt.Errorf("certificate_file and key_file do not belong together, or one of them is not a PEM file: %w", err)
 	}
 	return pair, nil
 }

@@ -33,6 +33,7 @@ func WeighSilence(ctx context.Context, kept *store.Store, e event.Event, now tim
 		for _, s := range kept.Signals {
 			if (s.Row == "A1" || s.Family == "B") && s.Done && s.Severity >= blindedLevel && now.Sub(s.At) < blindedWithin {
 				e.Level, e.Sentence = blindedLevel, "This follows a sign of an attack (row "+s.Row+"). "+e.Sentence
+				e.Wording = event.Wording{} // messages show the whole sentence
 				return e
 			}
 		}

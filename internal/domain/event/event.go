@@ -100,6 +100,8 @@ type Event struct {
 	Fault       *Fault       `json:"fault,omitempty"`
 
 	Shortened []string `json:"shortened,omitempty" doc:"fields that were left out because the event was too long"`
+
+	Wording Wording `json:"-"`
 }
 
 // Undelivered is a destination besides Wazuh that does not get its events.

@@ -25,6 +25,7 @@ type Message struct {
 	Alert   alert.Key // that the event is about; zero: none
 	Body    []byte
 	About   About
+	Wording Wording
 	// Await is set where an earlier process may have published the event: it is sent only if what alerts.json had until
 	// then does not hold it.
 	Await time.Time
@@ -36,7 +37,7 @@ func MessageFor(to Destination, e Event) (Message, error) {
 	if err != nil {
 		return Message{}, err
 	}
-	m := Message{EventID: e.ID, Destination: to, Cluster: e.Cluster, Body: body, About: aboutOf(e)}
+	m := Message{EventID: e.ID, Destination: to, Cluster: e.Cluster, Body: body, About: aboutOf(e), Wording: e.Wording}
 	// The journal holds second copies. What is missing only there is no lost alert, and so no fault for a day.
 	if ofJournal := e.Gap != nil && e.Gap.Source == "journal"; e.Kind != KindEnriched && e.Kind != KindRepeats && !ofJournal {
 		m.Kind = e.Kind

@@ -43,8 +43,8 @@ type Route struct {
 	Pager    bool // it never takes that
 }
 
-// Takes reports whether a message is for the route's destination. told says that the destination was told of the same
-// incident before: then it also gets to know what became of it, at any level.
+// Takes reports whether a message is for the route's destination. notified says that the destination has had a message
+// about the same incident: then it also gets the incident's outcomes, at any level.
 func (r Route) Takes(m Message, notified bool) bool {
 	if m.About.Undelivered != "" && m.About.Undelivered == r.To { // it would wait with the others, and be given up with them
 		return false
@@ -52,15 +52,20 @@ func (r Route) Takes(m Message, notified bool) bool {
 	if m.About.Digest && (r.Digest || r.Pager) {
 		return !r.Pager && has(r.Clusters, m.Cluster)
 	}
-	grave := m.About.Level >= r.Level || notified && m.Follows()
-	action := has(r.Actions, m.About.Action) || notified && m.About.Kind == KindClosed // a verdict has no action
-	return grave && action && has(r.Kinds, m.About.Kind) && (m.Cluster == "" || has(r.Clusters, m.Cluster))
+	level := m.About.Level >= r.Level || (notified && m.Follows())
+	action := has(r.Actions, m.About.Action) || (notified && m.isTriage()) // triage has no action
+	cluster := m.Cluster == "" || has(r.Clusters, m.Cluster)
+	return level && action && cluster && has(r.Kinds, m.About.Kind)
 }
 
 // Follows reports whether a message says what became of an incident.
 func (m Message) Follows() bool {
-	outcome := m.About.Kind == KindResponse || m.About.Kind == KindApproval || m.About.Kind == KindClosed
+	outcome := m.About.Kind == KindResponse || m.About.Kind == KindApproval || m.isTriage()
 	return outcome && m.About.Incident != ""
+}
+
+func (m Message) isTriage() bool {
+	return m.About.Kind == KindAcknowledged || m.About.Kind == KindClosed
 }
 
 func has[T comparable](list []T, value T) bool { return len(list) == 0 || slices.Contains(list, value) }
@@ -68,5 +73,5 @@ func has[T comparable](list []T, value T) bool { return len(list) == 0 || slices
 // Copy is the message that a route makes of one to analysisd. It waits for no echo: where it is not known whether
 // people were told before, they are told again.
 func (r Route) Copy(m Message) Message {
-	return Message{EventID: m.EventID, Destination: r.To, Alert: m.Alert, Body: m.Body, About: m.About}
+	return Message{EventID: m.EventID, Destination: r.To, Alert: m.Alert, Body: m.Wording.beside(m.Body), About: m.About}
 }

@@ -51,6 +51,7 @@ func stopped(text string) string { return strings.TrimSuffix(text, ".") + "." }
 // describe gives an event its sentence, and the same parts as fields.
 func (e *Event) describe(a account) {
 	e.Sentence, e.Why, e.Do = a.String(), a.why, a.next
+	e.Wording = a.wording()
 }
 
 // accountOf tells of a decided alert.

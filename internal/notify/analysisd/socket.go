@@ -54,7 +54,7 @@ func (r Refusal) Hint() string {
 	case RefusalFull:
 		return "analysisd does not read its queue: look at its load and at events_dropped in var/run/wazuh-analysisd.state"
 	case RefusalTooLong:
-		return "the event is too long; this is a fault of custom-vault"
+		return "the event is too long; this is a bug in custom-vault"
 	case RefusalMissing:
 		return "check the path of the queue socket, and that Wazuh was started"
 	case RefusalDown:

@@ -3,7 +3,6 @@ package publish
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"custom-vault/internal/domain/event"
@@ -14,8 +13,9 @@ import (
 // tells of.
 type Bundle struct {
 	Rows []event.Row
-	// Gathers says that more events may join. The bundle then stays in the outbox, unless others wait behind the batch.
-	Gathers bool
+	// NotBefore keeps the bundle in the outbox until then, so that more events can join. It does not wait if the batch is
+	// full: others may be waiting behind it.
+	NotBefore time.Time
 	// Send fails unless the events have arrived. An *event.LossError and an *AsideError are about these events alone.
 	// After any other error the destination takes nothing at present.
 	Send func(context.Context) error
@@ -69,10 +69,10 @@ type round struct {
 func (p *Publisher) deliver(ctx context.Context, rows []event.Row) error {
 	r, bundles := new(round), p.bundler.Bundle(rows)
 	if len(rows) < p.cfg.Batch {
-		bundles = slices.DeleteFunc(bundles, func(b Bundle) bool { return b.Gathers })
+		bundles = p.holdBack(bundles)
 	}
 	if len(bundles) == 0 {
-		wait.For(ctx, gatherPause)
+		wait.For(ctx, min(gatherPause, p.untilNextLook()))
 	}
 	for i, bundle := range bundles {
 		if r.failed >= mostAside && i < len(bundles)-1 {
@@ -91,6 +91,28 @@ func (p *Publisher) deliver(ctx context.Context, rows []event.Row) error {
 		}
 	}
 	return errors.Join(p.mark(ctx, r), r.last)
+}
+
+// holdBack returns the bundles that may leave now, and notes when the first of the others may.
+func (p *Publisher) holdBack(bundles []Bundle) (ready []Bundle) {
+	now := time.Now()
+	for _, bundle := range bundles {
+		switch {
+		case !bundle.NotBefore.After(now):
+			ready = append(ready, bundle)
+		case p.heldUntil.IsZero() || bundle.NotBefore.Before(p.heldUntil):
+			p.heldUntil = bundle.NotBefore
+		}
+	}
+	return ready
+}
+
+// untilNextLook is how long the publisher may sleep.
+func (p *Publisher) untilNextLook() time.Duration {
+	if p.heldUntil.IsZero() {
+		return p.cfg.Poll
+	}
+	return min(p.cfg.Poll, time.Until(p.heldUntil))
 }
 
 // beatEvery is how often a publisher that waits for its pace shows that it goes on.

@@ -14,17 +14,17 @@ import (
 // receiver is a Bundler that tells of up to together events in one message, and answers as say does.
 type receiver struct {
 	*wire
-	together int
-	gathers  bool
-	say      func(n int, ids []string) error // n counts the attempts; nil: it takes everything
-	tries    int
-	messages [][]string
+	together  int
+	notBefore time.Time
+	say       func(n int, ids []string) error // n counts the attempts; nil: it takes everything
+	tries     int
+	messages  [][]string
 }
 
 func (r *receiver) Bundle(rows []event.Row) []Bundle {
 	var bundles []Bundle
 	for part := range slices.Chunk(rows, max(1, r.together)) {
-		bundles = append(bundles, Bundle{Rows: part, Gathers: r.gathers, Send: func(context.Context) error {
+		bundles = append(bundles, Bundle{Rows: part, NotBefore: r.notBefore, Send: func(context.Context) error {
 			r.tries++
 			if r.say != nil {
 				if err := r.say(r.tries, idsOf(part)); err != nil {
@@ -164,7 +164,7 @@ func TestWhoWaitsForHisPaceShowsThatHeGoesOn(t *testing.T) {
 func TestGatheredEventsKeepNoOthersOutOfTheBatch(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		m, r := newMemory(t), &receiver{wire: new(wire), together: 10, gathers: true}
+		m, r := newMemory(t), &receiver{wire: new(wire), together: 10, notBefore: time.Now().Add(time.Hour)}
 		m.add(13)
 		telling(t, Config{Batch: 10}, m, r, time.Minute)
 		wantStates(t, m, map[string]int{"seen": 10, "pending": 3})
@@ -185,6 +185,23 @@ func TestAReceiverThatFailsAtEverythingChangesNoOrder(t *testing.T) {
 		telling(t, Config{}, m, r, 5*time.Minute+10*time.Second)
 		if got := slices.Concat(r.messages...); !slices.Equal(got, ids) {
 			t.Errorf("sent %q, want %q", got, ids)
+		}
+	})
+}
+
+func TestAHeldBundleLeavesAtItsTimeAndNotAtTheNextPoll(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		m, r := newMemory(t), &receiver{wire: new(wire), together: 10, notBefore: time.Now().Add(5 * time.Second)}
+		m.add(3)
+		var sent time.Time
+		r.say = func(int, []string) error {
+			sent = time.Now()
+			return nil
+		}
+		telling(t, Config{Poll: time.Hour}, m, r, time.Minute)
+		if !sent.Equal(r.notBefore) || len(r.messages) != 1 {
+			t.Errorf("%d messages, at %s; want one at %s", len(r.messages), sent, r.notBefore)
 		}
 	})
 }

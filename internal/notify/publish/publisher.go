@@ -72,6 +72,8 @@ type Publisher struct {
 	pace    *rate.Limiter
 	refused bool      // the destination has taken nothing since it refused
 	checked time.Time // for old events
+
+	heldUntil time.Time // when the first bundle that the last batch held back may leave; zero: it held none
 }
 
 // New makes the publisher of a destination that acknowledges nothing: only the event's echo in alerts.json proves that
@@ -123,7 +125,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 			return err
 		}, nil) // what failed is reported where it fails
 		if err == nil && rows < p.cfg.Batch {
-			p.wake.Within(ctx, p.cfg.Poll)
+			p.wake.Within(ctx, p.untilNextLook())
 		}
 	}
 	return nil
@@ -131,6 +133,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 
 // batch sends what is due, at most one batch, and says how many rows that were.
 func (p *Publisher) batch(ctx context.Context) (int, error) {
+	p.heldUntil = time.Time{}
 	if err := p.giveUpOld(ctx); err != nil {
 		return 0, err
 	}

@@ -70,7 +70,7 @@ func (g *Goal) eventOf(state string, nodes []string, reason, said, do string, at
 	return event.Event{
 		V: event.Version, Kind: event.KindResponse, ID: event.IDOf(event.KindResponse, append([]string{g.ID, state}, about...)...),
 		AlertID: t.AlertID, Agent: t.Agent, Cluster: g.Cluster, Incident: t.Incident,
-		Sentence: display.Clip(display.Visible(said+" Next: "+do+"."), maxSentence), Do: do,
+		Sentence: display.Clip(display.Visible(said+" Next: "+do+"."), maxSentence), Do: do, Wording: event.Wording{Text: said},
 		Response: &event.Response{
 			Plan: g.ID, Action: g.Action.String(), State: state, Nodes: nodes, Detail: reason,
 			TookMS: at.Sub(g.Started).Milliseconds(), Ordered: g.Work.OrderedBy,
