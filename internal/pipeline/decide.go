@@ -75,7 +75,7 @@ func (p *Pipeline) eventOf(d Decided) *event.Event {
 	if d.before != nil {
 		build = eventAgain[d.awaited]
 	}
-	e := build(d.Input, d.Decision, d.incidentID())
+	e := build(d.Input, d.Decision, d.incidentID()).OfIncident(d.Incident)
 	for _, g := range d.goals { // the event names the gravest
 		if !g.Asks {
 			e = e.Planned(g.plan, g.Action)

@@ -63,5 +63,11 @@ func (snap *snapshot) joinUnordered(d Decided, u subjectKey) *incident.Incident 
 	}
 	decision := d.Decision
 	decision.Wanted = max(decision.Wanted, escalation.Notify)
-	return snap.addSighting(incident.Sighting{Key: d.Alert.Key.String(), Cluster: d.Cluster, Subject: u.subject, Name: name, At: d.Alert.Timestamp, Decision: decision})
+	s := incident.Sighting{
+		Key: d.Alert.Key.String(), Cluster: d.Cluster, Subject: u.subject, Name: name, At: d.Alert.Timestamp, Decision: decision,
+	}
+	if u.subject == byHand {
+		s.Type, s.Actor = incident.VaultSealed, d.Cluster
+	}
+	return snap.addSighting(s)
 }

@@ -35,6 +35,7 @@ func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) er
 	for i := range j.identified {
 		if in := &j.identified[i]; !in.own() {
 			snap.needIncident(in.incidentKey())
+			snap.needIncident(in.linkedKey())
 		}
 	}
 	for _, e := range p.pending.List(pending.Proof) { // the batch may prove it
@@ -82,13 +83,25 @@ func (snap *snapshot) joinIncident(d *Decided) *incident.Incident {
 		}
 		return nil
 	}
+	if n := snap.joinLinked(d); n != nil {
+		return n
+	}
 	if !incident.Takes(snap.incidents[subjectKey{d.Cluster, d.Seen.Subject}], d.Alert.Timestamp, d.Decision.Wanted) {
 		return nil
 	}
-	return snap.addSighting(incident.Sighting{
+	return snap.addSighting(d.sighting())
+}
+
+func (d *Decided) sighting() incident.Sighting {
+	s := incident.Sighting{
 		Key: d.Alert.Key.String(), Cluster: d.Cluster, Subject: d.Seen.Subject, Name: d.Identity.Name(),
 		At: d.Alert.Timestamp, Decision: d.Decision, Again: d.before != nil && d.before.Incident != nil,
-	})
+		Type: incident.Classify(&d.Input, &d.Decision),
+	}
+	if s.Type != "" {
+		s.Actor = incident.ActorOf(&d.Input)
+	}
+	return s
 }
 
 // addSighting adds a sighting to the incident of its subject.

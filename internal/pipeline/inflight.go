@@ -72,6 +72,15 @@ func (f *inFlight) addIncidents(last map[subjectKey]*incident.Incident) {
 	if f == nil {
 		return
 	}
+	subjects := make(map[string]string, len(f.job.commit.Incidents))
+	for _, n := range f.job.commit.Incidents {
+		subjects[n.ID] = n.Subject
+	}
+	for key, stored := range last {
+		if stored != nil && subjects[stored.ID] != "" && subjects[stored.ID] != key.subject { // it has changed its subject
+			last[key] = nil
+		}
+	}
 	for _, n := range f.job.commit.Incidents {
 		key := subjectKey{n.Cluster, n.Subject}
 		if stored, wanted := last[key]; wanted && (stored == nil || !n.Last.Before(stored.Last)) {

@@ -35,7 +35,7 @@ type Judged struct {
 
 func judgedFields(j *Judged) []any { return append(incidentFields(&j.Incident), (*string)(&j.Verdict)) }
 
-const selectJudged = `SELECT n.id, n.cluster, n.subject, n.name, n.opened, n.last, n.alerts, n.highest, n.rule, n.verdict FROM `
+const selectJudged = `SELECT ` + incidentColumns + `, n.verdict FROM `
 
 // The ways to a page of incidents. Each reads one range of an index, in its order. The || keeps SQLite from choosing another.
 const (

@@ -83,9 +83,13 @@ const (
 	insertIntent = `INSERT INTO intents (id, cluster, action, severity, created, state, reason, detail, sum)
   VALUES ($1,$2,$3,$4,$5,'waiting','',$6,$7) ON CONFLICT DO NOTHING`
 	// An incident only grows. A copy that knows less than the row changes nothing of what it does not know.
-	upsertIncident = `INSERT INTO incidents (id, cluster, subject, name, opened, last, alerts, highest, rule, grave)
-  VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9,$10)
+	upsertIncident = `INSERT INTO incidents (id, cluster, subject, name, opened, last, alerts, highest, rule, grave, type, actor, severity)
+  VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9,$10,$11,$12,$13)
   ON CONFLICT (id) DO UPDATE SET
+  subject=CASE WHEN excluded.alerts>incidents.alerts THEN excluded.subject ELSE incidents.subject END,
+  type=CASE WHEN excluded.alerts>=incidents.alerts THEN excluded.type ELSE incidents.type END,
+  actor=CASE WHEN excluded.alerts>=incidents.alerts THEN excluded.actor ELSE incidents.actor END,
+  severity=CASE WHEN excluded.severity>incidents.severity THEN excluded.severity ELSE incidents.severity END,
   name=CASE WHEN excluded.last>=incidents.last THEN excluded.name ELSE incidents.name END,
   last=CASE WHEN excluded.last>incidents.last THEN excluded.last ELSE incidents.last END,
   grave=CASE WHEN excluded.grave>incidents.grave THEN excluded.grave ELSE incidents.grave END,
@@ -189,7 +193,7 @@ func (w *transaction) incidents(incidents []incident.Incident) error {
 	for i := range incidents {
 		n := &incidents[i]
 		if err := w.exec(upsertIncident, n.ID, n.Cluster, n.Subject, n.Name, millis(n.Opened), millis(n.Last), n.Alerts,
-			n.Highest.String(), n.Rule, millis(n.Grave)); err != nil {
+			n.Highest.String(), n.Rule, millis(n.Grave), string(n.Type), n.Actor, int(n.Severity)); err != nil {
 			return fmt.Errorf("keep incident %s: %w", n.ID, err)
 		}
 	}
@@ -243,14 +247,7 @@ func (w *transaction) marks(c Commit) error {
 	return nil
 }
 
-// selectOngoing reads incidents that alerts may join. A Reader does without the last column, which 0.1.0 did not have.
-const selectOngoing = `SELECT id, cluster, subject, name, opened, last, alerts, highest, rule, grave FROM incidents `
-
-func ongoingFields(n *incident.Incident) []any {
-	return append(incidentFields(n), (*unixMillis)(&n.Grave))
-}
-
-const selectLastIncident = selectOngoing + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
+const selectLastIncident = selectIncidents + `WHERE cluster=$1 AND subject=$2 ORDER BY last DESC LIMIT 1`
 
 // Bookmark returns how far a source was read; ok is false where it never was.
 func (s *Store) Bookmark(ctx context.Context, source string) (mark string, ok bool, err error) {
@@ -261,7 +258,7 @@ func (s *Store) Bookmark(ctx context.Context, source string) (mark string, ok bo
 // LastIncident returns the subject's latest incident on a cluster, or nil.
 func (s *Store) LastIncident(ctx context.Context, cluster, subject string) (*incident.Incident, error) {
 	var n incident.Incident
-	ok, err := s.find(ctx, "the incident of "+subject, ongoingFields(&n), selectLastIncident, cluster, subject)
+	ok, err := s.find(ctx, "the incident of "+subject, incidentFields(&n), selectLastIncident, cluster, subject)
 	if !ok {
 		return nil, err
 	}
@@ -269,7 +266,7 @@ func (s *Store) LastIncident(ctx context.Context, cluster, subject string) (*inc
 }
 
 var selectLastIncidents = forRows(func(rows int) string {
-	return selectOngoing + `AS n WHERE cluster=$1 AND subject IN (` + placesFrom(2, rows) + `)
+	return selectIncidents + `WHERE cluster=$1 AND subject IN (` + placesFrom(2, rows) + `)
   AND last=(SELECT MAX(last) FROM incidents WHERE cluster=$1 AND subject=n.subject)`
 })
 
@@ -281,7 +278,7 @@ func (s *Store) LastIncidents(ctx context.Context, cluster string, subjects []st
 		for _, subject := range batch {
 			args = append(args, subject)
 		}
-		found, err := list(ctx, s, "incidents", ongoingFields, selectLastIncidents(len(batch)), args...)
+		found, err := list(ctx, s, "incidents", incidentFields, selectLastIncidents(len(batch)), args...)
 		if err != nil {
 			return nil, err
 		}
@@ -296,8 +293,8 @@ func (s *Store) LastIncidents(ctx context.Context, cluster string, subjects []st
 // were told; nil: there is none.
 func (s *Store) GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error) {
 	var n incident.Incident
-	ok, err := s.find(ctx, "what goes on at "+cluster, ongoingFields(&n),
-		selectOngoing+`WHERE cluster=$1 AND last>=$2 AND highest IN ('notify','revoke','disable','seal') ORDER BY last DESC LIMIT 1`, cluster, millis(since))
+	ok, err := s.find(ctx, "what goes on at "+cluster, incidentFields(&n),
+		selectIncidents+`WHERE cluster=$1 AND last>=$2 AND highest IN ('notify','revoke','disable','seal') ORDER BY last DESC LIMIT 1`, cluster, millis(since))
 	if !ok {
 		return nil, err
 	}

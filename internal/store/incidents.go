@@ -11,16 +11,51 @@ import (
 )
 
 // Reader reads the open store.
-func (s *Store) Reader() *Reader { return &Reader{s.reader} }
+func (s *Store) Reader() *Reader { return &Reader{db: s.reader} }
 
-const selectIncidents = `SELECT id, cluster, subject, name, opened, last, alerts, highest, rule FROM incidents `
+// incidentColumns are those of incidentFields, in a table that is called n.
+const incidentColumns = `n.id, n.cluster, n.subject, n.name, n.opened, n.last, n.alerts, n.highest, n.rule,
+  n.grave, n.type, n.actor, n.severity, n.closed`
+
+const selectIncidents = `SELECT ` + incidentColumns + ` FROM incidents AS n `
+
+// typed is the version from which on incidents have all of incidentColumns.
+const typed = 23
+
+// selectUntypedIncidents fills in what steps 19 and 23 of the schema would. The ledger says whether an incident is closed.
+const selectUntypedIncidents = `SELECT id, cluster, subject, name, opened, last, alerts, highest, rule,
+  CASE WHEN highest IN ('record', 'watch') THEN 0 ELSE last END, '', '',
+  CASE highest WHEN 'record' THEN 0 WHEN 'watch' THEN 0 WHEN 'notify' THEN 1 WHEN 'seal' THEN 3 ELSE 2 END, 0 FROM incidents `
 
 func incidentFields(n *incident.Incident) []any {
-	return []any{&n.ID, &n.Cluster, &n.Subject, &n.Name, (*unixMillis)(&n.Opened), (*unixMillis)(&n.Last), &n.Alerts, (*action)(&n.Highest), &n.Rule}
+	return []any{
+		&n.ID, &n.Cluster, &n.Subject, &n.Name, (*unixMillis)(&n.Opened), (*unixMillis)(&n.Last), &n.Alerts, (*action)(&n.Highest), &n.Rule,
+		(*unixMillis)(&n.Grave), (*string)(&n.Type), &n.Actor, (*int)(&n.Severity), (*unixMillis)(&n.Closed),
+	}
+}
+
+// incidentQuery returns the query that fits the store: no daemon may have brought its schema up to date.
+func (r *Reader) incidentQuery(ctx context.Context) (string, error) {
+	if r.isCurrent.Load() {
+		return selectIncidents, nil
+	}
+	var version int
+	if err := r.db.QueryRowContext(ctx, `SELECT version FROM schema_version`).Scan(&version); err != nil {
+		return "", fmt.Errorf("read the version of the store's schema: %w", err)
+	}
+	if version < typed {
+		return selectUntypedIncidents, nil
+	}
+	r.isCurrent.Store(true)
+	return selectIncidents, nil
 }
 
 func (r *Reader) incidents(ctx context.Context, where string, args ...any) ([]incident.Incident, error) {
-	rows, err := r.db.QueryContext(ctx, selectIncidents+where, args...)
+	query, err := r.incidentQuery(ctx)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := r.db.QueryContext(ctx, query+where, args...)
 	all, err := scanned(rows, err, incidentFields)
 	if err != nil {
 		return nil, fmt.Errorf("read incidents from the store: %w", err)
@@ -109,4 +144,23 @@ func (r *Reader) Entries(ctx context.Context, kinds ...ledger.Kind) ([]ledger.En
 		return nil, fmt.Errorf("read the ledger: %w", err)
 	}
 	return entries, nil
+}
+
+// noteVerdict takes a closed incident out of the queue. A verdict covers every alert so far, whatever the clocks say.
+func (w *transaction) noteVerdict(e *ledger.Entry) error {
+	if e.Kind != ledger.Closed {
+		return nil
+	}
+	return w.exec(`UPDATE incidents SET closed=CASE WHEN last>$2 THEN last ELSE $2 END WHERE id=$1`, e.Incident, millis(e.At))
+}
+
+// IsHalted reports whether the ledger's last word is that responses are halted.
+func (r *Reader) IsHalted(ctx context.Context) (bool, error) {
+	var halted, resumed int64
+	const query = `SELECT COALESCE((SELECT MAX(seq) FROM ledger WHERE kind=$1), -1), COALESCE((SELECT MAX(seq) FROM ledger WHERE kind=$2), -1)`
+	err := r.db.QueryRowContext(ctx, query, string(ledger.Halted), string(ledger.Resumed)).Scan(&halted, &resumed)
+	if err != nil {
+		return false, fmt.Errorf("read whether responses are halted: %w", err)
+	}
+	return halted > resumed, nil
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"custom-vault/internal/domain/alert"
 )
@@ -14,10 +15,12 @@ import (
 // Reader reads the store of a daemon that may run. It takes no lock, and writes nothing.
 type Reader struct {
 	db *sql.DB
+	// isCurrent is set once the schema is known to be of this release. A schema never goes back.
+	isCurrent atomic.Bool
 }
 
 // NewReader reads a database, and closes it in Close.
-func NewReader(db *sql.DB) *Reader { return &Reader{db} }
+func NewReader(db *sql.DB) *Reader { return &Reader{db: db} }
 
 // Close closes the store.
 func (r *Reader) Close() error { return r.db.Close() }

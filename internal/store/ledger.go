@@ -52,7 +52,7 @@ func (w *transaction) recordOne(e *ledger.Entry) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(w.exec(insertEntry, seq, string(e.Kind), e.ID, e.Incident, text, hashes), w.derive(e))
+	return cmp.Or(w.exec(insertEntry, seq, string(e.Kind), e.ID, e.Incident, text, hashes), w.derive(e), w.noteVerdict(e))
 }
 
 // hashesOf reads what is kept with entries.
@@ -68,7 +68,7 @@ func hashesOf(row func(query string, args ...any) *sql.Row) ledger.Kept {
 
 // LedgerHead signs the head of the ledger as it is now.
 func (s *Store) LedgerHead(ctx context.Context, key ledger.Key) (ledger.Signed, error) {
-	return (&Reader{s.reader}).LedgerHead(ctx, key)
+	return (&Reader{db: s.reader}).LedgerHead(ctx, key)
 }
 
 // LedgerHead signs the head of the ledger as it is now.

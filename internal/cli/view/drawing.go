@@ -2,9 +2,11 @@ package view
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 )
 
@@ -117,52 +119,44 @@ type edge struct {
 	Class                  string
 }
 
-// treeOf places tokens from left to right. There is none of a single token, which the text names.
-func treeOf(tokens []casefile.Token) tree {
-	var t tree
-	if len(tokens) < 2 {
-		return t
+// treeOf places credentials from left to right. It draws nothing for a single one.
+func treeOf(credentials []incidentview.Credential) tree {
+	if len(credentials) < 2 {
+		return tree{}
 	}
-	drawn := make(map[string]bool)
-	var draw func(at casefile.Token, level int) int
-	draw = func(at casefile.Token, level int) int {
-		drawn[at.Key] = true
-		y := t.Height
-		n := node{
-			X: level * nodeStepX, Y: y, TextX: level*nodeStepX + 12, NameY: y + 21, MoreY: y + 39, Text: tokenLine(at),
-			Name: display.Clip(display.Word(at.Name, maxText), 28), More: display.Clip(at.Accessor, 30),
+	t := tree{Width: chartWidth}
+	placed := make(map[string]node)
+	previous := ""
+	for _, c := range credentials {
+		parent, hasParent := placed[c.Parent]
+		x, y := 0, t.Height
+		if hasParent {
+			x = min(parent.X+nodeStepX, (maxLevels-1)*nodeStepX)
 		}
-		if at.Accessor == "" {
-			n.More = "batch token"
+		if hasParent && c.Parent == previous && x > parent.X { // the first child stands beside its parent
+			y = parent.Y
+		}
+		n := node{
+			X: x, Y: y, TextX: x + 12, NameY: y + 21, MoreY: y + 39, Text: credentialText(c),
+			Name: display.Clip(c.Label, 32), More: display.Clip(strings.TrimSuffix(string(c.State)+", "+c.Accessor, ", "), 36),
+		}
+		if hasParent {
+			t.Edges = append(t.Edges, edgeBetween(parent, n, c.Kind == incidentview.KindOrphan))
 		}
 		t.Nodes = append(t.Nodes, n)
-		t.Width = max(t.Width, n.X+nodeWidth+2)
-		first := true
-		for _, child := range tokens {
-			if child.Parent != at.Key || drawn[child.Key] || level+1 >= maxLevels {
-				continue
-			}
-			if !first {
-				t.Height += nodeStepY
-			}
-			first = false
-			class := ""
-			if child.Orphan {
-				class = "orphan"
-			}
-			to := draw(child, level+1)
-			x1, x2 := n.X+nodeWidth, (level+1)*nodeStepX
-			t.Edges = append(t.Edges, edge{x1, y + nodeHeight/2, x2, to + nodeHeight/2, (x1 + x2) / 2, class})
-		}
-		return y
+		t.Width = max(t.Width, x+nodeWidth+2)
+		t.Height = y + nodeStepY
+		placed[c.ID] = n
+		previous = c.ID
 	}
-	for _, token := range tokens {
-		if known := slices.ContainsFunc(tokens, func(other casefile.Token) bool { return other.Key == token.Parent }); !known &&
-			!drawn[token.Key] {
-			draw(token, 0)
-			t.Height += nodeStepY
-		}
-	}
-	t.Width = max(t.Width, chartWidth)
 	return t
+}
+
+func edgeBetween(parent, child node, isOrphan bool) edge {
+	e := edge{X1: parent.X + nodeWidth, Y1: parent.Y + nodeHeight/2, X2: child.X, Y2: child.Y + nodeHeight/2}
+	e.Middle = (e.X1 + e.X2) / 2
+	if isOrphan {
+		e.Class = "orphan"
+	}
+	return e
 }

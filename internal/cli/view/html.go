@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/casefile"
-	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
 )
@@ -34,12 +34,13 @@ var (
 type incidentPage struct {
 	*casefile.Incident
 	pageHead
-	Grave   string // class of the title
-	Facts   []fact
-	Search  []fact
-	Chart   chart
-	Tree    tree
-	Written string
+	Grave            string // class of the title
+	Reference        string
+	Leading, Further []fact
+	Search           []fact
+	Chart            chart
+	Tree             tree
+	Written          string
 }
 
 // pageHead is what stands at the head of each page.
@@ -68,10 +69,11 @@ func save(w io.Writer, file string, text []byte, err error) error {
 // Page is the incident as a page of HTML: without scripts, and without anything that is loaded from elsewhere.
 func (n Incident) Page(now time.Time) ([]byte, error) {
 	v := incidentPage{
-		Incident: n.Incident, pageHead: headOf(n.title()), Grave: "notable",
-		Facts: n.facts(), Search: n.search(), Chart: chartOf(n.Timeline), Tree: treeOf(n.Tokens), Written: now.UTC().Format(dayAndTime),
+		Incident: n.Incident, pageHead: headOf(n.View.Title), Grave: "notable", Reference: n.reference(),
+		Leading: n.leadingFacts(), Further: n.furtherFacts(), Search: n.search(),
+		Chart: chartOf(n.Timeline), Tree: treeOf(n.View.Credentials), Written: now.UTC().Format(dayAndTime),
 	}
-	if n.Asked >= escalation.Revoke {
+	if n.View.Severity >= incident.High {
 		v.Grave = "grave"
 	}
 	var out bytes.Buffer

@@ -9,12 +9,11 @@ import (
 
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/terminal"
-	"custom-vault/internal/respond/response"
 )
 
 const (
@@ -22,6 +21,7 @@ const (
 	indent    = 9 // where texts begin behind their name
 	fewPaths  = 5
 	fewPlaces = 3
+	maxDepth  = 10 // of the indented credential graph
 )
 
 const (
@@ -50,91 +50,110 @@ func (n Incident) Write(w io.Writer, now time.Time) error {
 	return err
 }
 
-// title names the incident, and says how it stands.
-func (n Incident) title() string {
-	title := "incident " + n.ID
+// reference says which incident it is.
+func (n Incident) reference() string {
+	text := "incident " + n.ID
 	if n.ID == "" {
-		title = "alert " + n.Alert
+		text = "alert " + n.Alert
 	}
 	if n.Cluster != "" {
-		title += ", cluster " + n.Cluster
+		text += ", cluster " + n.Cluster
 	}
-	switch {
-	case n.ID == "":
-	case n.Verdict == nil && len(n.Next) == 0:
-		title += ", nothing to do"
-	case n.Verdict == nil:
-		title += ", not closed"
-	default:
-		title += ", closed: " + incident.Verdict(n.Verdict.Is).Means()
-	}
-	return title
+	return text + ", severity " + n.View.Severity.String()
 }
 
 func (n Incident) writeFirst(p *page) {
 	colour := terminal.Yellow
-	if n.Asked >= escalation.Revoke {
+	if n.View.Severity >= incident.High {
 		colour = terminal.Red
 	}
-	fmt.Fprintln(p, display.Visible(n.title()))
-	for _, line := range display.Wrap(strings.TrimSuffix(n.Sentence, ".")+".", columns) {
+	for _, line := range display.Wrap(n.View.Title, columns) {
 		fmt.Fprintln(p, p.colours.Paint(colour, line))
 	}
+	p.list(0, "", n.reference())
 	fmt.Fprintln(p)
-	for _, f := range n.facts() {
-		p.say(f.Name, f.Text)
-		for _, item := range f.List {
-			p.list(indent, "- ", item)
-		}
-		for _, line := range f.After {
-			p.say("", line)
-		}
+	p.list(0, "", n.View.Summary)
+	fmt.Fprintln(p)
+	for _, f := range slices.Concat(n.leadingFacts(), n.furtherFacts()) {
+		p.sayFact(f)
 	}
 	n.writeNext(p)
 }
 
-func stamped(s casefile.Step) string {
-	if s.At.IsZero() {
-		return s.Text
+// sayFact writes a fact. Its list begins beside its name if it has no text.
+func (p *page) sayFact(f fact) {
+	lines := f.After
+	if f.Text != "" {
+		p.say(f.Name, f.Text)
+		f.Name = ""
 	}
-	return s.At.Format(clock) + " " + s.Text
+	for _, item := range f.List {
+		p.list(0, fmt.Sprintf("%-*s- ", indent, f.Name), item)
+		f.Name = ""
+	}
+	for _, line := range lines {
+		p.say("", line)
+	}
 }
 
-// facts are what is needed first, in this order.
-func (n Incident) facts() []fact {
+// leadingFacts are the status and the evidence.
+func (n Incident) leadingFacts() []fact {
+	v := &n.View
+	status := fact{Name: "status", Text: v.Status.Label() + ". " + v.StatusText}
+	if v.Status == incident.StatusClosed {
+		status.Text = v.StatusText
+	}
+	if v.Assignee != "" {
+		status.After = append(status.After, "Assigned to "+v.Assignee+".")
+	}
+	if v.Verdict != nil {
+		status.After = append(status.After, "Reason: "+v.Verdict.Why)
+	}
+	status.After = append(status.After, n.Why.Silent...)
+	evidence := fact{Name: "evidence"}
+	for _, e := range v.Evidence {
+		evidence.List = append(evidence.List, e.Text)
+	}
+	if len(evidence.List) == 0 {
+		return []fact{status}
+	}
+	return []fact{status, evidence}
+}
+
+func (n Incident) furtherFacts() []fact {
+	v := &n.View
 	facts := []fact{n.who()}
-	if n.Requests.All > 0 {
-		facts = append(facts, n.what())
+	if v.Totals.Requests > 0 {
+		facts = append(facts, n.activity())
 	}
 	facts = append(facts, fact{Name: "when", Text: n.when()})
-	if len(n.Places) > 0 {
-		from := fact{Name: "from", Text: placeText(n.Places[0])}
-		for _, place := range n.Places[1:min(len(n.Places), fewPlaces)] {
-			from.After = append(from.After, placeText(place))
-		}
-		if more := len(n.Places) - fewPlaces; more > 0 {
-			from.After = append(from.After, "and "+display.Count(more, "address")+" more")
-		}
-		facts = append(facts, from)
+	from := fact{Name: "from"}
+	for _, origin := range v.Origins[:min(len(v.Origins), fewPlaces)] {
+		from.List = append(from.List, originText(origin))
 	}
-	if n.Why.Rule != "" {
-		facts = append(facts, n.why())
+	if more := len(v.Origins) - fewPlaces; more > 0 {
+		from.After = []string{fmt.Sprintf("and %d more", more)}
 	}
-	done := fact{Name: "done"}
-	for i, step := range n.Done {
-		if i == 0 {
-			done.Text = stamped(step)
-		} else {
-			done.After = append(done.After, stamped(step))
+	responses := fact{Name: "response"}
+	for _, r := range v.Responses {
+		responses.List = append(responses.List, strings.TrimSuffix(r.At.Format(clock)+" "+r.Text+": "+r.Detail, ": "))
+	}
+	comments := fact{Name: "comments"}
+	for _, c := range v.Comments {
+		comments.List = append(comments.List, c.At.Format(dayAndMinute)+" "+c.By+": "+c.Text)
+	}
+	for _, f := range []fact{from, responses, comments} {
+		if len(f.List) > 0 {
+			facts = append(facts, f)
 		}
 	}
-	return append(facts, done)
+	return facts
 }
 
 // who says who it was, and how sure that is.
 func (n Incident) who() fact {
 	a := n.Actor
-	who := fact{Name: "who", Text: casefile.Called(a.Name, n.Subject)}
+	who := fact{Name: "who", Text: display.Word(n.View.Actor.Name, maxText)}
 	switch kind := kindText(a); {
 	case a.Nameless():
 		who.Text = kind
@@ -144,12 +163,15 @@ func (n Incident) who() fact {
 	if n.Why.Rule == "" {
 		return who
 	}
-	who.After = []string{sureText(a.Identity) + n.UsedBy}
-	if policies := a.Identity.Policies.All; len(policies) > 0 {
+	who.After = []string{sureText(a.Identity)}
+	if policies := n.View.Actor.Policies; len(policies) > 0 {
 		who.After = append(who.After, "policies: "+display.Few(policies, 8, maxText))
 	}
 	if reach := a.Identity.Reach; reach != nil && len(reach.Powers) > 0 && a.Kind != "root" {
 		who.After = append(who.After, "may: "+display.Few(reach.Powers, 8, maxText))
+	}
+	if others := n.View.Actor.Others; len(others) > 0 {
+		who.After = append(who.After, "also used: "+display.Few(others, 8, maxText))
 	}
 	return who
 }
@@ -160,7 +182,7 @@ func endedText(e casefile.Ended) string {
 	for _, part := range []struct {
 		n    int
 		what string
-	}{{e.Allowed, "allowed"}, {e.Denied, "denied"}, {e.Failed, "failed"}, {e.Unknown, "not known how it ended"}} {
+	}{{e.Allowed, "allowed"}, {e.Denied, "denied"}, {e.Failed, "failed"}, {e.Unknown, "unknown"}} {
 		if part.n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", part.n, part.what))
 		}
@@ -168,31 +190,15 @@ func endedText(e casefile.Ended) string {
 	return strings.Join(parts, ", ")
 }
 
-func (n Incident) what() fact {
-	text := display.Count(n.Requests.All, "request") + ": " + endedText(n.Requests.Ended)
-	if n.Requests.Allowed == n.Requests.All && n.Requests.All > 1 {
-		text = display.Count(n.Requests.All, "request") + ", all allowed"
+func (n Incident) activity() fact {
+	totals := n.View.Totals
+	text := fmt.Sprintf("%s, %d denied; %s read", display.Count(totals.Requests, "request"), totals.Denied,
+		display.Count(totals.SecretsRead, "secret"))
+	f := fact{Name: "activity", Text: text, List: n.View.Activities[:min(len(n.View.Activities), fewPaths)]}
+	if totals.OtherRequests > 0 {
+		f.After = []string{"not counted: " + display.Count(totals.OtherRequests, "request") + " by the identity's other clients"}
 	}
-	what := fact{Name: "what", Text: text}
-	for _, path := range n.Paths {
-		if path.Honey && len(what.List) < fewPaths {
-			what.List = append(what.List, pathText(path))
-		}
-	}
-	what.List = append(what.List, n.Deeds[:min(len(n.Deeds), fewPaths)]...)
-	switch {
-	case len(n.Deeds) == 0:
-		for _, path := range n.Paths[:min(len(n.Paths), fewPaths)] {
-			what.List = append(what.List, pathText(path))
-		}
-	case n.Others > 0:
-		what.List = append(what.List, "and "+display.Count(n.Others, "other request")+", listed below")
-	}
-	if n.Requests.Earlier > 0 {
-		what.After = append(what.After, "not counted here: "+display.Count(n.Requests.Earlier,
-			"other secret")+" that the same actor read within the hour before")
-	}
-	return what
+	return f
 }
 
 func pathText(p casefile.Path) string {
@@ -201,42 +207,46 @@ func pathText(p casefile.Path) string {
 		text += " (" + endedText(p.Ended) + ")"
 	}
 	if p.Honey {
-		text += ": a honey path, which nobody needs"
+		text += ": a decoy"
 	}
 	return text
 }
 
+// when is the time of the suspect requests, or else that of the alerts.
 func (n Incident) when() string {
-	if n.Begin.Equal(n.End) {
-		return n.Begin.Format(dayAndTime) + " UTC"
-	}
-	end := n.End.Format(clock)
-	if n.Begin.Format(time.DateOnly) != n.End.Format(time.DateOnly) {
-		end = n.End.Format(dayAndTime)
-	}
-	text := fmt.Sprintf("%s to %s UTC", n.Begin.Format(dayAndTime), end)
-	if span := event.Lasted(n.End.Sub(n.Begin)); span != "" {
-		text += " (" + span + ")"
-	}
-	return text
-}
-
-func placeText(p casefile.Place) string {
-	text := display.Word(p.Address, maxText)
-	if p.Address == "" {
-		text = "an address that a load balancer hides"
+	begin, end := n.View.Began, n.View.Last
+	for i, origin := range n.View.Origins {
+		if i == 0 || origin.First.Before(begin) {
+			begin = origin.First
+		}
+		if i == 0 || origin.Last.After(end) {
+			end = origin.Last
+		}
 	}
 	switch {
-	case p.Network != "":
-		text += ", network " + display.Word(p.Network, maxText)
-	case p.Outside:
-		text += ", in none of the declared networks"
+	case end.Sub(begin) < time.Second:
+		return begin.Format(dayAndTime) + " UTC"
+	case begin.Format(time.DateOnly) == end.Format(time.DateOnly):
+		return begin.Format(dayAndTime) + " to " + end.Format(clock) + " UTC"
 	}
-	text += ": " + display.Count(p.Requests, "request")
-	if p.Secrets > 0 {
-		text += ", " + display.Count(p.Secrets, "secret")
+	return begin.Format(dayAndTime) + " to " + end.Format(dayAndTime) + " UTC"
+}
+
+func originText(o incidentview.Origin) string {
+	text := display.Word(o.Address, maxText)
+	if o.Address == "" {
+		text = "an address behind a load balancer"
 	}
-	return text
+	switch {
+	case o.Network != "":
+		text += " (network " + display.Word(o.Network, maxText) + ")"
+	case o.Outside:
+		text += " (outside the known networks)"
+	}
+	if o.Client != "" {
+		text += " with " + display.Word(o.Client, maxText)
+	}
+	return text + ": " + display.Count(o.Requests, "request")
 }
 
 // search are the values that people look for in Wazuh and in Vault's log, with what each is.
@@ -253,50 +263,14 @@ func (n Incident) search() []fact {
 	return facts
 }
 
-// why says what is suspicious, what custom-vault advises, and why that was not done.
-func (n Incident) why() fact {
-	w := n.Why
-	why := fact{Name: "why", Text: w.Because}
-	for i, sign := range w.Signs {
-		why.List = append(why.List, w.At[i].Format(clock)+" "+sign)
-	}
-	if w.Because == "" {
-		why.Text = "rule " + w.Rule + " found it"
-	}
-	held := strings.Join(w.Held, "; ")
-	switch {
-	case w.State == response.PlanClosed, w.State == response.PlanFound:
-		why.After = []string{"custom-vault has advised to " + casefile.Doing[n.Asked] + ", and that is done"}
-	case w.State == response.PlanRunning:
-		why.After = []string{"custom-vault has begun to " + casefile.Doing[n.Asked]}
-	case w.State != "":
-		why.After = []string{"custom-vault has tried to " + casefile.Doing[n.Asked] + ". That is NOT done, or not all of it: see below"}
-	case held == "":
-	case w.Unsure:
-		why.After = []string{"It is too early to " + casefile.Doing[n.Asked] + ". " + casefile.Capitalized(held)}
-	case w.Undone:
-		why.After = []string{"custom-vault advises to " + casefile.Doing[n.Asked] + ". That is NOT done: you have to do it, see below"}
-	default:
-		why.After = []string{"custom-vault advises to " + casefile.Doing[n.Asked] + ". That is NOT done: " + held}
-	}
-	why.After = append(why.After, w.Silent...)
-	return why
-}
-
 func (n Incident) writeNext(p *page) {
-	if n.Verdict != nil {
-		p.say("closed", n.Verdict.At.Format(dayAndTime)+" "+n.Verdict.Why)
-		if n.Verdict.More > 0 {
-			p.say("", display.Count(n.Verdict.More, "alert")+" since then: look again")
-		}
-	}
-	if len(n.Next) == 0 {
-		p.say("to do", "nothing. Nobody has to close this incident")
+	if len(n.View.Next) == 0 {
+		p.say("next", "No action is needed.")
 		return
 	}
 	fmt.Fprintln(p)
-	fmt.Fprintln(p, p.colours.Paint(terminal.Bold, "what to do now"))
-	for i, step := range n.Next {
+	fmt.Fprintln(p, p.colours.Paint(terminal.Bold, "Next steps"))
+	for i, step := range n.View.Next {
 		end := "."
 		if len(step.Commands) > 0 {
 			end = ":"
@@ -313,29 +287,35 @@ func (n Incident) writeNext(p *page) {
 
 func (n Incident) writeRest(p *page) {
 	head := func(text string) { fmt.Fprintf(p, "\n%s\n", p.colours.Paint(terminal.Bold, text)) }
-	if len(n.Tokens) > 0 {
-		head("tokens (a child stands below its parent)")
-		n.writeTokens(p, "", 0)
+	if len(n.View.Credentials) > 0 {
+		head("Credentials")
+		depths := make(map[string]int)
+		for _, c := range n.View.Credentials {
+			if c.Parent != "" {
+				depths[c.ID] = depths[c.Parent] + 1
+			}
+			p.list(2*min(depths[c.ID], maxDepth), "- ", credentialText(c))
+		}
 	}
 	if len(n.Related) > 0 {
-		head("other incidents that have to do with it")
+		head("Related incidents")
 		for _, r := range n.Related {
 			p.list(0, "", fmt.Sprintf("%s  %s %s: %s%s", r.ID, r.Begin.Format(dayAndTime), casefile.Called(r.Name, r.Subject), r.How,
 				advised(r)))
 		}
 	}
 	if len(n.Timeline) > 0 {
-		head("what happened, by Vault's clock (UTC)")
+		head("Timeline of the identity (UTC, by Vault's clock)")
 		n.writeTimeline(p)
 	}
 	if len(n.Paths) > 1 {
-		head("all that was asked for")
+		head("All requests of the identity")
 		for _, path := range n.Paths {
 			p.list(0, "- ", pathText(path))
 		}
 	}
 	if n.Why.Rule != "" {
-		head("to search for")
+		head("Search terms")
 		for _, f := range n.search() {
 			p.say(f.Name, f.Text)
 		}
@@ -351,46 +331,21 @@ func advised(r casefile.Related) string {
 	if r.Asked < escalation.Revoke {
 		return ""
 	}
-	return ". Look there, too: custom-vault advises to " + casefile.Doing[r.Asked]
+	return ". There, a rule asks to " + casefile.Doing[r.Asked]
 }
 
-// writeTokens writes those that were made with one, and below each what was made with it. depth ends a circle, which
-// only a forged record can make.
-func (n Incident) writeTokens(p *page, parent string, depth int) {
-	for _, t := range n.Tokens {
-		root := t.Parent == "" || !slices.ContainsFunc(n.Tokens, func(other casefile.Token) bool { return other.Key == t.Parent })
-		if parent == "" && !root || parent != "" && t.Parent != parent || depth > 20 {
-			continue
-		}
-		p.list(2*min(depth, 10), "- ", tokenLine(t))
-		n.writeTokens(p, t.Key, depth+1)
+func credentialText(c incidentview.Credential) string {
+	text := c.Label
+	if c.Kind == incidentview.KindOrphan {
+		text += " (orphan)"
 	}
-}
-
-func tokenLine(t casefile.Token) string {
-	text := display.Word(t.Accessor, maxText)
-	if t.Accessor == "" {
-		text = "a batch token, which has no accessor"
+	if c.Accessor != "" {
+		text += ", accessor " + display.Word(c.Accessor, maxText)
 	}
-	if t.Name != "" {
-		text = display.Word(t.Name, maxText) + ", accessor " + text
+	if c.Requests > 0 {
+		text += ", " + display.Count(c.Requests, "request")
 	}
-	if t.Path != "" {
-		text += ", made at " + display.Word(t.Path, maxText)
-	}
-	if !t.Created.IsZero() {
-		text += " " + t.Created.UTC().Format(dayAndTime)
-	}
-	if t.Orphan && t.Parent != "" {
-		text += ", an orphan: it outlives its maker"
-	}
-	if t.Requests > 0 {
-		text += ": " + display.Count(t.Requests, "request")
-	}
-	if t.Incident != "" {
-		text += ", " + t.Incident
-	}
-	return text
+	return strings.TrimSuffix(text+": "+string(c.State)+", "+c.Note, ", ")
 }
 
 func (n Incident) writeTimeline(p *page) {
@@ -411,7 +366,7 @@ func (n Incident) writeTimeline(p *page) {
 			fmt.Fprintln(p, day)
 		}
 		if !m.Before && !begun && i > 0 {
-			fmt.Fprintln(p, "          (here the incident begins)")
+			fmt.Fprintln(p, "          (the incident begins)")
 		}
 		begun = begun || !m.Before
 		text := m.Text
@@ -430,17 +385,15 @@ func (n Incident) writeTimeline(p *page) {
 func sureText(who identity.Identity) string {
 	switch {
 	case who.Rung == identity.RungNobody || who.Rung == identity.RungNone:
-		return "not known: " + string(who.Why)
+		return "Unknown: " + string(who.Why)
 	case who.Confidence == identity.Confirmed && who.Token.State == identity.StateGone:
-		return "The login was real, and its token is gone"
-	case who.Confidence == identity.Confirmed && who.Entity == nil:
-		return "The token is real"
+		return "Confirmed by Vault. The token no longer exists"
 	case who.Confidence == identity.Confirmed:
-		return "The login is real"
+		return "Confirmed by Vault"
 	case who.Why != "":
-		return "not confirmed, only the audit log says so: " + string(who.Why)
+		return "Named by the audit log only: " + string(who.Why)
 	}
-	return "not confirmed: only the audit log says so"
+	return "Named by the audit log only"
 }
 
 // kindText says what the actor is, and how it logs in.
@@ -451,7 +404,7 @@ func kindText(a casefile.Actor) string {
 	} else if rest, ok := strings.CutPrefix(a.Identity.Token.Path, "auth/"); ok {
 		method, _, _ = strings.Cut(rest, "/")
 	}
-	text := map[string]string{"root": "a root token, which may do everything", "person": "a person", "machine": "a machine"}[a.Kind]
+	text := map[string]string{"root": "a root token, with full access", "person": "a person", "machine": "a machine"}[a.Kind]
 	if method != "" && method != "token" {
 		text = strings.TrimPrefix(text+", logs in with "+display.Word(method, maxText), ", ")
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -14,8 +13,6 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
-	"custom-vault/internal/respond/ledger"
-	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
 
@@ -203,8 +200,8 @@ func (b *Browser) rows(ctx context.Context, all []store.Judged, now time.Time) (
 }
 
 func (b *Browser) row(ctx context.Context, n store.Judged, now time.Time) (Row, error) {
-	entries, err := entriesOf(ctx, b.from, n.ID)
-	row := Row{State: stateOf(n.Highest, entries, now), Headline: b.headline(ctx, n.Incident, now), Listed: Listed{
+	header, err := ReadHeader(ctx, b.from, n.Incident, now)
+	row := Row{State: stateOf(header), Headline: b.headline(ctx, n.Incident, now), Listed: Listed{
 		ID: n.ID, Cluster: n.Cluster, Name: n.Name, Subject: n.Subject, Asked: n.Highest, Rule: n.Rule, Alerts: n.Alerts,
 		Begin: n.Opened, End: n.Last, Verdict: string(n.Verdict),
 	}}
@@ -231,32 +228,4 @@ func (b *Browser) headline(ctx context.Context, n incident.Incident, now time.Ti
 	}
 	b.headlines[n] = text
 	return text
-}
-
-// stateOf reads from the ledger how an incident stands.
-func stateOf(asked escalation.Action, entries []ledger.Entry, now time.Time) State {
-	running := make(map[string]bool)
-	for _, e := range entries {
-		if e.Kind == ledger.Planned {
-			running[e.Act] = true
-		} else if e.Ends {
-			delete(running, e.Act)
-		}
-	}
-	goals := slices.DeleteFunc(goalsOf(nil, entries), func(g goal) bool { return g.State == response.PlanCancelled || g.over })
-	switch {
-	case len(questionSteps(entries, now)) > 0:
-		return Waiting
-	case len(running) > 0:
-		return Responding
-	case slices.ContainsFunc(entries, func(e ledger.Entry) bool { return e.Kind == ledger.Closed }):
-		return Closed
-	case len(goals) > 0 && goals[len(goals)-1].met():
-		return Contained
-	case len(goals) > 0:
-		return Partly
-	case asked < escalation.Notify:
-		return Watched
-	}
-	return Open
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incidentview"
 )
 
 // Incident is an incident with all that is known of it. Its JSON form is a contract: fields are only ever added.
@@ -23,6 +23,10 @@ type Incident struct {
 	Begin    time.Time         `json:"begin,omitzero"`
 	End      time.Time         `json:"end,omitzero"`
 	Alerts   int               `json:"alerts"`
+
+	// View is what every surface shows. The fields below it are those of release 0.2.0: they count all requests of the
+	// identity, the owner's too.
+	View incidentview.View `json:"view"`
 
 	Actor    Actor    `json:"actor"`
 	Requests Requests `json:"requests"`
@@ -40,14 +44,10 @@ type Incident struct {
 	Related  []Related `json:"related"`
 	Notes    []string  `json:"notes,omitempty"` // what is missing here, and why
 
-	Deeds  []string `json:"-"` // what happened, the worst first
-	Others int      `json:"-"` // requests that are none of the deeds
-	UsedBy string   `json:"-"` // who probably used the login
-	// Addresses are those of Places, and then those of the requests that led up to the incident: a thief may have come first.
+	// Addresses are those of Places, and then those of the requests that led up to the incident: the attacker may have come first.
 	Addresses []string `json:"-"`
 
-	activities []event.Activity
-	misused    bool // the login was probably used by somebody who should not have it
+	misused bool // the login was probably used by somebody who should not have it
 }
 
 // Remaining is a credential that the attacker may hold, and that no response has ended.
@@ -113,10 +113,6 @@ type Why struct {
 	Held    []string          `json:"held,omitempty"`     // what held the gravest alert back when it was decided
 	State   string            `json:"state,omitempty"`    // of the last plan for what was asked; empty: there is none
 	Silent  []string          `json:"silenced,omitempty"` // by whom, until when and why, for some of its alerts
-
-	At     []time.Time `json:"-"` // of each sign
-	Unsure bool        `json:"-"` // the signs are not enough
-	Undone bool        `json:"-"` // a person has to do it
 }
 
 // Step is something that was done, or that is to be done.

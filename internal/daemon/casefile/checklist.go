@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 )
@@ -40,7 +41,7 @@ func ReadChecklist(ctx context.Context, from Store, id string, gone Gone) (c Che
 }
 
 func checklistOf(ctx context.Context, from Store, m material, gone Gone) (Checklist, error) {
-	c := Checklist{Incident: m.row.ID, Cluster: m.row.Cluster, Items: itemsOf(m.ofActor())}
+	c := Checklist{Incident: m.row.ID, Cluster: m.row.Cluster, Items: itemsOf(m.suspectAlerts())}
 	suspects := map[string]bool{m.row.Subject: true}
 	for i := range c.Items { // tokens come first
 		item := &c.Items[i]
@@ -61,6 +62,18 @@ func checklistOf(ctx context.Context, from Store, m material, gone Gone) (Checkl
 	}
 	err := c.noteOthers(ctx, from, m)
 	return c, err
+}
+
+// suspectAlerts leaves out the owner's own requests, as the view does.
+func (m *material) suspectAlerts() (alerts []seen) {
+	facts := m.facts(time.Time{})
+	own := m.ofActor()
+	for i, isSuspect := range incidentview.Suspects(&facts) {
+		if isSuspect {
+			alerts = append(alerts, own[i])
+		}
+	}
+	return alerts
 }
 
 // noteOthers names the incidents of tokens that were made here. A token without an entity is an actor of its own.

@@ -1,7 +1,6 @@
 package casefile
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 )
@@ -36,25 +36,17 @@ type Sign struct {
 	Asked escalation.Action `json:"asked"`
 }
 
-// signsOf gives the reason of each rule once, by its gravest alert, and leaves out what a graver one has said.
-func signsOf(alerts []seen) []Sign {
-	signs, told := []Sign{}, make(map[string]bool)
-	slices.Reverse(alerts) // among equals the last one knows most, as in gravestOf
-	slices.SortStableFunc(alerts, func(a, b seen) int {
-		return cmp.Or(cmp.Compare(b.decision.Wanted, a.decision.Wanted), cmp.Compare(b.decision.Severity, a.decision.Severity))
-	})
-	for i := range alerts {
-		s := &alerts[i]
-		if i > 0 && s.in.Alert.Record == nil { // such as the report of our own seal
-			continue
+// signsOf derives the field signs from the evidence.
+func signsOf(v *incidentview.View, asked escalation.Action) []Sign {
+	signs := []Sign{}
+	for i, e := range v.Evidence {
+		sign := Sign{Text: e.Text, Asked: min(asked, escalation.Notify)}
+		if i == 0 {
+			sign.Asked = asked
+		} else if e.Severity == incident.Low {
+			sign.Asked = escalation.Watch
 		}
-		if by := s.decision.Rule + " " + s.RuleID; s.decision.Wanted >= escalation.Watch && !told[by] && len(signs) <= maxSigns {
-			told[by] = true
-			text := meaning(s.because())
-			if !slices.ContainsFunc(signs, func(before Sign) bool { return strings.Contains(before.Text, text) }) && text != "" {
-				signs = append(signs, Sign{text, s.decision.Wanted})
-			}
-		}
+		signs = append(signs, sign)
 	}
 	return signs
 }
@@ -81,7 +73,7 @@ func (b *Browser) Dossier(ctx context.Context, id string, usual Usual, now time.
 	}
 	n := gather(m, now)
 	n.Notes = append(notes, n.Notes...)
-	d = Dossier{Incident: n, State: stateOf(n.Asked, m.entries, now), Signs: signsOf(m.ofActor()), Misused: n.misused}
+	d = Dossier{Incident: n, State: stateOf(n.View.Header), Signs: signsOf(&n.View, n.Asked), Misused: n.misused}
 	d.Responses = []response.Standing{}
 	for _, g := range m.goals {
 		d.Responses = append(d.Responses, g.Standing)
@@ -102,7 +94,7 @@ func (b *Browser) Dossier(ctx context.Context, id string, usual Usual, now time.
 		if confirms(m.goals, response.TokenID(item.Name)) {
 			return true, nil
 		}
-		return false, errors.New("nobody has asked Vault yet")
+		return false, errors.New("not checked with Vault yet")
 	})
 	if err != nil {
 		return d, err
@@ -165,6 +157,8 @@ type Offer struct {
 	Act string // approve, revoke, seal, undo or close
 	Of  string // the approval, the accessor or entity, or the incident
 }
+
+var whose = regexp.MustCompile(`^vault (token revoke .*-accessor|write .*identity/entity/id/) ?([A-Za-z0-9._-]+)`)
 
 var ownCommand = regexp.MustCompile(`^enrich (?:incident )?(approve|undo|close) ([a-z]+-[0-9a-f]+)`)
 

@@ -2,7 +2,6 @@ package casefile
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -12,6 +11,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
@@ -24,11 +24,14 @@ type material struct {
 	entries []ledger.Entry
 	goals   []goal // the oldest first
 
+	sealed    time.Time // since when the cluster is sealed by a plan
+	halted    bool
 	certified bool // there is a certificate that the cluster was closed
 }
 
 // gather puts an incident together. It is pure.
 func gather(m material, now time.Time) *Incident {
+	facts := m.facts(now)
 	m.alerts = m.ofActor()
 	requests := requestsOf(m.alerts)
 	own := slices.DeleteFunc(slices.Clone(requests), func(r request) bool { return r.before })
@@ -42,14 +45,9 @@ func gather(m material, now time.Time) *Incident {
 		}
 	}
 	n.Paths, n.Requests = pathsOf(own)
-	told := make([]event.Call, len(own))
-	for i := range own {
-		told[i] = own[i].Call
-	}
-	n.activities, n.Others = event.Activities(told)
-	for i := range n.activities {
-		n.Deeds = append(n.Deeds, n.activities[i].Listed())
-	}
+	n.View = incidentview.Build(facts)
+	n.Sentence = n.View.Title + ". " + n.View.Summary
+	n.Next = stepsOf(n.View.Next)
 	_, whole := pathsOf(requests)
 	n.Requests.Earlier = whole.Secrets - n.Requests.Secrets
 	gravest := gravestOf(m.alerts)
@@ -58,27 +56,28 @@ func gather(m material, now time.Time) *Incident {
 		n.Actor = actorOf(m.alerts, gravest)
 		n.Why = whyOf(m.alerts, gravest)
 		if g := lastGoal(m.goals, n.Asked); g != nil { // what has held one alert back did not hold another, or people approved
-			n.Why.State, n.Why.Unsure = g.State, false
+			n.Why.State = g.State
 		}
-		n.UsedBy, n.misused = userOf(m.alerts, n.Actor)
+		n.misused = isMisused(m.alerts, n.Actor)
 	}
 	if len(own) > 0 { // by Vault's clock
 		n.Begin, n.End = own[0].at(), own[len(own)-1].at()
 	}
-	n.Sentence = display.Word(n.Actor.Name, maxText) + ": its alerts are not kept"
-	if gravest != nil {
-		n.Sentence = event.Summary{
-			Gravest: gravest.in, Asked: n.Asked, Who: n.Actor.Identity, Activities: n.activities, Span: n.End.Sub(n.Begin), From: n.fromText(),
-		}.Sentence()
-	}
 	n.Done = doneOf(m.told(), gravest)
 	if m.certified {
-		n.Done = append(n.Done, Step{Text: "That is certified. This prints the signed proof: enrich incident certificate " + n.ID})
+		n.Done = append(n.Done, Step{Text: "The seal is certified. To print the signed proof: enrich incident certificate " + n.ID})
 	}
 	n.Verdict = verdictOf(m)
-	n.Remaining = remainingOf(m.goals)
-	n.Next = n.nextOf(gravest, m, now)
+	n.Remaining = remainingOf(facts.Plans)
 	return n
+}
+
+// stepsOf gives steps the form of the field next.
+func stepsOf(steps []event.Step) (all []Step) {
+	for _, step := range steps {
+		all = append(all, Step{Text: step.Text, Commands: step.Commands, Note: step.Note})
+	}
+	return all
 }
 
 // gravestOf is the alert about which a rule asked for most; among equals the last one, which knows most.
@@ -106,68 +105,43 @@ func actorOf(alerts []seen, gravest *seen) Actor {
 // maxSigns bounds what is told of the other alerts.
 const maxSigns = 5
 
-// meaning is a text without the rule that it comes from: several can say the same.
-func meaning(text string) string {
-	text, _, _ = strings.Cut(text, " (Wazuh rule ")
-	return text
-}
-
+// whyOf fills the field why. Its reasons are those of the decisions, so their numbers are of that moment.
 func whyOf(alerts []seen, gravest *seen) Why {
 	d := gravest.decision
 	why := Why{Rule: d.Rule, Decided: d.Action, Because: gravest.because()}
-	asked, listed := make(map[string]bool), map[string]bool{meaning(why.Because): true}
+	listed := map[string]bool{incidentview.ReasonKey(&gravest.in, &d): true}
 	for i := range alerts {
 		s := &alerts[i]
-		if by := s.decision.Rule + " " + s.RuleID; s.decision.Wanted >= escalation.Watch && !asked[by] && len(why.Signs) < maxSigns {
-			asked[by] = true
-			if text := s.because(); text != "" && !listed[meaning(text)] {
-				listed[meaning(text)] = true
-				why.Signs, why.At = append(why.Signs, text), append(why.At, s.at())
+		key := incidentview.ReasonKey(&s.in, &s.decision)
+		if s.decision.Wanted >= escalation.Watch && !listed[key] && len(why.Signs) < maxSigns {
+			listed[key] = true
+			if text := s.because(); text != "" {
+				why.Signs = append(why.Signs, text)
 			}
 		}
-	}
-	for i := range alerts {
-		if silence := alerts[i].decision.Silence; silence != nil && !slices.Contains(why.Silent, silence.String()) {
+		if silence := s.decision.Silence; silence != nil && !slices.Contains(why.Silent, silence.String()) {
 			why.Silent = append(why.Silent, silence.String())
 		}
 	}
 	for _, held := range d.Held {
 		why.Held = append(why.Held, held.Reason)
-		why.Unsure = why.Unsure || held.Guard == "corroboration"
 	}
-	if why.Undone = d.Undone != ""; why.Undone {
+	if d.Undone != "" {
 		why.Held = append(why.Held, d.Undone)
 	}
 	return why
 }
 
-// fromText says where the requests came from.
-func (n *Incident) fromText() string {
-	if len(n.Places) == 0 {
-		return ""
-	}
-	first, text := n.Places[0], "" // the oddest
-	if len(n.Places) > 1 && !first.Outside || first.Address == "" {
-		return text + " from " + display.Count(len(n.Places), "address")
-	}
-	if len(n.Places) > 1 && first.Secrets < n.Requests.Secrets {
-		text += ", partly"
-	}
-	text += " from " + display.Word(first.Address, maxText)
-	if first.Outside {
-		text += ", which is in none of the declared networks"
-	}
-	return text
-}
-
 // Nameless says whether it is a root token that belongs to nobody.
 func (a Actor) Nameless() bool { return a.Kind == "root" && a.Identity.Entity == nil }
+
+var noResponseKinds = []ledger.Kind{ledger.Decided, ledger.Closed, ledger.Asserted, ledger.Acknowledged, ledger.Assigned, ledger.Commented}
 
 // doneOf says what custom-vault and people have done. What was only decided stands in Why.
 func doneOf(entries []ledger.Entry, gravest *seen) []Step {
 	var done []Step
 	for _, e := range entries {
-		if e.Kind != ledger.Decided && e.Kind != ledger.Closed && e.Kind != ledger.Asserted {
+		if !slices.Contains(noResponseKinds, e.Kind) {
 			done = append(done, Step{At: e.At.UTC(), Text: e.Text})
 		}
 	}
@@ -175,9 +149,9 @@ func doneOf(entries []ledger.Entry, gravest *seen) []Step {
 	case len(done) > 0:
 		return done
 	case gravest == nil || gravest.decision.Action < escalation.Notify:
-		return []Step{{Text: "Nothing was stopped. custom-vault watches the actor"}}
+		return []Step{{Text: "No response: the activity is only observed"}}
 	}
-	return []Step{{Text: "Nothing was stopped. custom-vault has only raised an alert in Wazuh"}}
+	return []Step{{Text: "No response: custom-vault has only raised an alert"}}
 }
 
 // verdictOf is what a person has said last, and how many alerts have come since.
@@ -199,20 +173,8 @@ func verdictOf(m material) *Verdict {
 	return last
 }
 
-var ofRootToken = regexp.MustCompile(` of (?:token|root)([ ,;.]|$)`)
-
-// because is why the alert matters. A root token that belongs to nobody has a name that says nothing.
-func (s *seen) because() string {
-	why := event.Enriched(s.in, s.decision, "").Why
-	who := Actor{Kind: escalation.KindOf(s.in.Identity), Identity: s.in.Identity}
-	if name := who.Identity.Name(); who.Nameless() && (name == "token" || name == "root") {
-		why = ofRootToken.ReplaceAllString(why, " of this root token$1")
-		if rest, first := strings.CutPrefix(why, name+" "); first {
-			why = "this root token " + rest
-		}
-	}
-	return why
-}
+// because is why the alert matters.
+func (s *seen) because() string { return event.Why(s.in, s.decision) }
 
 // everDefault has the default rules of all releases.
 var everDefault = sync.OnceValues(func() (*rules.Set, error) { return rules.Load(nil, rules.Default, rules.Retired) })
@@ -231,23 +193,16 @@ func (s *seen) implies(what escalation.Implication) bool {
 	})
 }
 
-// userOf says who probably used a login that Vault has confirmed; empty: the login is not certain itself.
-func userOf(alerts []seen, who Actor) (text string, misused bool) {
-	if who.Identity.Confidence != identity.Confirmed {
-		return "", false
-	}
-	for i := range alerts {
-		if alerts[i].implies(escalation.OtherHands) {
-			return ". Probably somebody used it who should not have it", true
-		}
-	}
-	return ". It is not known who used it", false
+// isMisused reports whether a login that Vault has confirmed was probably used by an attacker.
+func isMisused(alerts []seen, who Actor) bool {
+	implied := slices.ContainsFunc(alerts, func(s seen) bool { return s.implies(escalation.OtherHands) })
+	return implied && who.Identity.Confidence == identity.Confirmed
 }
 
-// Called is what a person is told of a name that the store has. Nobody has none, but an address.
+// Called returns a stored name as it is shown. An anonymous client has only an address.
 func Called(name, subject string) string {
 	if address, nobody := strings.CutPrefix(subject, "address:"); nobody {
-		return "somebody at " + display.Word(address, maxText)
+		return "a client at " + display.Word(address, maxText)
 	}
 	return display.Word(name, maxText)
 }

@@ -9,6 +9,7 @@ import (
 	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -19,8 +20,9 @@ import (
 type goal struct {
 	response.Standing
 	at       time.Time // of its end, or else of its begin
-	over     bool      // the cluster serves again, or the entity is enabled again
-	recorded bool      // the ledger tells of it
+	began    time.Time
+	over     bool // the cluster serves again, or the entity is enabled again
+	recorded bool // the ledger tells of it
 }
 
 // goalsOf reads plans. Of those that the store has forgotten, the ledger still knows how they ended.
@@ -30,7 +32,7 @@ func goalsOf(plans []response.Plan, entries []ledger.Entry) (goals []goal) {
 		kept := slices.ContainsFunc(plans, func(p response.Plan) bool { return p.ID == e.Act }) ||
 			slices.ContainsFunc(goals, func(g goal) bool { return g.Plan == e.Act })
 		if (e.Kind == ledger.Proved || e.Kind == ledger.Unproved) && escalation.Carries(action) && !kept {
-			g := goal{at: e.At, Standing: response.Standing{Plan: e.Act, Action: action, Act: event.ActionText(action, e.Cluster)}}
+			g := goal{at: e.At, began: e.At, Standing: response.Standing{Plan: e.Act, Action: action, Act: event.ActionText(action, e.Cluster)}}
 			if g.State = e.Outcome; e.Kind == ledger.Proved {
 				g.State = response.PlanClosed
 			}
@@ -38,14 +40,28 @@ func goalsOf(plans []response.Plan, entries []ledger.Entry) (goals []goal) {
 		}
 	}
 	for _, p := range plans {
-		goals = append(goals, goal{Standing: response.StandingOf(p), at: cmp.Or(p.Ended, p.Started), over: !p.Reopened.IsZero()})
+		goals = append(goals, goal{
+			Standing: response.StandingOf(p), at: cmp.Or(p.Ended, p.Started), began: p.Started,
+			over: !p.Reopened.IsZero(),
+		})
 	}
 	for i := range goals {
 		g := &goals[i]
 		g.recorded = slices.ContainsFunc(entries, func(e ledger.Entry) bool { return e.Act == g.Plan })
-		g.over = g.over || slices.ContainsFunc(entries, func(e ledger.Entry) bool { return e.ID == "enabled "+g.Plan })
+		g.over = g.over || slices.ContainsFunc(entries, g.isUndoneBy)
 	}
 	return goals
+}
+
+// isUndoneBy reports whether an entry says that the goal's entity is enabled again. The end of a later disable of the
+// same entity counts, too: an earlier one may have been prolonged by it.
+func (g goal) isUndoneBy(e ledger.Entry) bool {
+	if g.Action != escalation.Disable || !response.EnablesEntity(e) {
+		return false
+	}
+	entity := response.EntityID(strings.TrimPrefix(e.Subject, "entity:"))
+	isSameEntity := slices.ContainsFunc(g.Nodes, func(n response.NodeStanding) bool { return n.Thing == entity })
+	return e.Act == g.Plan || (isSameEntity && e.At.After(g.at))
 }
 
 func (g goal) met() bool { return g.State == response.PlanClosed || g.State == response.PlanFound }
@@ -86,20 +102,10 @@ func confirms(goals []goal, thing response.ThingID) bool {
 	})
 }
 
-// remainingOf lists what the goals about access have left alive. The latest word about a credential counts.
-func remainingOf(goals []goal) (all []Remaining) {
-	seen := make(map[response.ThingID]bool)
-	for _, g := range slices.Backward(goals) {
-		if g.Action != escalation.Revoke && g.Action != escalation.Disable {
-			continue
-		}
-		for _, thing := range g.Nodes {
-			if !seen[thing.Thing] && !thing.Ended() {
-				all = append(all, Remaining{Name: thing.Name, Reason: thing.Detail, Command: thing.Command})
-			}
-			seen[thing.Thing] = true
-		}
-		seen[response.FurtherTokens] = true // each goal traces all again
+// remainingOf lists what the responses have left alive.
+func remainingOf(plans []incidentview.Plan) (all []Remaining) {
+	for _, t := range incidentview.Remaining(plans) {
+		all = append(all, Remaining{Name: t.Name, Reason: t.Note, Command: t.Command})
 	}
 	return all
 }

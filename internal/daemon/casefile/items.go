@@ -102,7 +102,7 @@ func (l *items) addAccess(r *request, tokens *family) {
 	}
 	name := display.Word(who.Name(), maxText)
 	if accessors[0] == "" && who.Token.Mark != "" {
-		l.add(r, ItemLogin, "batch:"+who.Token.Mark, "keep "+name+" disabled until its batch token has expired: nobody can revoke it")
+		l.add(r, ItemLogin, "batch:"+who.Token.Mark, "keep "+name+" disabled until its batch token has expired, since it cannot be revoked")
 	}
 	if who.Entity != nil {
 		l.add(r, ItemLogin, who.Entity.ID, "give "+name+" a new password, secret id or key")
@@ -122,18 +122,18 @@ func (l *items) addTaken(r *request) {
 	switch {
 	case record.Login(), r.Route.Is(leaveNothing...), r.Route.Engine == endpoint.Cubbyhole:
 	case r.Writes() && r.Route.Name == endpoint.SendRootKey, !r.Writes() && r.Route.Name == endpoint.Snapshot:
-		l.add(r, ItemKeys, "unseal keys", "replace Vault's keys: vault operator rekey, and vault operator rotate")
+		l.add(r, ItemKeys, "unseal keys", "rotate Vault's keys: vault operator rekey, and vault operator rotate")
 		if !r.Writes() {
-			l.add(r, ItemOther, path, "replace every secret, unless the attacker surely has no unseal keys for his snapshot")
+			l.add(r, ItemOther, path, "rotate every secret, unless the attacker certainly lacks the unseal keys for the snapshot")
 		}
 	case record.Serial != "" && r.Writes() && !record.Replaces():
 		l.named(r, ItemCertificate, "revoke the certificate issued at "+r.at().Format(time.RFC3339)+":", record.Asset())
 	case record.MountType == "kv" && (r.ReadsSecret() || r.Writes() && r.Route.Name == endpoint.Data):
-		l.named(r, ItemSecret, "replace the secret", record.Asset())
+		l.named(r, ItemSecret, "rotate the secret", record.Asset())
 	case record.Response.LeaseID != "":
 		l.named(r, ItemLease, "revoke the lease", record.Response.LeaseID)
 	case r.ReadsSecret():
-		l.named(r, ItemOther, "replace what was read at", path)
+		l.named(r, ItemOther, "rotate what was read at", path)
 	case r.Writes() || record.Operation == "delete":
 		l.add(r, ItemOther, r.Did+" "+path, "check, and undo if needed: the actor "+r.Did+" "+display.Word(path, maxItem))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/loss"
@@ -55,6 +56,8 @@ type Store interface {
 	PlansOf(ctx context.Context, cluster, incident string) ([]response.Plan, error)
 	Entries(ctx context.Context, kinds ...ledger.Kind) ([]ledger.Entry, error)
 	Certificate(ctx context.Context, plan string) (string, error)
+	LastSeal(ctx context.Context, cluster string) (plan response.Plan, ok bool, err error)
+	IsHalted(ctx context.Context) (bool, error)
 }
 
 // Read reads an incident by its id, the beginning of it, or last; or else by the id of one of its alerts.
@@ -90,12 +93,29 @@ func readAlert(ctx context.Context, from Store, id string, now time.Time) (*Inci
 		return nil, fmt.Errorf("%w: alert %s is about custom-vault itself, or of a release that did not keep what it was decided by; enrich explain %[2]s shows it", ErrNone, row.AlertID)
 	}
 	m.alerts = []seen{s}
-	if row.Incident != "" {
-		if err := m.readResponses(ctx, from); err != nil {
-			return nil, err
-		}
+	m.row = gradeAlone(m.row, &s)
+	if row.Incident == "" {
+		return gather(m, now), nil
+	}
+	whole, err := from.IncidentsLike(ctx, row.Incident)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range whole { // the header is the incident's
+		m.row.Type, m.row.Actor, m.row.Severity, m.row.Grave, m.row.Closed = n.Type, n.Actor, n.Severity, n.Grave, n.Closed
+		m.row.Name = n.Name
+	}
+	if err := m.readResponses(ctx, from); err != nil {
+		return nil, err
 	}
 	return gather(m, now), nil
+}
+
+// gradeAlone gives a row the type and severity of one alert.
+func gradeAlone(row incident.Incident, s *seen) incident.Incident {
+	row.Name, row.Highest = incident.ActorOf(&s.in), s.decision.Wanted
+	row.Grade(incident.Sighting{Decision: s.decision, Type: incident.Classify(&s.in, &s.decision), Actor: row.Name})
+	return row
 }
 
 func read(ctx context.Context, from Store, id string, mostBefore int) (m material, notes []string, err error) {
@@ -121,7 +141,7 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 		return m, nil, err
 	}
 	if len(own) == maxAlerts || len(own) >= incident.KeptFirst && len(own) < m.row.Alerts {
-		notes = append(notes, "of "+display.Count(m.row.Alerts, "alert")+" some are left out, about which no rule asked anything. "+
+		notes = append(notes, "Some routine ones of its "+display.Count(m.row.Alerts, "alert")+" are not stored. "+
 			"Wazuh's alerts.json has them")
 	}
 	losses, err := from.Losses(ctx, m.row.Opened.Add(-2*lookBack))
@@ -155,16 +175,6 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	slices.SortStableFunc(m.alerts, func(a, b seen) int { return a.at().Compare(b.at()) })
 	leadUp(m.alerts)
 	return m, notes, nil
-}
-
-// readResponses reads what the ledger and the plans say of the incident.
-func (m *material) readResponses(ctx context.Context, from Store) (err error) {
-	if m.entries, err = entriesOf(ctx, from, m.row.ID); err != nil {
-		return err
-	}
-	plans, err := from.PlansOf(ctx, m.row.Cluster, m.row.ID)
-	m.goals = goalsOf(plans, m.entries)
-	return err
 }
 
 // Find finds an incident by its id, the beginning of it, or last. One that the store has forgotten may still be in the
@@ -207,6 +217,7 @@ func fromLedger(id string, entries []ledger.Entry) incident.Incident {
 		}
 		if action, ok := escalation.ParseAction(e.Action); ok {
 			n.Highest = max(n.Highest, action)
+			n.Severity = max(n.Severity, incident.SeverityOf(min(action, escalation.Seal), 0))
 		}
 	}
 	return n
@@ -341,18 +352,14 @@ func (n *Incident) adopt(accessor string, made *alert.Record, by seen) {
 	}
 }
 
-// revokeFirst puts the token first with which the incident's own was made: whoever has it can make others.
+// revokeFirst puts the token first with which the incident's own was made: it can make others.
 func (n *Incident) revokeFirst(accessor string, who identity.Identity) {
-	if len(n.Next) == 0 || n.Asked < escalation.Notify || !pasteable.MatchString(accessor) {
+	step, ok := event.RevokeStep(accessor, who.Token.Namespace)
+	if !ok || n.View.Observation || n.View.Status == incident.StatusClosed {
 		return
 	}
-	kind := "token"
-	if escalation.KindOf(who) == "root" {
-		kind = "root token"
-	}
-	n.Next[0].Text = strings.Replace(n.Next[0].Text, "revoke the token", "then also revoke the token that was used here", 1)
-	n.Next = slices.Insert(n.Next, 0, Step{
-		Text: "If nobody can explain this, first revoke the " + kind + " with which the one used here was made, as it can make others", Commands: []string{"vault token revoke -accessor " + accessor},
-		Note: "This also ends the tokens that were made with it, except orphans. If Vault says that the accessor is invalid, the token is gone already",
-	})
+	step.Text = "If this was not expected, revoke the token that created this one"
+	step.Note = "It can create more. Its children end with it, except orphans. If Vault calls the accessor invalid, it is already gone"
+	n.View.Next = slices.Insert(n.View.Next, 0, step)
+	n.Next = stepsOf(n.View.Next)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/store"
@@ -29,24 +30,14 @@ type request struct {
 
 // requestsOf gives each request once, in the order of their time: by the record that tells most.
 func requestsOf(alerts []seen) []request {
-	var all []request
-	place := make(map[string]int)
+	raw := make([]*alert.Alert, len(alerts))
 	for i := range alerts {
-		record := alerts[i].in.Alert.Record
-		if record == nil {
-			continue
-		}
-		next := request{seen: &alerts[i], Call: event.CallOf(alerts[i].in.Alert)}
-		at, known := place[record.RequestID]
-		switch {
-		case record.RequestID == "" || !known:
-			place[record.RequestID] = len(all)
-			all = append(all, next)
-		case all[at].Ended == event.CallUnknown || record.Type == "response":
-			all[at] = next
-		}
+		raw[i] = alerts[i].in.Alert
 	}
-	slices.SortStableFunc(all, func(a, b request) int { return a.at().Compare(b.at()) })
+	var all []request
+	for _, i := range event.OnePerRequest(raw) {
+		all = append(all, request{seen: &alerts[i], Call: event.CallOf(raw[i])})
+	}
 	return all
 }
 

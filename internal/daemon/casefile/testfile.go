@@ -134,7 +134,7 @@ func linesOf(ctx context.Context, files []string, alerts []seen) (text []byte, m
 func (t Test) yaml(m material, alerts string) ([]byte, error) {
 	var out bytes.Buffer
 	verdict := incident.FalseAlarm
-	why := "nobody has closed the incident"
+	why := "the incident is not closed"
 	if v := verdictOf(m); v != nil {
 		verdict, why = incident.Verdict(v.Is), v.Why
 	}

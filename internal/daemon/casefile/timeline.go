@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/ledger"
 )
@@ -27,6 +26,11 @@ const (
 	named      = 3 // paths that are named where there are more
 )
 
+// operatorKinds are the entries of the ledger that an operator causes.
+var operatorKinds = []ledger.Kind{
+	ledger.Closed, ledger.Silenced, ledger.Answered, ledger.Asserted, ledger.Acknowledged, ledger.Assigned, ledger.Commented,
+}
+
 // timelineOf tells what happened, in order. Requests that follow each other and are alike are one moment.
 func timelineOf(m material, requests []request) []Moment {
 	decisions := decisionMoments(m.alerts, m.goals)
@@ -36,7 +40,7 @@ func timelineOf(m material, requests []request) []Moment {
 			continue
 		}
 		kind := KindResponse
-		if e.Kind == ledger.Closed || e.Kind == ledger.Silenced || e.Kind == ledger.Answered || e.Kind == ledger.Asserted {
+		if slices.Contains(operatorKinds, e.Kind) {
 			kind = KindPerson
 		}
 		moments = append(moments, Moment{Kind: kind, Begin: e.At.UTC(), End: e.At.UTC(), Text: e.Text, Alert: e.AlertID})
@@ -111,16 +115,7 @@ func didText(requests []request) string {
 	if len(paths) == 1 && len(requests) > 1 {
 		text += fmt.Sprintf(", %d times", len(requests))
 	}
-	first := &requests[0]
-	switch first.Ended {
-	case event.CallAllowed:
-		return first.Did + " " + text
-	case event.CallDenied:
-		return "was not allowed to " + first.Do + " " + text
-	case event.CallFailed:
-		return "failed to " + first.Do + " " + text
-	}
-	return "tried to " + first.Do + " " + text
+	return requests[0].Text(text)
 }
 
 // decisionMoments are the alerts with which custom-vault came to a graver decision, or a rule asked for a graver act.
@@ -142,16 +137,16 @@ func decisionMoments(alerts []seen, goals []goal) []Moment {
 
 // Doing says what an action is, for people.
 var Doing = map[escalation.Action]string{
-	escalation.Record: "keep a record", escalation.Watch: "watch the actor", escalation.Notify: "raise alerts in Wazuh", escalation.Revoke: "revoke the token",
+	escalation.Record: "keep a record", escalation.Watch: "watch the actor", escalation.Notify: "page", escalation.Revoke: "revoke the token",
 	escalation.Disable: "disable the entity", escalation.Seal: "seal Vault",
 }
 
 func decidedText(d escalation.Decision, goals []goal) string {
 	if d.Wanted <= escalation.Notify {
-		return fmt.Sprintf("begins to %s (rule %s)", Doing[d.Wanted], d.Rule)
+		return fmt.Sprintf("rule %s asks to %s", d.Rule, Doing[d.Wanted])
 	}
-	text := fmt.Sprintf("advises to %s (rule %s)", Doing[d.Wanted], d.Rule)
-	if held := "not done"; d.Action < d.Wanted {
+	text := fmt.Sprintf("rule %s asks to %s", d.Rule, Doing[d.Wanted])
+	if held := "held back"; d.Action < d.Wanted {
 		if lastGoal(goals, d.Wanted) != nil {
 			held = "held back at first"
 		}

@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/approval"
@@ -79,7 +80,7 @@ func (v *visit) planRevoke(r request) (p plan, err error) {
 	asked := service.Revoking{Whom: r["of"], Cluster: r["cluster"], Why: cmp.Or(r["why"], "to be said")}
 	would, err := v.Service.Revocable(v.ctx, v.who, asked)
 	p = plan{sum: would.Subject, cluster: would.Cluster, incident: would.Incident, Plan: pages.Plan{
-		Title: casefile.Capitalized(would.Act), Effects: pages.Effects(would.Action, nil), Button: casefile.Capitalized(would.Action.String()),
+		Title: event.Capitalize(would.Act), Effects: pages.Effects(would.Action, nil), Button: event.Capitalize(would.Action.String()),
 		Grave: true, NeedsWhy: true,
 		// Not among the effects: a thief who went on making tokens would make each signature stale.
 		Notes: []string{"So far it is known to have made " + display.Count(would.Made, "token or lease"), "You have named " + r["of"]},

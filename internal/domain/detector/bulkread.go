@@ -24,7 +24,7 @@ const (
 )
 
 var bulkRead = Detector{
-	Kind: "bulk-read", Category: Collection, Technique: "T1555.006",
+	Kind: BulkRead, Category: Collection, Technique: "T1555.006",
 	Summary: "A session reads far more secrets than usual, or many outside the identity's folders. Half of a threshold is low. " +
 		"Each secret that it writes takes one off the count, so a rotation or a migration is no finding.",
 	Thresholds: []Threshold{
@@ -180,16 +180,16 @@ func describeBulkRead(f Finding) string {
 	secrets := display.Count(f.Observed, "secret")
 	switch f.Basis {
 	case outOfScope:
-		return fmt.Sprintf("It read %s outside its usual folders", secrets)
+		return fmt.Sprintf("Read %s outside its usual folders", secrets)
 	case weekOutOfScope:
-		return fmt.Sprintf("Within a week it read %s outside its usual folders", secrets)
+		return fmt.Sprintf("Read %s outside its usual folders within a week", secrets)
 	case criticalSecrets:
-		return fmt.Sprintf("It read %s that it does not usually read", display.Count(f.Observed, "critical secret"))
+		return fmt.Sprintf("Read %s that it does not usually read", display.Count(f.Observed, "critical secret"))
 	case unusualAway:
-		return fmt.Sprintf("It read %s that it does not usually read", secrets)
+		return fmt.Sprintf("Read %s that it does not usually read", secrets)
 	case noHistory:
-		return fmt.Sprintf("It read secrets on %d different paths, and has no history of that", f.Observed)
+		return fmt.Sprintf("Read secrets on %d different paths, with no history of such reads", f.Observed)
 	default:
-		return fmt.Sprintf("It read %s; its usual maximum is %d", secrets, f.Usual)
+		return fmt.Sprintf("Read %s %s", secrets, usually(f))
 	}
 }

@@ -17,7 +17,7 @@ const (
 )
 
 var bulkUse = Detector{
-	Kind: "bulk-use", Category: Collection, Technique: "T1552",
+	Kind: BulkUse, Category: Collection, Technique: "T1552",
 	Summary: "A session decrypts, signs or fetches dynamic credentials far more than usual, or for roles that it does not use. " +
 		"One unusual request that hands out a key or all of Vault, such as a snapshot, is medium.",
 	Thresholds: []Threshold{
@@ -115,16 +115,16 @@ func signUnusually(in *Input) Finding {
 func describeBulkUse(f Finding) string {
 	switch f.Basis {
 	case unusualSign:
-		return fmt.Sprintf("It got %s from a role that it does not use", f.Detail)
+		return fmt.Sprintf("Obtained %s from a role that it does not normally use", f.Detail)
 	case keyMaterial:
-		return fmt.Sprintf("It asked for %s, which it does not usually do", f.Detail)
+		return fmt.Sprintf("Requested %s, which it does not normally do", f.Detail)
 	case unusedRoles:
-		return fmt.Sprintf("It got credentials of %s that it does not use", display.Count(f.Observed, "role"))
+		return fmt.Sprintf("Obtained credentials for %s that it does not normally use", display.Count(f.Observed, "role"))
 	default:
 		return describeHighRate(f)
 	}
 }
 
 func describeHighRate(f Finding) string {
-	return fmt.Sprintf("It made %d requests for %s within an hour; its usual maximum is %d", f.Observed, f.Detail, f.Usual)
+	return fmt.Sprintf("%d %s within an hour %s", f.Observed, f.Detail, usually(f))
 }

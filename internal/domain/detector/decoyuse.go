@@ -3,7 +3,7 @@ package detector
 import "fmt"
 
 var decoyUse = Detector{
-	Kind: "decoy-use", Category: Decoy, Technique: "T1555.006",
+	Kind: DecoyUse, Category: Decoy, Technique: "T1555.006",
 	Summary:  "A session uses a secret in `declared.honey_paths`. That is proof by itself: the rule honey-secret responds to it.",
 	runsOn:   func(in *Input) bool { return in.Decoy },
 	detect:   detectDecoyUse,
@@ -16,4 +16,6 @@ func detectDecoyUse(in *Input) Finding {
 	return Finding{Basis: decoySecret, Confidence: High, Detail: in.Record.Path}
 }
 
-func describeDecoyUse(f Finding) string { return fmt.Sprintf("It used the decoy %s", quote(f.Detail)) }
+func describeDecoyUse(f Finding) string {
+	return fmt.Sprintf("Used the decoy %s, which no workload needs", quote(f.Detail))
+}

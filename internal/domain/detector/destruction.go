@@ -19,7 +19,7 @@ const (
 )
 
 var destruction = Detector{
-	Kind: "destruction", Category: Impact, Technique: "T1485",
+	Kind: Destruction, Category: Impact, Technique: "T1485",
 	Summary: "A session deletes or overwrites far more secrets than usual, or revokes many certificates, leases or tokens of others. " +
 		"Deleting no more than it has written, as a migration does, is low.",
 	Thresholds: []Threshold{
@@ -104,12 +104,12 @@ func detectOverwriting(in *Input) Finding {
 func describeDestruction(f Finding) string {
 	switch f.Basis {
 	case manyDeleted:
-		return fmt.Sprintf("It deleted %s; its usual maximum is %d", display.Count(f.Observed, "secret"), f.Usual)
+		return fmt.Sprintf("Deleted %s %s", display.Count(f.Observed, "secret"), usually(f))
 	case manySettings:
-		return fmt.Sprintf("It deleted %d of Vault's settings", f.Observed)
+		return fmt.Sprintf("Deleted %d policies, roles, entities or mounts", f.Observed)
 	case manyOverwritten:
-		return fmt.Sprintf("It overwrote %s; its usual maximum is %d", display.Count(f.Observed, "secret"), f.Usual)
+		return fmt.Sprintf("Overwrote %s %s", display.Count(f.Observed, "secret"), usually(f))
 	default:
-		return fmt.Sprintf("It revoked %d %s within an hour; its usual maximum is %d", f.Observed, f.Detail, f.Usual)
+		return fmt.Sprintf("Revoked %d %s within an hour %s", f.Observed, f.Detail, usually(f))
 	}
 }

@@ -54,6 +54,15 @@ const (
 	Decoy      Category = "decoy"
 )
 
+// Kinds returns all kinds, in the order in which findings are shown.
+func Kinds() []Kind {
+	kinds := make([]Kind, len(all))
+	for i, d := range all {
+		kinds[i] = d.Kind
+	}
+	return kinds
+}
+
 func detectorOf(kind Kind) *Detector {
 	for _, d := range all {
 		if d.Kind == kind {

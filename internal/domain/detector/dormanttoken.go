@@ -11,7 +11,7 @@ import (
 const dormantDays = 7
 
 var dormantToken = Detector{
-	Kind: "dormant-token", Category: Credential, Technique: "T1078",
+	Kind: DormantToken, Category: Credential, Technique: "T1078",
 	Summary: "An old token is used, and its identity has no history. A rare job looks the same, so this is low, " +
 		"unless the token comes with a client or from a public network that is new to the whole site.",
 	Thresholds: []Threshold{
@@ -43,5 +43,5 @@ func detectDormantToken(in *Input) Finding {
 }
 
 func describeDormantToken(f Finding) string {
-	return fmt.Sprintf("Its token had not been used for at least %s", display.Count(f.Observed, "day"))
+	return fmt.Sprintf("The token had been unused for at least %s", display.Count(f.Observed, "day"))
 }

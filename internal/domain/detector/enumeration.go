@@ -18,7 +18,7 @@ const (
 )
 
 var enumeration = Detector{
-	Kind: "enumeration", Category: Discovery, Technique: "T1526",
+	Kind: Enumeration, Category: Discovery, Technique: "T1526",
 	Summary: "A client walks through folders, or tries paths that it may not use. Medium for a machine with a history, " +
 		"because a program knows its paths. A person's script is low.",
 	Thresholds: []Threshold{
@@ -86,7 +86,7 @@ func detectProbing(in *Input) Finding {
 
 func describeEnumeration(f Finding) string {
 	if f.Basis == deniedPaths {
-		return fmt.Sprintf("Vault denied it %d different paths", f.Observed)
+		return fmt.Sprintf("Denied access to %d different paths", f.Observed)
 	}
-	return fmt.Sprintf("It listed %d folders; its usual maximum is %d", f.Observed, f.Usual)
+	return fmt.Sprintf("Listed %d folders %s", f.Observed, usually(f))
 }

@@ -1,6 +1,7 @@
 package detector
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +13,23 @@ import (
 
 // Kind names a detector. Kinds are stored, and rules name them.
 type Kind string
+
+// The kinds.
+const (
+	TokenReplay      Kind = "token-replay"
+	NewOrigin        Kind = "new-origin"
+	DormantToken     Kind = "dormant-token"
+	PasswordGuessing Kind = "password-guessing"
+	ManyIdentities   Kind = "many-identities"
+	Enumeration      Kind = "enumeration"
+	BulkRead         Kind = "bulk-read"
+	BulkUse          Kind = "bulk-use"
+	Destruction      Kind = "destruction"
+	PrivilegeGain    Kind = "privilege-gain"
+	Persistence      Kind = "persistence"
+	AuditTampering   Kind = "audit-tampering"
+	DecoyUse         Kind = "decoy-use"
+)
 
 // Basis says which of a detector's cases a finding rests on. It is stored.
 type Basis string
@@ -55,6 +73,12 @@ func (f Finding) isAboutOrigin() bool {
 	return f.Basis == sprayedNames || f.Basis == failedLogins || f.Basis == oneClient
 }
 
+// IsGuessedLogin reports whether a login has succeeded where many had failed.
+func (f Finding) IsGuessedLogin() bool { return f.Basis == spraySucceeded || f.Basis == guessSucceeded }
+
+// IsSum reports whether a finding adds up all sessions of an identity.
+func (f Finding) IsSum() bool { return f.Session == 0 && !f.isAboutOrigin() }
+
 // Category returns that of the finding's detector. It is empty for a kind of a later release.
 func (f Finding) Category() Category {
 	if d := detectorOf(f.Kind); d != nil {
@@ -65,11 +89,18 @@ func (f Finding) Category() Category {
 
 // String returns a sentence without the full stop.
 func (f Finding) String() string {
-	if d := detectorOf(f.Kind); d != nil {
-		return d.describe(f)
+	d := detectorOf(f.Kind)
+	if d == nil {
+		return quote(string(f.Kind))
 	}
-	return quote(string(f.Kind))
+	if f.IsSum() {
+		return d.describe(f) + ", over several sessions"
+	}
+	return d.describe(f)
 }
+
+// usually compares an amount with the identity's usual maximum.
+func usually(f Finding) string { return fmt.Sprintf("(usual: %d)", f.Usual) }
 
 // maxDetail bounds Finding.Detail, in bytes.
 const maxDetail = 80
@@ -88,6 +119,11 @@ func (all Findings) Highest(category Category) Confidence {
 		}
 	}
 	return highest
+}
+
+// Notable returns the findings that the request has added to, and those that page.
+func (all Findings) Notable() Findings {
+	return all.filter(func(f Finding) bool { return f.Updated || f.Confidence >= Medium })
 }
 
 // News returns the findings that the request has added to, without repeats of earlier days.
@@ -121,9 +157,6 @@ func (all Findings) Why() baseline.Sentence {
 	sentences := make([]string, len(sorted))
 	for i, f := range sorted {
 		sentences[i] = f.String()
-		if f.Session == 0 && !f.isAboutOrigin() {
-			sentences[i] += " (all its sessions together)"
-		}
 	}
 	return baseline.Sentence(strings.Join(sentences, ". "))
 }

@@ -5,7 +5,7 @@ import "fmt"
 const impersonatedMachines = 4
 
 var manyIdentities = Detector{
-	Kind: "many-identities", Category: Credential, Technique: "T1528",
+	Kind: ManyIdentities, Category: Credential, Technique: "T1528",
 	Summary: "One client in one network logs in as several machines that have never used it, as after an escape from a container. " +
 		"A quick roll-out of a new library looks the same, so this only alerts.",
 	Thresholds: []Threshold{
@@ -28,5 +28,5 @@ func detectManyIdentities(in *Input) Finding {
 }
 
 func describeManyIdentities(f Finding) string {
-	return fmt.Sprintf("The client %s logged in as %d machines that had never used it", quote(f.Detail), f.Observed)
+	return fmt.Sprintf("One client, %s, logged in as %d different services that had never used it", quote(f.Detail), f.Observed)
 }

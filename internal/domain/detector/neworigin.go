@@ -7,7 +7,7 @@ import (
 )
 
 var newOrigin = Detector{
-	Kind: "new-origin", Category: Credential, Technique: "T1078",
+	Kind: NewOrigin, Category: Credential, Technique: "T1078",
 	Summary: "A session starts from a network or with a client that is new to the identity. Both together are one finding. " +
 		"A network that its peers use, or a new one of an identity that roams, says nothing. " +
 		"Medium for a machine's network, and high for a root token outside the declared networks.",
@@ -53,7 +53,7 @@ func gradeNetwork(in *Input) Confidence {
 
 func describeNewOrigin(f Finding) string {
 	if f.Basis == newClient {
-		return fmt.Sprintf("First request with %s", quote(f.Detail))
+		return fmt.Sprintf("New client for this identity: %s", quote(f.Detail))
 	}
-	return fmt.Sprintf("First request from %s", quote(f.Detail))
+	return fmt.Sprintf("New network for this identity: %s", quote(f.Detail))
 }

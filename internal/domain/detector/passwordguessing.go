@@ -12,7 +12,7 @@ const (
 )
 
 var passwordGuessing = Detector{
-	Kind: "password-guessing", Category: Credential, Technique: "T1110",
+	Kind: PasswordGuessing, Category: Credential, Technique: "T1110",
 	Summary: "Logins from one network with one client keep failing. A success that follows, for a user who does not usually " +
 		"come from there or with that client, is high after many names and medium after one. " +
 		"Failures from elsewhere never count against a user.",
@@ -66,12 +66,12 @@ func isFamiliarOrigin(usual *baseline.Reference) bool {
 func describePasswordGuessing(f Finding) string {
 	switch f.Basis {
 	case sprayedNames:
-		return fmt.Sprintf("Logins with %d different names failed from its network and client", f.Observed)
+		return fmt.Sprintf("Failed logins for %d or more usernames from one network and client", f.Observed)
 	case failedLogins:
-		return fmt.Sprintf("%d logins with one name failed from its network and client", f.Observed)
+		return fmt.Sprintf("%d or more failed logins for one username from one network and client", f.Observed)
 	case spraySucceeded:
-		return fmt.Sprintf("It logged in from a network and client where logins with %d names had failed", f.Observed)
+		return fmt.Sprintf("Logins failed for %d usernames, then one succeeded from the same network and client", f.Observed)
 	default:
-		return fmt.Sprintf("It logged in after %d failures", f.Observed)
+		return fmt.Sprintf("%d failed logins, then one succeeded", f.Observed)
 	}
 }

@@ -10,7 +10,7 @@ import (
 const newAccessesInAnHour = 15
 
 var persistence = Detector{
-	Kind: "persistence", Category: Privilege, Technique: "T1098.001",
+	Kind: Persistence, Category: Privilege, Technique: "T1098.001",
 	Summary: "An identity creates access that outlives its token, and does not usually do so: an orphan token, a secret id, " +
 		"a user, a role or an auth method. It is graded as privilege-gain is.",
 	Thresholds: []Threshold{
@@ -39,5 +39,5 @@ func describePersistence(f Finding) string {
 	if f.Basis == highRate {
 		return describeHighRate(f)
 	}
-	return fmt.Sprintf("It created or changed %s, which it does not usually do", f.Detail)
+	return fmt.Sprintf("Created or changed %s, which it does not normally do", f.Detail)
 }

@@ -11,7 +11,7 @@ import (
 const escalatedSecrets = 2
 
 var privilegeGain = Detector{
-	Kind: "privilege-gain", Category: Privilege, Technique: "T1098.003",
+	Kind: PrivilegeGain, Category: Privilege, Technique: "T1098.003",
 	Summary: "An identity changes policies, entities, mounts or settings, and does not usually do so: low for an administrator, " +
 		"medium for another person, high for another machine. Or it reads outside its folders by a policy that it has just " +
 		"written, or by an administrators' policy that is new to it.",
@@ -63,12 +63,12 @@ func detectUnusualChange(in *Input) Finding {
 
 func describePrivilegeGain(f Finding) string {
 	if f.Basis == gainedRight {
-		return fmt.Sprintf("It read %s outside its folders, by a right that is new to it: %s",
+		return fmt.Sprintf("Read %s outside its usual folders through a newly gained policy, %s",
 			display.Count(f.Observed, "secret"), quote(f.Detail))
 	}
 	return describeUnusualChange(f)
 }
 
 func describeUnusualChange(f Finding) string {
-	return fmt.Sprintf("It changed %s, which it does not usually do", f.Detail)
+	return fmt.Sprintf("Changed %s, which it does not normally do", f.Detail)
 }

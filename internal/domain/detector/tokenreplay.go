@@ -7,7 +7,7 @@ import (
 )
 
 var tokenReplay = Detector{
-	Kind: "token-replay", Category: Credential, Technique: "T1550.001",
+	Kind: TokenReplay, Category: Credential, Technique: "T1550.001",
 	Summary: "A token is used from an unfamiliar network, or by an unfamiliar client, other than the one that it was issued to. " +
 		"High if two clients use it at once, one of them on the internet, or if a machine's token leaves your networks with another client.",
 	Thresholds: []Threshold{
@@ -90,10 +90,10 @@ func replayByOtherClient(in *Input) Finding {
 func describeTokenReplay(f Finding) string {
 	switch f.Basis {
 	case twoHolders:
-		return fmt.Sprintf("Its token is used from %s, while its owner goes on using it elsewhere", quote(f.Detail))
+		return fmt.Sprintf("The token is used from %s while its owner is still using it elsewhere", quote(f.Detail))
 	case otherClient:
-		return fmt.Sprintf("Its token was issued to another client, and is used by %s for the first time", quote(f.Detail))
+		return fmt.Sprintf("The token was issued to one client, and is now used by a new one, %s", quote(f.Detail))
 	default:
-		return fmt.Sprintf("Its token was issued in another network, and is used from %s", quote(f.Detail))
+		return fmt.Sprintf("The token was issued in one network, and is now used from another, %s", quote(f.Detail))
 	}
 }

@@ -48,6 +48,12 @@ type Request struct {
 	Folder string
 }
 
+// Kinds that other packages tell apart. Rules name kinds and baselines hash them, so their spelling is frozen.
+const (
+	Decryptions = "decryptions"
+	Signatures  = "signatures"
+)
+
 // Of classifies a record.
 func Of(record *alert.Record) Request {
 	if record.Login() {

@@ -56,8 +56,8 @@ var table = byEngine(func(r row) string { return r.engines }, []row{
 
 	is("transit", read, "export/public-key export/certificate-chain", Other, ""),
 	grave(is("transit", read, "export backup byok-export", Take, "keys")),
-	is("transit transform gcpkms", write, "decrypt decode datakey/plaintext", Use, "decryptions"),
-	is("transit gcpkms", write, "sign hmac cmac", Use, "signatures"),
+	is("transit transform gcpkms", write, "decrypt decode datakey/plaintext", Use, Decryptions),
+	is("transit gcpkms", write, "sign hmac cmac", Use, Signatures),
 	is("transit transform gcpkms", write, "encrypt encode rewrap reencrypt verify validate datakey hash random keys/*/rotate", Other, ""),
 	is("transit", read, "keys", Other, ""), // clients ask for a key's version
 

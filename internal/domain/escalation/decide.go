@@ -14,6 +14,9 @@ func Decide(rules *RuleSet, in Input) Decision {
 	d := Decision{Rule: "none", Severity: in.Alert.Rule.Level, Found: l.found, InSession: l.own, Problems: l.problems}
 	for _, m := range l.matched {
 		d.Matched = append(d.Matched, m.Name)
+		if m.onFindings {
+			d.ByFindings = append(d.ByFindings, m.Name)
+		}
 		if m.Implies != "" && !slices.Contains(d.Implies, m.Implies) {
 			d.Implies = append(d.Implies, m.Implies)
 		}

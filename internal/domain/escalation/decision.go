@@ -37,6 +37,9 @@ type Decision struct {
 
 	Implies []Implication `json:"implies,omitempty"` // of every rule that matched
 
+	// ByFindings are the rules among Matched that look at the detectors' findings, and so only restate them.
+	ByFindings []string `json:"by_findings,omitempty"`
+
 	References []string `json:"references,omitempty"` // of the rules that asked: ATT&CK techniques and addresses
 	ByLevel    bool     `json:"by_level,omitempty"`   // the rule goes by Wazuh's own rule, which says why
 }

@@ -34,7 +34,7 @@ func actOf(record *alert.Record) act {
 	case do == "help":
 		do = "ask for help on"
 	case do == "delete" && route.Name == endpoint.AuditDevice:
-		return act{"switched off the audit log", "switch off the audit log", path}
+		return act{"disabled the audit device", "disable the audit device", path}
 	}
 	return act{done: verbs[record.Operation], do: do, on: path}
 }

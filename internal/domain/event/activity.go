@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/platform/display"
@@ -19,15 +20,12 @@ type activityKind struct {
 	tail    string
 	refused string // what is said where it did not happen
 	each    bool   // each request is about another thing, whatever its path
-	fits    func(r *Call) bool
-	stays   func(g *Activity) Remedy // what is left to do when the actor is stopped; nil: nothing
-}
-
-// Remedy is what is left to do when the actor is stopped.
-type Remedy struct {
-	Text     string
-	Commands []string
-	Note     string
+	// amount is how many things a request counts for, where that is not one.
+	amount func(r *Call) int
+	// minor activities are left out if they were only tried.
+	minor bool
+	fits  func(r *Call) bool
+	stays func(g *Activity) Step // what is left to do when the actor is stopped; nil: nothing
 }
 
 // maxPath is how much of a path or a name the summary of an incident shows, in bytes.
@@ -39,16 +37,16 @@ var activityKinds = []activityKind{
 		did: "replaced all data in Vault by that of", do: "replace all data in Vault by that of", one: "a snapshot",
 		fits: writes(endpoint.Snapshot), stays: remedy("Find out which data Vault has lost, and restore it from a backup"),
 	},
-	{did: "downloaded", do: "download", one: "a copy of all of Vault", fits: does("read", endpoint.Snapshot), stays: copied},
+	{did: "downloaded", do: "download", one: "a snapshot of all of Vault", fits: does("read", endpoint.Snapshot), stays: copied},
 	{
-		did: "switched off", do: "switch off", one: "an audit log", thing: "audit log", fits: does("delete", endpoint.AuditDevice),
-		stays: remedy("Switch the audit log on again", "vault audit enable -help"),
+		did: "disabled", do: "disable", one: "an audit device", thing: "audit device", fits: does("delete", endpoint.AuditDevice),
+		stays: remedy("Enable the audit device again", "vault audit enable -help"),
 	},
-	{did: "made", do: "make", one: "a root token", thing: "root token", each: true, fits: makesRoot},
+	{did: "created", do: "create", one: "a root token", thing: "root token", each: true, fits: makesRoot},
 	{
-		did: "sent unseal keys for", do: "make", one: "a new root token", refused: "no root token was made",
+		did: "sent unseal keys for", do: "generate", one: "a new root token", refused: "no root token was generated",
 		fits: func(r *Call) bool { return r.Route.Is(endpoint.GenerateRoot, endpoint.SendRootKey) },
-		stays: remedy("Find out whether there is a new root token now: look for requests by root tokens that nobody knows",
+		stays: remedy("Check whether a new root token exists: look for requests by unknown root tokens",
 			"enrich incident search root"),
 	},
 	{
@@ -58,8 +56,8 @@ var activityKinds = []activityKind{
 			"Vault starts a plugin to register it, so the program has run. Look for what it did on the Vault servers"),
 	},
 	{
-		did: "destroyed", do: "destroy", thing: "secret", tail: " for good", fits: destroysSecret,
-		stays: counted("Restore %s from a backup of Vault, or make them anew: they are destroyed for good"),
+		did: "destroyed", do: "destroy", thing: "secret", tail: " permanently", fits: destroysSecret,
+		stays: counted("Restore %s from a backup of Vault, or create them again"),
 	},
 	{
 		did: "removed", do: "remove", one: "a secrets engine with all its secrets", thing: "secrets engine",
@@ -81,7 +79,7 @@ var activityKinds = []activityKind{
 	},
 	{
 		did: "deleted", do: "delete", thing: "secret", fits: (*Call).DeletesSecret,
-		stays: counted("Restore %s that were deleted. This shows how", "vault kv undelete -help"),
+		stays: counted("Undelete %s", "vault kv undelete -help"),
 	},
 	{
 		did: "added", do: "add", one: "an audit device", thing: "audit device", fits: writes(endpoint.AuditDevice),
@@ -89,19 +87,28 @@ var activityKinds = []activityKind{
 	},
 	{did: "enabled", do: "enable", one: "a secrets engine", thing: "secrets engine", fits: writes(endpoint.EngineMount)},
 	{did: "read", do: "read", thing: "secret", fits: (*Call).ReadsSecret},
+	{did: "decrypted", do: "decrypt", one: "an item", thing: "item", amount: itemsOf, fits: hasKind(endpoint.Decryptions)},
+	{did: "created", do: "create", one: "a signature", thing: "signature", amount: itemsOf, fits: hasKind(endpoint.Signatures)},
+	{did: "obtained", do: "obtain", one: "a certificate or credential", thing: "credential", each: true, fits: hasVerb(endpoint.Mint)},
 	{
 		did: "changed", do: "change", one: "a policy", thing: "policy", fits: writes(endpoint.Policy),
-		stays: remedy("Check the policies that were changed", "vault policy list"),
+		stays: remedy("Review the changed policies", "vault policy list"),
 	},
 	{
-		did: "changed", do: "change", one: "a way to log in", thing: "login method", fits: writes(endpoint.AuthMount),
-		stays: remedy("Check the ways to log in", "vault auth list -detailed"),
+		did: "changed", do: "change", one: "an auth method", thing: "auth method", fits: writes(endpoint.AuthMount),
+		stays: remedy("Review the auth methods", "vault auth list -detailed"),
 	},
 	{
 		did: "changed", do: "change", thing: "secret", fits: writesSecret,
-		stays: counted("See whether %s that were changed have to be put back to an earlier version. This shows how",
+		stays: counted("Review the changes to %s, and roll them back if needed",
 			"vault kv rollback -help"),
 	},
+	{did: "created", do: "create", one: "a token", thing: "token", each: true, fits: createsToken},
+	{
+		did: "granted access at", do: "grant access at", thing: "path", fits: hasVerb(endpoint.Grant),
+		stays: remedy("Review the users, roles, secret ids and entities that were changed"),
+	},
+	{did: "listed", do: "list", one: "a folder", thing: "folder", minor: true, fits: hasVerb(endpoint.List)},
 }
 
 func does(operation string, at endpoint.Name) func(*Call) bool {
@@ -110,6 +117,20 @@ func does(operation string, at endpoint.Name) func(*Call) bool {
 
 func writes(at endpoint.Name) func(*Call) bool {
 	return func(r *Call) bool { return r.Writes() && r.Route.Name == at }
+}
+
+func hasVerb(verb endpoint.Verb) func(*Call) bool {
+	return func(r *Call) bool { return endpoint.Of(r.record).Verb == verb }
+}
+
+func hasKind(kind string) func(*Call) bool {
+	return func(r *Call) bool { return endpoint.Of(r.record).Kind == kind }
+}
+
+func itemsOf(r *Call) int { return max(1, r.record.Items) }
+
+func createsToken(r *Call) bool {
+	return r.Writes() && r.Route.Is(endpoint.CreateToken, endpoint.CreateOrphan)
 }
 
 // byRule goes by Wazuh's rule, which has seen what was written.
@@ -142,8 +163,12 @@ type Activity struct {
 	happened bool
 	things   []string // each once
 	paths    []string
+	known    map[string]bool // things
+	amount   int
 	requests int
-	unknown  bool // how one of them ended
+	// First and Last are the times of its requests.
+	First, Last time.Time
+	unknown     bool // how one of them ended
 }
 
 // Activities all requests, and counts those of no kind: what happened before what was only tried, and the worst first.
@@ -160,20 +185,17 @@ func Activities(requests []Call) (all []Activity, others int) {
 		at := slices.IndexFunc(all, func(g Activity) bool { return g.kind == kind && g.happened == happened })
 		if at < 0 {
 			at = len(all)
-			all = append(all, Activity{kind: kind, happened: happened})
+			all = append(all, Activity{kind: kind, happened: happened, known: make(map[string]bool), First: r.record.Time})
 		}
-		g, thing := &all[at], r.Secret()
-		g.requests, g.unknown = g.requests+1, g.unknown || r.Ended == CallUnknown
-		if activityKinds[kind].each || !slices.Contains(g.things, thing) {
-			g.things, g.paths = append(g.things, thing), append(g.paths, r.Path)
-		}
+		all[at].add(r)
 	}
 	all = slices.DeleteFunc(all, func(g Activity) bool { // an attempt at what worked in the end
 		worked := !g.happened && slices.ContainsFunc(all, func(other Activity) bool { return other.happened && other.covers(&g) })
-		if worked {
+		isLeftOut := worked || (!g.happened && activityKinds[g.kind].minor)
+		if isLeftOut {
 			others += g.requests
 		}
-		return worked
+		return isLeftOut
 	})
 	slices.SortStableFunc(all, func(a, b Activity) int {
 		if a.happened != b.happened {
@@ -184,18 +206,39 @@ func Activities(requests []Call) (all []Activity, others int) {
 	return all, others
 }
 
+func (g *Activity) add(r *Call) {
+	kind, thing := &activityKinds[g.kind], r.record.Namespace+r.Secret()
+	g.requests++
+	g.Last = r.record.Time
+	g.unknown = g.unknown || r.Ended == CallUnknown
+	switch {
+	case kind.amount != nil:
+		g.amount += kind.amount(r)
+	case kind.each || !g.known[thing]:
+		g.amount++
+	}
+	if !g.known[thing] {
+		g.known[thing] = true
+		g.things = append(g.things, thing)
+		g.paths = append(g.paths, r.Path)
+	}
+}
+
+// Happened reports whether Vault did what the requests asked for.
+func (g *Activity) Happened() bool { return g.happened }
+
 // covers says whether requests did what others tried.
 func (g *Activity) covers(other *Activity) bool {
 	return g.kind == other.kind && (activityKinds[g.kind].thing == "" ||
-		!slices.ContainsFunc(other.things, func(thing string) bool { return !slices.Contains(g.things, thing) }))
+		!slices.ContainsFunc(other.things, func(thing string) bool { return !g.known[thing] }))
 }
 
-// text says what was done, and to how many.
-func (g *Activity) text() string {
+// Text says what was done, and to how many.
+func (g *Activity) Text() string {
 	d := activityKinds[g.kind]
 	what := cmp.Or(d.one, display.Word(g.things[0], maxPath))
-	if d.thing != "" && len(g.things) > 1 {
-		what = display.Count(len(g.things), d.thing)
+	if d.thing != "" && g.amount > 1 {
+		what = display.Count(g.amount, d.thing)
 	}
 	if !g.happened {
 		return "tried to " + d.do + " " + what + d.tail
@@ -203,8 +246,8 @@ func (g *Activity) text() string {
 	return d.did + " " + what + d.tail
 }
 
-// refused says that something did not happen, where that is known and matters.
-func (g *Activity) refused() string {
+// Refused says that something did not happen, where that is known and matters.
+func (g *Activity) Refused() string {
 	if g.happened || g.unknown {
 		return ""
 	}
@@ -213,30 +256,30 @@ func (g *Activity) refused() string {
 
 // Listed says what was done, and to how many, with the first names.
 func (g *Activity) Listed() string {
-	text := g.text()
+	text := g.Text()
 	if d := activityKinds[g.kind]; d.thing != "" && !d.each && (len(g.things) > 1 || d.one != "") {
 		text += ": " + display.Few(g.things, 3, maxPath)
 	}
-	if refused := g.refused(); refused != "" {
+	if refused := g.Refused(); refused != "" {
 		text += "; " + refused
 	}
 	return text
 }
 
-func remedy(text string, commands ...string) func(*Activity) Remedy {
-	return func(*Activity) Remedy { return Remedy{Text: text, Commands: commands} }
+func remedy(text string, commands ...string) func(*Activity) Step {
+	return func(*Activity) Step { return Step{Text: text, Commands: commands} }
 }
 
-func counted(text string, commands ...string) func(*Activity) Remedy {
-	return func(g *Activity) Remedy {
-		return Remedy{Text: fmt.Sprintf(text, display.Count(len(g.things), "secret")), Commands: commands}
+func counted(text string, commands ...string) func(*Activity) Step {
+	return func(g *Activity) Step {
+		return Step{Text: fmt.Sprintf(text, display.Count(len(g.things), "secret")), Commands: commands}
 	}
 }
 
-func copied(*Activity) Remedy {
-	return Remedy{
-		Text: "Find out where the copy of Vault is now, and delete it",
-		Note: "Whoever has the copy and the unseal keys can read every secret in it. If that is possible, replace all secrets",
+func copied(*Activity) Step {
+	return Step{
+		Text: "Find the snapshot, and delete it",
+		Note: "With the unseal keys, every secret in it can be read. If the attacker may have them, rotate all secrets",
 	}
 }
 
@@ -244,7 +287,7 @@ func copied(*Activity) Remedy {
 const fewCommands = 3
 
 // forEach adds the command for each path to a step, and says for how many there is none.
-func forEach(g *Activity, step Remedy, before, behind string) Remedy {
+func forEach(g *Activity, step Step, before, behind string) Step {
 	for _, path := range g.paths {
 		if len(step.Commands) < fewCommands && pasteable.MatchString(path) {
 			step.Commands = append(step.Commands, before+path+behind)
@@ -256,23 +299,25 @@ func forEach(g *Activity, step Remedy, before, behind string) Remedy {
 	return step
 }
 
-func removed(text, note string) func(*Activity) Remedy {
-	return func(g *Activity) Remedy { return forEach(g, Remedy{Text: text, Note: note}, "vault delete ", "") }
+func removed(text, note string) func(*Activity) Step {
+	return func(g *Activity) Step { return forEach(g, Step{Text: text, Note: note}, "vault delete ", "") }
 }
 
-func takenBack(text string) func(*Activity) Remedy {
-	return func(g *Activity) Remedy {
-		step := Remedy{Text: text, Note: "Versions that were written since then are still deleted: write them again"}
+func takenBack(text string) func(*Activity) Step {
+	return func(g *Activity) Step {
+		step := Step{Text: text, Note: "Versions that were written since then are still deleted: write them again"}
 		return forEach(g, step, "vault write ", " delete_version_after=0s")
 	}
 }
 
 // Remedies are the steps for what stays when the actor is stopped.
-func Remedies(all []Activity) []Remedy {
-	var steps []Remedy
+func Remedies(all []Activity) []Step {
+	var steps []Step
 	for i := range all {
 		if stays := activityKinds[all[i].kind].stays; stays != nil && all[i].happened {
-			steps = append(steps, stays(&all[i]))
+			step := stays(&all[i])
+			step.Action = StepRepair
+			steps = append(steps, step)
 		}
 	}
 	return steps

@@ -1,7 +1,6 @@
 package event
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -11,7 +10,7 @@ import (
 
 // beginningText says what custom-vault begins to do now.
 func beginningText(in escalation.Input, d escalation.Decision) string {
-	who := "somebody"
+	who := "an unknown client"
 	if name := in.Identity.Name(); name != "" {
 		who = display.Word(name, maxName)
 	}
@@ -19,10 +18,10 @@ func beginningText(in escalation.Input, d escalation.Decision) string {
 	case escalation.Revoke:
 		return "The Vault token of " + who + " is being revoked now"
 	case escalation.Disable:
-		return fmt.Sprintf("The user %s is being disabled in Vault now%s: Vault refuses all its tokens and logins", who, forText(d.For))
+		return fmt.Sprintf("The user %s is being disabled in Vault now%s: Vault denies all its tokens and logins", who, forText(d.For))
 	default:
 		if in.State.CatchingUp {
-			return "Vault cluster " + in.State.Cluster + " is about to be sealed, unless newer alerts show that somebody has sealed it already"
+			return "Vault cluster " + in.State.Cluster + " is about to be sealed, unless newer alerts show that it is already sealed"
 		}
 		return "Vault cluster " + in.State.Cluster + " is being sealed now: applications get no secrets from it"
 	}
@@ -41,14 +40,4 @@ func doingText(action escalation.Action) string {
 		return "revokes the token"
 	}
 	return "disables the user's entity"
-}
-
-// meanwhileText says what to do while custom-vault stops somebody. Malware is known that acts when its token is
-// revoked.
-func meanwhileText(in escalation.Input, incident string) string {
-	next := "see whether Vault confirms this, and which secrets you have to replace: run this on the Wazuh manager: `enrich incident show " + cmp.Or(incident, "last") + "`"
-	if in.State.Host != "" {
-		next = "isolate the machine that the requests came from, before anything else: it has Wazuh " + in.State.Host + ". Then " + next
-	}
-	return next
 }

@@ -46,12 +46,12 @@ type Question struct {
 	Unread   bool   // see UnreadAlerts
 }
 
-// UnreadAlerts warns whoever is asked while the daemon reads a backlog.
-const UnreadAlerts = "custom-vault has not read all newer alerts yet: somebody may have sealed and unsealed Vault since"
+// UnreadAlerts warns an approver while the daemon reads a backlog.
+const UnreadAlerts = "custom-vault has not read all newer alerts yet: Vault may have been sealed and unsealed since"
 
-// MadeText tells whoever is asked how many other tokens an act would end. They may be a broker's, made for others.
+// MadeText tells an approver how many other tokens a response would end. They may be a broker's, made for others.
 func MadeText(made int) string {
-	return "That also ends what the audit log shows as made with it: " + display.Count(made, "token")
+	return "This also revokes " + display.Count(made, "token") + " created with it"
 }
 
 // Asked makes the event about how an approval stands: at first, and after each answer.
@@ -67,10 +67,14 @@ func Asked(q Question) Event {
 
 func (q Question) account() account {
 	act, until := ActionText(q.Act, q.Cluster), q.Until.UTC().Format("15:04 UTC")
-	answer := fmt.Sprintf("answer before %s. On the Wazuh manager, this shows what exactly would happen: `enrich approvals`. Then run `enrich approve %s` or `enrich deny %[2]s --why REASON`", until, q.ID)
-	byHand := "if the attack goes on, " + sealByHand
+	answer := Step{
+		Text:     "Review the request on the Wazuh manager, and approve or reject it before " + until,
+		Commands: []string{"enrich approvals", "enrich approve " + q.ID, "enrich deny " + q.ID + " --why REASON"},
+		Action:   StepApprove, Target: q.ID,
+	}
+	byHand := []Step{SealStep(q.Cluster)}
 	if q.Act != escalation.Seal {
-		byHand = "if the attack goes on, do it by hand: this shows how: `enrich incident show " + q.Incident + "`"
+		byHand = advise("If the attack continues, respond manually. The incident lists the steps", "enrich incident show "+q.Incident)
 	}
 	why := "rule " + q.Rule + " asks for it"
 	if q.Deed != "" {
@@ -80,20 +84,19 @@ func (q Question) account() account {
 	if q.Why != "" {
 		by += " (" + quoted(q.Why) + ")"
 	}
+	const stillIn = ". The attacker may still have access"
 	switch {
 	case q.State == ApprovalApproved:
-		return account{did: by + " said yes: custom-vault may " + act, why: why, next: "wait for the event that says how it ended"}
+		return account{did: by + " approved the request to " + act, why: why, next: advise("Wait for the result")}
 	case q.State == ApprovalDenied:
-		return account{did: by + " said no: custom-vault must not " + act + ". The attacker may still have access", why: why, next: byHand}
+		return account{did: by + " rejected the request to " + act + stillIn, why: why, next: byHand}
 	case q.State == ApprovalLapsed:
-		return account{did: fmt.Sprintf("Not enough people said yes before %s, so custom-vault does not %s. The attacker may still have access", until, act), why: why, next: byHand}
+		return account{did: "The request to " + act + " expired at " + until + " without enough approvals" + stillIn, why: why, next: byHand}
 	case len(q.Answers) > 0:
-		return account{did: fmt.Sprintf("%s said yes: custom-vault may %s. It needs a yes from %d people, and has %d", by, act, q.Needed, len(q.Answers)), why: why, next: "as somebody else, " + answer}
+		did := fmt.Sprintf("%s approved the request to %s. It has %d of %d approvals", by, act, len(q.Answers), q.Needed)
+		return account{did: did, why: why, next: []Step{answer.If("As another approver")}}
 	}
-	a := account{
-		lead: fmt.Sprintf("custom-vault asks a person whether to %s. Until somebody approves it, the attacker may still have access", act),
-		why:  why, next: answer,
-	}
+	a := account{lead: "Approval needed to " + act + ". Until then, the attacker may still have access", why: why, next: []Step{answer}}
 	if q.Made > 0 {
 		a.lead += ". " + MadeText(q.Made)
 	}
@@ -103,7 +106,7 @@ func (q Question) account() account {
 	switch {
 	case q.Instead == "":
 	case q.Act == escalation.Revoke:
-		a.did = fmt.Sprintf("This replaces approval %s, because more tokens would end now", q.Instead)
+		a.did = fmt.Sprintf("This replaces approval %s, because more tokens would now be revoked", q.Instead)
 	default:
 		a.did = fmt.Sprintf("This replaces approval %s, because the configuration of the cluster has changed", q.Instead)
 	}
@@ -116,15 +119,15 @@ func named(user string) string { return display.Clip(display.Visible(user), maxS
 // Halted makes the event about somebody who has stopped all responses, or lets them go out again.
 func Halted(halted bool, by, why string, at time.Time) Event {
 	kind, a := KindHalted, account{
-		did:  named(by) + " stopped all responses of custom-vault",
-		why:  "custom-vault seals no Vault until somebody allows responses again",
-		next: "if nobody can explain this, allow responses again: run this on the Wazuh manager: `enrich resume`",
+		did:  named(by) + " halted all responses of custom-vault",
+		why:  "nothing is revoked, disabled or sealed until an operator resumes them",
+		next: []Step{{Text: "If this was not expected, resume them on the Wazuh manager", Commands: []string{"enrich resume"}, Action: StepResume}},
 	}
 	if !halted {
-		kind, a = KindResumed, account{did: named(by) + " allowed responses of custom-vault again", next: "nothing, if it was meant to happen"}
+		kind, a = KindResumed, account{did: named(by) + " resumed the responses of custom-vault", next: noAction}
 	}
 	if why = strings.TrimSpace(why); why != "" {
-		a.did += ", for this reason: " + quoted(why)
+		a.did += ". Reason: " + quoted(why)
 	}
 	e := Event{V: Version, Kind: kind, ID: IDOf(kind, by, stamp(at))}
 	e.describe(a)

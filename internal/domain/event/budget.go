@@ -49,10 +49,10 @@ func Digest(calls []budget.Call) Event {
 	}
 	const shown = 4
 	a := account{
-		did:    fmt.Sprintf("The budget of notifications has held back the first call about %s", display.Count(len(calls), "incident")),
+		did:    fmt.Sprintf("The notification budget held back the first page for %s", display.Count(len(calls), "incident")),
 		extent: strings.Join(e.OverBudget.Incidents[:min(shown, len(calls))], "; "),
-		why:    "an attacker may cause many alarms to hide one",
-		next:   "look at each of them; run this on the Wazuh manager: `enrich incident list`",
+		why:    "an attacker may raise many alerts to hide one",
+		next:   advise("Review each of them on the Wazuh manager", "enrich incident list"),
 	}
 	if len(calls) > shown {
 		a.extent += fmt.Sprintf("; and %d more", len(calls)-shown)

@@ -1,8 +1,11 @@
 package event
 
 import (
+	"slices"
+
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/endpoint"
+	"custom-vault/internal/domain/escalation"
 )
 
 // How a request ended.
@@ -36,6 +39,42 @@ func CallOf(about *alert.Alert) Call {
 		Did: a.done, Do: a.do, Path: a.on, Ended: outcomeOf(about.Record), Route: endpoint.RouteOf(about.Record),
 		record: about.Record, rule: about.Rule.ID,
 	}
+}
+
+// OnePerRequest returns, for each request among the alerts, the index of the alert that tells most about it. A request
+// has up to two records, and a record can have several alerts. The result is in the order of Vault's clock.
+func OnePerRequest(alerts []*alert.Alert) (chosen []int) {
+	place := make(map[string]int)
+	for i, a := range alerts {
+		if a.Record == nil {
+			continue
+		}
+		at, known := place[a.Record.RequestID]
+		switch {
+		case a.Record.RequestID == "" || !known:
+			place[a.Record.RequestID] = len(chosen)
+			chosen = append(chosen, i)
+		case a.Record.Type == "response" || outcomeOf(alerts[chosen[at]].Record) == CallUnknown:
+			chosen[at] = i
+		}
+	}
+	slices.SortStableFunc(chosen, func(a, b int) int {
+		return escalation.EvidenceTime(alerts[a]).Compare(escalation.EvidenceTime(alerts[b]))
+	})
+	return chosen
+}
+
+// Text says what the request did to an object, or that it was denied, failed or only tried.
+func (r *Call) Text(object string) string {
+	switch r.Ended {
+	case CallAllowed:
+		return r.Did + " " + object
+	case CallDenied:
+		return "was not allowed to " + r.Do + " " + object
+	case CallFailed:
+		return "failed to " + r.Do + " " + object
+	}
+	return "tried to " + r.Do + " " + object
 }
 
 // ReadsSecret says whether a request is for a secret, or for one that is made for it.
@@ -72,6 +111,9 @@ func asksForSecret(record *alert.Record, route endpoint.Route) bool {
 func (r *Call) DeletesSecret() bool {
 	return r.record.MountType == "kv" && endpoint.Of(r.record).Verb == endpoint.Destroy
 }
+
+// ChangesSecret says whether the request writes a secret of a key-value engine.
+func (r *Call) ChangesSecret() bool { return writesSecret(r) && !r.DeletesSecret() }
 
 // Writes says whether the request changes something.
 func (r *Call) Writes() bool { return r.record.Writes() }

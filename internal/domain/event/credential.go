@@ -8,7 +8,7 @@ func Credentialed(did string, at time.Time) Event {
 	e.describe(account{
 		did:  "Console access changed: " + quoted(did),
 		why:  "console access can include approving, ordering and halting responses",
-		next: "if this was not planned, run `enrich console list` on the Wazuh manager, and remove the access",
+		next: advise("If this was not planned, find the access on the Wazuh manager, and remove it", "enrich console list"),
 	})
 	return e
 }

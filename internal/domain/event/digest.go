@@ -40,7 +40,7 @@ func Daily(cluster string, day *digest.Day) Event {
 		did:    fmt.Sprintf("Daily digest for %s: %s that did not page", day.Date, display.Count(total, "finding")),
 		extent: strings.Join(e.Digest.Incidents[:shown], "; "),
 		why:    "first-time work is usually harmless, but an attack can start the same way",
-		next:   "check that each was expected; run this on the Wazuh manager: `enrich incident list`",
+		next:   advise("Check on the Wazuh manager that each was expected", "enrich incident list"),
 	}
 	if total > shown {
 		a.extent += fmt.Sprintf("; and %d more", total-shown)

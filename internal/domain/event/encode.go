@@ -101,6 +101,7 @@ func (e Event) bounded() Event {
 	e.AlertID, e.Cluster, e.Manager = item(e.AlertID), item(e.Cluster), item(e.Manager)
 	e.Agent = Agent{ID: item(e.Agent.ID), Name: item(e.Agent.Name), IP: item(e.Agent.IP)}
 	e.Sentence, e.Why, e.Do, e.MITRE, e.Incident = text(e.Sentence), text(e.Why), text(e.Do), items(e.MITRE), item(e.Incident)
+	e.Title, e.Severity, e.IncidentType = text(e.Title), item(e.Severity), item(e.IncidentType)
 	e.Seen = changed(e.Seen, func(s *Seen) { s.LatestPaths = items(s.LatestPaths) })
 	e.Rule = changed(e.Rule, func(r *Rule) { r.ID, r.Description = item(r.ID), text(r.Description) })
 	e.Actor = changed(e.Actor, boundActor)

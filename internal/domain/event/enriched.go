@@ -1,6 +1,7 @@
 package event
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
 )
 
 // Enriched makes the event about a decided alert.
@@ -41,6 +43,23 @@ func Enriched(in escalation.Input, decision escalation.Decision, incident string
 	}
 	e.Level, e.MITRE = LevelOf(in, decision), techniquesOf(a.Rule.Techniques, decision.References)
 	e.describe(accountOf(in, decision, e.Level, incident))
+	return e
+}
+
+// OfIncident adds the title, severity and type of the event's incident, which may be nil. An alert that pages leads with
+// the title, if there is room: the beginning of the sentence becomes the subject of Wazuh's mail.
+func (e Event) OfIncident(n *incident.Incident) Event {
+	if n == nil {
+		return e
+	}
+	e.Title = n.Title()
+	e.Severity = n.Severity.String()
+	e.IncidentType = string(cmp.Or(n.Type, incident.Anomaly))
+	titled := e.Title + ". " + e.Sentence
+	pages := e.Kind == KindEnriched && e.Calls() && n.Severity > incident.Low
+	if pages && len(titled) <= maxSentence {
+		e.Sentence = titled
+	}
 	return e
 }
 

@@ -93,6 +93,11 @@ type Event struct {
 	Newcomers *NewcomerCount `json:"newcomers,omitempty"`
 	Ledger    *Ledger        `json:"ledger,omitempty"`
 
+	// These describe the incident once the alert has joined it.
+	Title        string `json:"title,omitempty" doc:"of the incident: \"Stolen token: search-indexer\""`
+	Severity     string `json:"severity,omitempty" doc:"of the incident: low, medium, high, critical"`
+	IncidentType string `json:"incident_type,omitempty" doc:"stolen-token, password-guessed, bulk-read and so on"`
+
 	Repeats     *Repeats     `json:"repeats,omitempty"`
 	OverBudget  *OverBudget  `json:"over_budget,omitempty"`
 	Digest      *DailyDigest `json:"digest,omitempty"`
@@ -165,7 +170,7 @@ type Token struct {
 	Expires     string   `json:"expires,omitempty"`
 	TTLSeconds  int64    `json:"ttl_s,omitempty"`
 	Orphan      bool     `json:"orphan"`
-	Metadata    []string `json:"metadata,omitempty" doc:"\"key=value\": keys are chosen by whoever made the token"`
+	Metadata    []string `json:"metadata,omitempty" doc:"\"key=value\": the token's creator chooses the keys"`
 }
 
 // Entity is the person or machine behind the token.

@@ -10,15 +10,15 @@ import (
 type Fault struct {
 	Code string `json:"code"`
 	Of   string `json:"of,omitempty"`
-	Run  string `json:"run,omitempty" doc:"the command that mends it"`
-	Over bool   `json:"over,omitempty" doc:"the fault has ended; only store-failing has such an event"`
+	Run  string `json:"run,omitempty" doc:"the command that fixes it"`
+	Over bool   `json:"over,omitempty" doc:"the error has ended; only store-failing has such an event"`
 }
 
 // Unhealthy makes the event about a fault, with the words of the table of faults. Its id stays the same while the fault
 // lasts.
 func Unhealthy(kind Kind, fault Fault, since time.Time, what, why, do string) Event {
 	e := Event{V: Version, Kind: kind, ID: IDOf(kind, fault.Code, fault.Of, stamp(since)), Fault: &fault}
-	e.describe(account{did: "Fault " + fault.Code + ": " + what, why: why, next: do})
+	e.describe(account{did: "Health check " + fault.Code + " failed: " + what, why: why, next: advise(do)})
 	return e
 }
 
@@ -33,7 +33,7 @@ func Recovered(first Event, lasted time.Duration) Event {
 	fault := Fault{Code: first.Fault.Code, Of: first.Fault.Of, Over: true}
 	return Event{
 		V: Version, Kind: first.Kind, ID: IDOf(first.Kind, first.ID, "over"), Fault: &fault,
-		Sentence: "Fault " + fault.Code + " is over, after " + display.Age(lasted) + ".",
+		Sentence: "Health check " + fault.Code + " passes again, after " + display.Age(lasted) + ".",
 	}
 }
 

@@ -19,6 +19,9 @@ const mailLevel = 12
 // actLevel is that of events after which something happens, or has to be done by a person at once.
 const actLevel = 15
 
+// IntruderLevel is the level of an event about the misuse of one of our own tokens.
+const IntruderLevel = 14
+
 // LevelOf is the level that Wazuh is to give the event; the rules 100675 to 100685 go by it. It is at least that of the
 // alert, and as high as the rule says that asks to tell somebody: records that are harmless one by one can be an attack
 // together. It is lower only if nothing is behind the alert: a claim that is refuted, or something declared or learned.
@@ -79,7 +82,7 @@ func (e Event) WazuhLevel() int {
 	case KindApproval:
 		return approvalLevel(e.Approval)
 	case KindIntruder:
-		return 14
+		return IntruderLevel
 	case KindForeignSource, KindNoSources, KindHalted, KindResumed, KindCredential, KindUndelivered, KindSample:
 		return 12
 	case KindSilentLog:

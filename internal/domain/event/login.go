@@ -21,22 +21,32 @@ func hasPasswords(record *alert.Record) bool {
 // refusedLoginMeaning says what failed logins can mean with the record's auth method.
 func refusedLoginMeaning(record *alert.Record) string {
 	if hasPasswords(record) {
-		return "somebody may be guessing passwords"
+		return "an attacker may be guessing passwords"
 	}
-	return "a client's credentials or role do not fit the auth method, or somebody tries stolen ones"
+	return "a client's credentials or role do not match the auth method, or an attacker is trying stolen ones"
 }
 
-// refusedLoginAdvice says what to do about the client at source, whose logins fail.
-func refusedLoginAdvice(record *alert.Record, source string) string {
-	advice := "block " + source + " at the firewall, and search Wazuh for a login from there that worked"
-	if !hasPasswords(record) {
-		advice = "find out which client this is, and compare its credentials with the settings of the auth method; its own log has Vault's reason"
-		if slices.Contains(roleMethods, record.MountType) && pasteable.MatchString(record.Namespace+record.MountPoint) {
-			advice += "; this lists the roles: `vault list " + record.Namespace + strings.TrimSuffix(record.MountPoint, "/") + "/role`"
+// failedLoginStep says what to do about the client at source, whose logins fail.
+func failedLoginStep(record *alert.Record, source string) Step {
+	const lockedUsers = "vault read sys/locked-users"
+	var step Step
+	switch {
+	case !hasPasswords(record):
+		step = advise("Identify the client, and compare its credentials with the auth method's settings")[0]
+		step.Note = "The client's own log has Vault's reason"
+		if mount := record.Namespace + record.MountPoint; slices.Contains(roleMethods, record.MountType) && pasteable.MatchString(mount) {
+			step.Commands = []string{"vault list " + strings.TrimSuffix(mount, "/") + "/role"}
 		}
+	case record.Client.Balancer != "" && record.Client.Address == "":
+		return advise("Check which users are locked out, and make Vault log the addresses behind the load balancer",
+			lockedUsers, "vault write sys/config/auditing/request-headers/x-forwarded-for hmac=false")[0]
+	default:
+		step = blockStep(source)
+		step.Note = "Search Wazuh for a successful login from there"
 	}
 	if slices.Contains(lockoutMethods, record.MountType) {
-		advice += "; this shows whom Vault has locked out: `vault read sys/locked-users`"
+		step.Text += ", and check which users are locked out"
+		step.Commands = append(step.Commands, lockedUsers)
 	}
-	return advice
+	return step
 }

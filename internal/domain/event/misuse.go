@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"custom-vault/internal/domain/alert"
@@ -33,22 +32,30 @@ type Intruder struct {
 	Since    string     `json:"since,omitempty" doc:"when the first alert about it was raised"`
 }
 
-// misuses say which token it was, why that matters, and what to do before and after it is revoked.
-var misuses = map[Credential]struct{ token, policy, why, before, after string }{
+// misuses say which token it was, why that matters, when to revoke it, and what to do afterwards.
+var misuses = map[Credential]struct {
+	token, policy, why, condition string
+	after                         []Step
+}{
 	DaemonsToken: {
-		token: "the token that belongs to custom-vault, the Wazuh integration for Vault,", policy: "wazuh-lookup",
-		why:   "the token is probably stolen; whoever has it can find out who owns which token",
-		after: ". Then make a new one: `vault token create -orphan -no-default-policy -policy=wazuh-lookup -period=24h`, and write it into the file that token_file names in /etc/custom-vault/config.yml, on the Wazuh manager",
+		token: "the token of custom-vault, the Wazuh integration for Vault,", policy: "wazuh-lookup",
+		why: "the token is probably stolen, and it reveals who owns which token",
+		after: []Step{{
+			Text:     "Create a new token",
+			Commands: []string{"vault token create -orphan -no-default-policy -policy=wazuh-lookup -period=24h"},
+			Note:     "Write it to the file that token_file names in /etc/custom-vault/config.yml, on the Wazuh manager", Action: StepRepair,
+		}},
 	},
 	SamePolicyToken: {
-		token: "a token with the rights of custom-vault, the Wazuh integration for Vault,", policy: "wazuh-lookup",
-		why:    "whoever has it can find out who owns which token",
-		before: "if the token is another Wazuh manager's, name it in clusters[].peers in /etc/custom-vault/config.yml; otherwise ",
+		token: "a token with the policy of custom-vault, the Wazuh integration for Vault,", policy: "wazuh-lookup",
+		why:       "the token reveals who owns which token",
+		condition: "If the token is another Wazuh manager's, add it to clusters[].peers in /etc/custom-vault/config.yml. Otherwise",
 	},
 	SealersToken: {
-		token: "the token that belongs to vault-seal, the sealer of custom-vault (the Wazuh integration for Vault),", policy: "wazuh-seal",
-		why:    "whoever has it can seal Vault, and custom-vault on this manager did not order that",
-		before: "ask whether a person, another manager or a Wazuh rule sealed Vault; if not, ", after: ". Make a new one for /etc/vault-seal/token on each Vault server",
+		token: "the token of vault-seal, the sealer of custom-vault (the Wazuh integration for Vault),", policy: "wazuh-seal",
+		why:       "the token can seal Vault, and custom-vault on this manager sent no such command",
+		condition: "Ask whether an operator, another manager or a Wazuh rule sealed Vault. If not",
+		after:     []Step{{Text: "Create a new token for /etc/vault-seal/token on each Vault server", Action: StepRepair}},
 	},
 }
 
@@ -59,7 +66,8 @@ func Misuse(n *incident.Incident, token Credential, last *alert.Alert) Event {
 		V: Version, Kind: KindIntruder, ID: IDOf(KindIntruder, n.ID, strconv.Itoa(n.Alerts)), Cluster: n.Cluster, Incident: n.ID,
 		Intruder: &Intruder{Token: token, Requests: n.Alerts, Since: stamp(n.Opened)},
 	}
-	m, how, revoke := misuses[token], display.Count(n.Alerts, "request"), "; its accessor is in the audit log"
+	m, how := misuses[token], display.Count(n.Alerts, "request")
+	revoke := Step{Text: "Revoke the token", Note: "Its accessor is in the audit log", Action: StepRepair}
 	if n.Alerts > 1 {
 		how += " since " + n.Opened.UTC().Format(time.RFC3339)
 	}
@@ -73,22 +81,28 @@ func Misuse(n *incident.Incident, token Credential, last *alert.Alert) Event {
 			policies = named
 		}
 		if beyond(record) {
-			a.why += ". Vault allowed the last request, which custom-vault never makes, so the token has too many rights"
+			a.why += ". Vault allowed the last request, which custom-vault never makes, so its policy is too broad"
 		}
-		if accessor := record.Actor().Accessor; pasteable.MatchString(accessor) {
-			revoke = ": `vault token revoke -accessor " + accessor + "`"
+		if step, ok := RevokeStep(record.Actor().Accessor, ""); ok {
+			revoke = step
 		}
 	}
-	a.next = m.before + "revoke the token" + asAdministrator + revoke +
-		". See what it allows: `vault policy read " + strings.Join(policies, "`, `vault policy read ") + "`" + m.after
-	who := "Somebody else"
+	if m.condition != "" {
+		revoke = revoke.If(m.condition)
+	}
+	review := Step{Text: "Check what it allows", Action: StepInvestigate}
+	for _, policy := range policies {
+		review.Commands = append(review.Commands, "vault policy read "+policy)
+	}
+	a.next = append([]Step{revoke, review}, m.after...)
+	who := "Another client"
 	if source != "" {
-		who = "Somebody at " + source
-		a.next += ". Find out who uses " + source
+		who = "A client at " + source
+		a.next = append(a.next, advise("Find out who uses "+source)...)
 	}
 	a.did = fmt.Sprintf("%s uses %s at Vault cluster %s: %s", who, m.token, n.Cluster, how)
 	e.describe(a)
-	return e
+	return e.OfIncident(n)
 }
 
 // policiesOf are the policies of the token that sent a request, as far as they can stand in a command. That each token

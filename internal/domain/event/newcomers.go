@@ -17,9 +17,9 @@ func Newcomers(n *incident.Incident, last *alert.Alert) Event {
 		Newcomers: &NewcomerCount{Actors: n.Alerts, Since: stamp(n.Opened)},
 	}
 	a := account{
-		did: fmt.Sprintf("New tokens and addresses at Vault cluster %s since %s: %d. Nobody used them before today, and Vault has no entity for them",
+		did: fmt.Sprintf("New tokens and addresses at Vault cluster %s since %s: %d. They were not seen before today, and have no entity",
 			n.Cluster, stamp(n.Opened), n.Alerts),
-		why: "a job may log in again for each request, or somebody hides among them",
+		why: "a job may log in again for each request, or an attacker may hide among them",
 	}
 	if last != nil && last.Record != nil {
 		record := last.Record

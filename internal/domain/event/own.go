@@ -21,8 +21,8 @@ func Lost(gap Gap, bookmark string) Event {
 	}
 	e.describe(account{
 		did:  fmt.Sprintf("Alerts were lost before custom-vault could read them: %s, %s in %s (%s)", gap.Reason, size, display.Word(gap.File, maxShown), gap.Source),
-		why:  "an attack in them was not seen",
-		next: "search Wazuh for alerts of group vault from that time, and read them yourself. For possible causes, run this on the Wazuh manager: `enrich texts alerts-lost`",
+		why:  "an attack among them would have been missed",
+		next: advise("Review Wazuh's alerts of group vault from that time. This lists possible causes", "enrich texts alerts-lost"),
 	})
 	return e
 }
@@ -33,8 +33,8 @@ func Dropped(n, most int, first alert.Key) Event {
 	e := Event{V: Version, Kind: KindFault, ID: IDOf(KindFault, "late", first.String())}
 	e.describe(account{
 		did:  fmt.Sprintf("Too many alerts waited until Vault could name their actors: %s more than the %d that may wait", display.Count(n, "alert"), most),
-		why:  "their events name the actor as the audit log does, and nobody has confirmed that",
-		next: "see whether Vault answers: run this on the Wazuh manager: `enrich status`",
+		why:  "their events name the actor as the audit log does, without confirmation from Vault",
+		next: advise("Check on the Wazuh manager whether Vault answers", "enrich status"),
 	})
 	return e
 }
@@ -46,7 +46,7 @@ func StoreBegins(found, id string, writes int64, began time.Time) Event {
 	e.describe(account{
 		did:  found,
 		why:  fmt.Sprintf("custom-vault does not know what was done before, so no alert from before %s leads to a response", began.UTC().Format(time.RFC3339)),
-		next: "nothing, if it was you; otherwise find out who did it. For more, run this on the Wazuh manager: `enrich texts store-replaced`",
+		next: advise("If this was not planned, find out who replaced the store. For details", "enrich texts store-replaced"),
 	})
 	return e
 }
@@ -56,8 +56,8 @@ func LedgerHead(head Ledger) Event {
 	e := Event{V: Version, Kind: KindLedger, ID: IDOf(KindLedger, head.Name, strconv.FormatInt(head.Size, 10), head.Root), Ledger: &head}
 	e.describe(account{
 		did:  "The ledger of custom-vault has " + display.Count(head.Size, "entry") + " now",
-		why:  "this event can prove later whether somebody has changed them",
-		next: "nothing. To check the ledger, run this on the Wazuh manager: `enrich ledger verify --anchors FILE`, with alerts.json as FILE",
+		why:  "this event can prove later whether they were changed",
+		next: advise("No action is needed. To verify the ledger, with alerts.json as FILE", "enrich ledger verify --anchors FILE"),
 	})
 	return e
 }

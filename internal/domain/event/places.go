@@ -28,9 +28,14 @@ func ForeignSource(in escalation.Input, decision escalation.Decision, f Foreign)
 		Source:   &Source{Location: a.Location, Kind: string(a.Kind), Lines: f.Lines, Since: stamp(f.Since)},
 	}
 	e.describe(account{
-		did:  foreignText(a, in.State.Cluster, f),
-		why:  "somebody may be imitating Vault, so custom-vault, the Wazuh integration for Vault, ignores these lines. If they are really Vault's, you miss true alerts",
-		next: "find out which program writes there. If it is Vault, add the place to /etc/custom-vault/config.yml on the Wazuh manager; this command prints the lines to add: `enrich config check`. If it is not, treat the machine as attacked, and keep the file",
+		did: foreignText(a, in.State.Cluster, f),
+		why: "an attacker may be imitating Vault, so custom-vault, the Wazuh integration for Vault, ignores these lines. " +
+			"If they are really Vault's, you are missing alerts",
+		next: []Step{{
+			Text:     "Find out which program writes there. If it is Vault, add the source to /etc/custom-vault/config.yml. This prints the lines",
+			Commands: []string{"enrich config check"}, Action: StepInvestigate,
+			Note: "If it is not, treat the machine as compromised, and keep the file",
+		}},
 	})
 	return e
 }
@@ -54,7 +59,7 @@ func NoSources(cluster string, at time.Time) Event {
 	e.describe(account{
 		did:  fmt.Sprintf("Cluster %s has no sources in the configuration", cluster),
 		why:  "custom-vault cannot tell Vault's own lines from imitations, so it never seals this cluster",
-		next: "add the lines that this command prints on the Wazuh manager: `enrich config check`",
+		next: advise("Add the lines that this command prints on the Wazuh manager", "enrich config check"),
 	})
 	return e
 }
@@ -66,9 +71,10 @@ func OtherManager(a *alert.Alert, plan, cluster string) Event {
 		AlertID: a.ID, Agent: AgentOf(a), Cluster: cluster, Manager: a.Node,
 	}
 	e.describe(account{
-		did:  fmt.Sprintf("Another manager gives orders to the agents of these Vault nodes: agent %s reports plan %s, which this manager did not make", a.Agent.ID, display.Word(plan, maxShown)),
-		why:  "two managers may seal Vault for one alert",
-		next: "arm one manager only, and name it in decide.armed_node on all of them; if there is only one manager, it has lost its store. For more, run this on it: `enrich texts store-replaced`",
+		did: fmt.Sprintf("Another manager sends commands to the agents of these Vault nodes: agent %s reports plan %s, which this manager did not make", a.Agent.ID, display.Word(plan, maxShown)),
+		why: "two managers may seal Vault for one alert",
+		next: advise("Arm only one manager, and name it in decide.armed_node on all of them. If there is only one, it has lost its store",
+			"enrich texts store-replaced"),
 	})
 	return e
 }

@@ -18,7 +18,8 @@ const maxShown = 120
 // account tells somebody who has half a minute who did what, why that matters, what custom-vault does about it, and
 // what to do next. Each part is a sentence or more. What has to be known before all else leads.
 type account struct {
-	lead, did, when, extent, why, response, next string
+	lead, did, when, extent, why, response string
+	next                                   []Step
 }
 
 // String leaves out what is needed least until the text is short enough. The beginning is read in the subject of a
@@ -26,7 +27,9 @@ type account struct {
 func (a account) String() string {
 	whole := func() string {
 		var parts []string
-		for _, part := range [][2]string{{"", a.lead}, {"", a.did}, {"", a.when}, {"", a.extent}, {"Why: ", a.why}, {"", a.response}, {"Next: ", a.next}} {
+		for _, part := range [][2]string{
+			{"", a.lead}, {"", a.did}, {"", a.when}, {"", a.extent}, {"Why: ", a.why}, {"", a.response}, {"Next: ", textOf(a.next)},
+		} {
 			if part[1] != "" {
 				parts = append(parts, stopped(part[0]+part[1]))
 			}
@@ -50,15 +53,15 @@ func stopped(text string) string { return strings.TrimSuffix(text, ".") + "." }
 
 // describe gives an event its sentence, and the same parts as fields.
 func (e *Event) describe(a account) {
-	e.Sentence, e.Why, e.Do = a.String(), a.why, a.next
+	e.Sentence, e.Why, e.Do = a.String(), a.why, textOf(a.next)
 	e.Wording = a.wording()
 }
 
 // accountOf tells of a decided alert.
 func accountOf(in escalation.Input, d escalation.Decision, level int, incident string) account {
-	a := account{why: whyText(in, d), response: responseText(in, d)}
+	a := account{why: Why(in, d), response: responseText(in, d)}
 	if record := in.Alert.Record; record != nil {
-		a.did = didText(in.Identity, record)
+		a.did = sentenceOf(in.Identity, record)
 		if e := in.Evidence; e == nil || e.Claim.Within == time.Minute && in.Seen.Lately.Paths > 1 {
 			a.extent = extentText(in.Seen.Lately, record)
 		}
@@ -83,7 +86,7 @@ func accountOf(in escalation.Input, d escalation.Decision, level int, incident s
 		a.why = strings.TrimPrefix(a.why+"; since Vault was unsealed, tokens from before work again", "; ")
 	}
 	if level >= reviewLevel {
-		a.next = nextText(in, d, incident)
+		a.next = nextSteps(in, d, incident)
 	}
 	return a
 }

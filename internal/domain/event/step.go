@@ -1,5 +1,7 @@
 package event
 
+import "strings"
+
 // StepAction says what a step does, so that a surface can offer it as a button. It appears in JSON.
 type StepAction string
 
@@ -28,3 +30,32 @@ type Step struct {
 	Action   StepAction `json:"action,omitempty"`
 	Target   string     `json:"target,omitempty"`
 }
+
+// String returns the step as prose, with its commands in backticks.
+func (s Step) String() string {
+	text := s.Text
+	if len(s.Commands) > 0 {
+		text += ": `" + strings.Join(s.Commands, "`, `") + "`"
+	}
+	if s.Note != "" {
+		text += ". " + s.Note
+	}
+	return text
+}
+
+// textOf prints the field do.
+func textOf(steps []Step) string {
+	sentences := make([]string, len(steps))
+	for i, step := range steps {
+		sentences[i] = step.String()
+	}
+	return strings.Join(sentences, ". ")
+}
+
+// advise returns advice of one step that no button carries out.
+func advise(text string, commands ...string) []Step {
+	return []Step{{Text: text, Commands: commands, Action: StepInvestigate}}
+}
+
+// noAction is the advice of an event that only informs.
+var noAction = []Step{{Text: "No action is needed"}}

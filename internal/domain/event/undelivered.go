@@ -17,9 +17,9 @@ const (
 func Waiting(to, because string, since time.Time) Event {
 	e := undelivered(to, UndeliveredWaiting, since)
 	e.describe(account{
-		did:  "The destination " + display.Word(to, maxShown) + " has taken no notifications since " + since.UTC().Format("15:04 UTC") + " (" + quoted(because) + ")",
-		why:  "the people or the system behind it learn of events too late",
-		next: "tell them in another way. To see what is wrong, run this on the Wazuh manager: `enrich status`",
+		did:  "The destination " + display.Word(to, maxShown) + " has accepted no notifications since " + since.UTC().Format("15:04 UTC") + " (" + quoted(because) + ")",
+		why:  "its recipients learn of events late",
+		next: advise("Notify them another way, and look for the cause on the Wazuh manager", "enrich status"),
 	})
 	return e
 }
@@ -29,9 +29,9 @@ func Waiting(to, because string, since time.Time) Event {
 func Undeliverable(to string, at time.Time) Event {
 	e := undelivered(to, UndeliveredLost, at.Truncate(time.Hour))
 	e.describe(account{
-		did:  "custom-vault could not deliver events to " + display.Word(to, maxShown) + ", and does not try it any more",
-		why:  "the people or the system behind it do not know of these events",
-		next: "tell them in another way. To see what is wrong, run this on the Wazuh manager: `enrich status`",
+		did:  "custom-vault could not deliver events to " + display.Word(to, maxShown) + ", and has given up",
+		why:  "its recipients do not know of these events",
+		next: advise("Notify them another way, and look for the cause on the Wazuh manager", "enrich status"),
 	})
 	return e
 }
@@ -45,8 +45,8 @@ func Sample(by string, at time.Time) Event {
 	e := Event{V: Version, Kind: KindSample, ID: IDOf(KindSample, by, at.UTC().Format(time.RFC3339Nano))}
 	e.describe(account{
 		lead: "TEST: nothing has happened",
-		did:  named(by) + " tries with `enrich notify test` whether messages of custom-vault arrive here",
-		next: "nothing",
+		did:  named(by) + " ran `enrich notify test` to check that messages of custom-vault arrive here",
+		next: noAction,
 	})
 	return e
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
@@ -12,22 +14,26 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// whoText names the actor, and says how far that can be believed.
-func whoText(id identity.Identity) string {
+// whoText names the actor, and says how far that can be believed. isName is false for a description, which takes a
+// capital at the beginning of a sentence.
+func whoText(id identity.Identity) (text string, isName bool) {
 	name := id.Name()
-	var notes []string
 	switch {
 	case id.Owner != nil:
-		return "Somebody with a dead token of " + display.Word(id.Owner.Name, maxShown)
+		return "a client with a dead token of " + display.Word(id.Owner.Name, maxShown), false
 	case id.Rung == identity.RungNobody:
-		return nobodyText(id.Why)
+		return anonymousText(id.Why), false
 	case name == "unknown":
-		name = "An unknown actor"
+		return withNotes("an unknown actor", id), false
 	case name == id.Accessor || name == id.AccessorHash:
-		name = "The token with accessor " + display.Word(name, maxShown)
-	default:
-		name = display.Word(name, maxShown)
+		return withNotes("the token with accessor "+display.Word(name, maxShown), id), false
 	}
+	return withNotes(display.Word(name, maxShown), id), true
+}
+
+// withNotes adds to a name what kind of token it has, and how certain it is.
+func withNotes(name string, id identity.Identity) string {
+	var notes []string
 	if login := loginName(id); login != "" {
 		notes = append(notes, "login name "+display.Word(login, maxShown))
 	}
@@ -64,35 +70,53 @@ func loginName(id identity.Identity) string {
 	return login
 }
 
-func nobodyText(why identity.Reason) string {
+func anonymousText(why identity.Reason) string {
 	if why == identity.ReasonUnauthenticated {
-		return "Somebody without a token"
+		return "a client without a token"
 	}
 	if why == identity.ReasonInvalidToken {
-		return "Somebody with an invalid token"
+		return "a client with an invalid token"
 	}
-	return "Somebody"
+	return "an unauthenticated client"
 }
 
-// didText says who did what. Whether somebody got what he asked for is the first thing that people want to know.
-func didText(id identity.Identity, record *alert.Record) string {
-	who, what := whoText(id), whatText(record)
-	if rest, allowed := strings.CutPrefix(what, allowedTo); allowed {
-		return "Vault allowed " + within(who) + " to " + rest
+// clauseOf says who did what, for the middle of a sentence.
+func clauseOf(id identity.Identity, record *alert.Record) string {
+	who, _ := whoText(id)
+	if a := actOf(record); isAllowedButUnanswered(record) && a.done != "" {
+		return "Vault allowed " + who + " to " + a.do + " " + shownPath(a) + circumstancesOf(record)
 	}
-	return who + " " + what
+	return who + " " + whatText(record)
 }
 
-const allowedTo = "was allowed to "
-
-// within is what whoText says, for the middle of a sentence. A stranger's name stays as it is.
-func within(who string) string {
-	for _, ours := range []string{"Somebody ", "An unknown actor ", "The token with accessor "} {
-		if strings.HasPrefix(who+" ", ours) {
-			return strings.ToLower(who[:1]) + who[1:]
-		}
+// sentenceOf is clauseOf for the beginning of a sentence. A name keeps its spelling.
+func sentenceOf(id identity.Identity, record *alert.Record) string {
+	if _, isName := whoText(id); isName {
+		return clauseOf(id, record)
 	}
-	return who
+	return Capitalize(clauseOf(id, record))
+}
+
+// Capitalize turns a clause that begins with a word of ours into a sentence.
+func Capitalize(clause string) string {
+	first, size := utf8.DecodeRuneInString(clause)
+	if size == 0 {
+		return ""
+	}
+	return string(unicode.ToUpper(first)) + clause[size:]
+}
+
+// isAllowedButUnanswered reports whether a request record shows that Vault's policies allow the request.
+func isAllowedButUnanswered(record *alert.Record) bool {
+	isWhole := !record.Cut && record.Error == ""
+	return record.Outcome() == alert.Asked && record.Auth.Judged && isWhole && !record.Login()
+}
+
+func shownPath(a act) string {
+	if a.on == "" {
+		return "an unknown path"
+	}
+	return display.Word(a.on, maxShown)
 }
 
 // Deed is what an alert's actor did, and how often, for the middle of a sentence; empty where that is not known, or too
@@ -101,7 +125,7 @@ func Deed(in escalation.Input) string {
 	if in.Alert.Record == nil {
 		return ""
 	}
-	deed := within(didText(in.Identity, in.Alert.Record))
+	deed := clauseOf(in.Identity, in.Alert.Record)
 	if e := in.Evidence; e != nil && e.Verdict() == escalation.Proved {
 		deed += fmt.Sprintf(", the last of %d %s within %s", e.Claim.Times, e.Claim.What, spanText(e.Claim.Within))
 	}
@@ -115,8 +139,10 @@ func Deed(in escalation.Input) string {
 const maxDeed = 400
 
 // whatText says what a record tells: the act, where it was, and where it came from.
-func whatText(record *alert.Record) string {
-	text := actText(record)
+func whatText(record *alert.Record) string { return actText(record) + circumstancesOf(record) }
+
+func circumstancesOf(record *alert.Record) string {
+	text := ""
 	if record.Namespace != "" {
 		text += " in namespace " + display.Word(strings.TrimSuffix(record.Namespace, "/"), maxShown)
 	}
@@ -152,10 +178,7 @@ var verbs = map[string]string{
 
 func actText(record *alert.Record) string {
 	a := actOf(record)
-	shown := display.Word(a.on, maxShown)
-	if a.on == "" {
-		shown = "a path that is not known"
-	}
+	shown := shownPath(a)
 	switch outcome := record.Outcome(); {
 	case record.Cut && record.Operation == "":
 		return "sent a request"
@@ -167,8 +190,8 @@ func actText(record *alert.Record) string {
 		return fmt.Sprintf("was not allowed to %s %s", a.do, shown)
 	case outcome == alert.Failed:
 		return fmt.Sprintf("failed to %s %s", a.do, shown)
-	case outcome == alert.Asked && record.Auth.Judged && !record.Cut && record.Error == "":
-		return allowedTo + a.do + " " + shown
+	case isAllowedButUnanswered(record):
+		return "was allowed to " + a.do + " " + shown
 	case outcome == alert.Asked:
 		return fmt.Sprintf("tried to %s %s", a.do, shown)
 	default:
@@ -259,5 +282,5 @@ func Description(in escalation.Input) string {
 	if in.Alert.Record == nil {
 		return messageText(in.Alert)
 	}
-	return didText(in.Identity, in.Alert.Record)
+	return sentenceOf(in.Identity, in.Alert.Record)
 }

@@ -15,15 +15,15 @@ import (
 
 // suspicions say what many requests within a short time can mean, by the operation of the last one.
 var suspicions = map[string]string{
-	"read": "somebody may be copying secrets", "delete": "somebody may be destroying secrets",
+	"read": "an attacker may be copying secrets", "delete": "an attacker may be destroying secrets",
 }
 
 // label is what descriptions of the pack begin with.
 var label = regexp.MustCompile(`^\s*(?:\[[^\]]*\]\s*)?(?:Critical: )?`)
 
-// whyText says why an alert matters: by what was counted, by the rules that looked at it, by the detection, or else by
+// Why says why an alert matters: by what was counted, by the rules that looked at it, by the detection, or else by
 // Wazuh's rule. What that says may have a stranger's words in it, so all of it is quoted.
-func whyText(in escalation.Input, d escalation.Decision) string {
+func Why(in escalation.Input, d escalation.Decision) string {
 	rule := in.Alert.Rule
 	if e := in.Evidence; e != nil {
 		if e.Verdict() != escalation.Proved {
@@ -86,7 +86,7 @@ func responseText(in escalation.Input, d escalation.Decision) string {
 	switch {
 	case d.Action <= escalation.Notify:
 	case !d.Carried():
-		said = append(said, fmt.Sprintf("Rule %s asks to %s. Somebody has to do that by hand, since %s.", rule, ActionText(d.Action, in.State.Cluster), in.State.NoResponder))
+		said = append(said, fmt.Sprintf("Rule %s asks to %s. Do that manually, since %s.", rule, ActionText(d.Action, in.State.Cluster), in.State.NoResponder))
 	case d.Action != escalation.Seal:
 		said = append(said, fmt.Sprintf("custom-vault, the Wazuh integration for Vault, %s because of this (rule %s).", doingText(d.Action), rule))
 	case d.Alone:
@@ -99,7 +99,7 @@ func responseText(in escalation.Input, d escalation.Decision) string {
 		case act.Carried():
 			said = append(said, fmt.Sprintf("It also %s (rule %s).", doingText(act.Action), act.Rule))
 		case !act.Asks:
-			said = append(said, fmt.Sprintf("Somebody also has to %s by hand (rule %s).",
+			said = append(said, fmt.Sprintf("Also %s manually (rule %s).",
 				ActionText(act.Action, in.State.Cluster), act.Rule))
 		}
 	}

@@ -16,7 +16,7 @@ type Wording struct {
 
 func (a account) wording() Wording {
 	facts := account{lead: a.lead, did: a.did, when: a.when, extent: a.extent, why: a.why, response: a.response}
-	return Wording{Headline: cmp.Or(a.lead, a.did), Text: facts.String()}
+	return Wording{Headline: cmp.Or(a.lead, a.did), Text: facts.String(), Steps: a.next}
 }
 
 // beside returns an encoded event with the wording as a further member of its envelope.

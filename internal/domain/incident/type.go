@@ -5,7 +5,7 @@ import "slices"
 // Type says what kind of attack an incident looks like. Types are stored, and appear in JSON.
 type Type string
 
-// The types. An incident of release 0.2.0 has none until it is read with its alerts.
+// The types. An incident of release 0.2.0 has none, and is shown as an anomaly.
 const (
 	PasswordGuessed       Type = "password-guessed"
 	AccountTakeover       Type = "account-takeover"
@@ -32,35 +32,36 @@ const (
 )
 
 type typeInfo struct {
-	is      Type
-	label   string
-	isTheft bool
+	is        Type
+	label     string
+	tentative string // the label while the severity is below high; empty: the same
+	isTheft   bool
 }
 
 // types is in order of precedence: how the attacker got in, then what was done, then what was only tried.
 var types = []typeInfo{
-	{PasswordGuessed, "Password guessed", true},
-	{AccountTakeover, "Account takeover", true},
-	{StolenToken, "Stolen token", true},
-	{DecoyUsed, "Decoy secret used", true},
-	{Impersonation, "Machine identities impersonated", true},
-	{CompromisedCredential, "Stolen credential", true},
-	{RootTokenGenerated, "Root token generation", false},
-	{AuditTampering, "Audit log tampering", false},
-	{Destruction, "Data destruction", false},
-	{KeyExport, "Export of keys or a snapshot", false},
-	{PrivilegeEscalation, "Privilege escalation", false},
-	{Persistence, "Backdoor access created", false},
-	{BulkRead, "Bulk read of secrets", false},
-	{BulkKeyUse, "Bulk decryption or signing", false},
-	{CredentialAbuse, "Unusual credentials issued", false},
-	{RootTokenUsed, "Root token used", false},
-	{PasswordGuessing, "Password guessing", false},
-	{Enumeration, "Enumeration of secrets", false},
-	{UnusualOrigin, "Access from a new origin", false},
-	{VaultSealed, "Vault sealed", false},
-	{SensitiveChange, "Sensitive change", false},
-	{Anomaly, "Anomalous activity", false},
+	{is: PasswordGuessed, label: "Password guessed", isTheft: true},
+	{is: AccountTakeover, label: "Account takeover", isTheft: true},
+	{is: StolenToken, label: "Stolen token", tentative: "Possibly stolen token", isTheft: true},
+	{is: DecoyUsed, label: "Decoy secret used", isTheft: true},
+	{is: Impersonation, label: "Machine impersonation", isTheft: true},
+	{is: CompromisedCredential, label: "Compromised credential", tentative: "Possibly compromised credential", isTheft: true},
+	{is: RootTokenGenerated, label: "Root token generation"},
+	{is: AuditTampering, label: "Audit log tampering"},
+	{is: Destruction, label: "Data destruction"},
+	{is: KeyExport, label: "Export of keys or a snapshot"},
+	{is: PrivilegeEscalation, label: "Privilege escalation"},
+	{is: Persistence, label: "Persistent access created"},
+	{is: BulkRead, label: "Bulk read of secrets"},
+	{is: BulkKeyUse, label: "Bulk decryption or signing"},
+	{is: CredentialAbuse, label: "Unusual credentials issued"},
+	{is: RootTokenUsed, label: "Root token used"},
+	{is: PasswordGuessing, label: "Password guessing"},
+	{is: Enumeration, label: "Enumeration of secrets"},
+	{is: UnusualOrigin, label: "Access from a new origin"},
+	{is: VaultSealed, label: "Vault sealed"},
+	{is: SensitiveChange, label: "Sensitive change"},
+	{is: Anomaly, label: "Anomalous activity"},
 }
 
 // Types returns all types, in order of precedence.

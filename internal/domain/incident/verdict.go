@@ -12,7 +12,7 @@ const (
 	Benign     Verdict = "benign" // it has happened, and was meant to
 )
 
-var meanings = map[Verdict]string{Attack: "an attack", FalseAlarm: "a false alarm", Benign: "real and harmless"}
+var meanings = map[Verdict]string{Attack: "an attack", FalseAlarm: "a false positive", Benign: "benign"}
 
 // Means says it in words.
 func (v Verdict) Means() string { return meanings[v] }
@@ -20,7 +20,7 @@ func (v Verdict) Means() string { return meanings[v] }
 // UnmarshalText reads a verdict.
 func (v *Verdict) UnmarshalText(text []byte) error {
 	if *v = Verdict(text); v.Means() == "" {
-		return fmt.Errorf("the verdict %q is none of true (an attack), false (a false alarm), benign (real and harmless)", text)
+		return fmt.Errorf("unknown verdict %q: use true (an attack), false (a false positive) or benign (real, but harmless)", text)
 	}
 	return nil
 }

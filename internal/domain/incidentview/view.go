@@ -21,12 +21,14 @@ type View struct {
 	Totals   Totals     `json:"totals"`
 	Origins  []Origin   `json:"origins"`  // of the suspect requests, the busiest first
 	Evidence []Evidence `json:"evidence"` // the strongest first
-	Secrets  []Secret   `json:"secrets"`  // that were exposed, in the order of their first read; at most MaxSecrets
+	// Activities says by kind what the suspect requests did, the worst first, with the first paths.
+	Activities []string `json:"activities"`
+	Secrets    []Secret `json:"secrets"` // that were exposed, in the order of their first read; at most MaxSecrets
 
 	FirstResponse *FirstResponse `json:"first_response,omitempty"` // nil: no rule asked for a response
 	Responses     []Response     `json:"responses"`                // the oldest first
 	Credentials   []Credential   `json:"credentials"`              // a parent comes before its children
-	Next          []event.Step   `json:"next"`                     // the most urgent first; empty once it is closed
+	Next          []event.Step   `json:"next"`                     // the most urgent first
 
 	Verdict  *Verdict  `json:"verdict,omitempty"` // the latest
 	Comments []Comment `json:"comments"`
@@ -48,6 +50,7 @@ type Header struct {
 	Need       Need   `json:"need"`
 	// Observation is true while no rule has asked for more than to watch. Observations stay outside the queue.
 	Observation bool      `json:"observation"`
+	Responding  bool      `json:"responding"` // a response is in progress
 	Assignee    string    `json:"assignee,omitempty"`
 	Began       time.Time `json:"began,omitzero"`
 	Last        time.Time `json:"last,omitzero"` // activity
@@ -122,7 +125,7 @@ type FirstResponse struct {
 	Action      escalation.Action `json:"action"`
 	At          time.Time         `json:"at"`
 	SecretsRead int               `json:"secrets_read"` // until then
-	Text        string            `json:"text"`         // "revoke the token at the 3rd of 41 secrets"
+	Text        string            `json:"text"`         // "revoke the token after 3 of 41 secrets"
 }
 
 // Effect is what holds of a response now.
@@ -164,7 +167,7 @@ const (
 type Credential struct {
 	ID       string   `json:"id"`               // unique in the view
 	Parent   string   `json:"parent,omitempty"` // ID of the credential that produced it
-	Kind     string   `json:"kind"`             // login, token, orphan-token, batch-token or other
+	Kind     string   `json:"kind"`             // KindLogin and so on
 	Label    string   `json:"label"`
 	Accessor string   `json:"accessor,omitempty"`
 	State    Liveness `json:"state"`

@@ -26,6 +26,9 @@ func (p *past) Commit(_ context.Context, c store.Commit) error {
 	}
 	for _, n := range c.Incidents {
 		key := subjectKey{n.Cluster, n.Subject}
+		if n.Type == incident.PasswordGuessed && p.incidents[key].ID != n.ID { // it may have been that of an address
+			maps.DeleteFunc(p.incidents, func(_ subjectKey, old incident.Incident) bool { return old.ID == n.ID })
+		}
 		if _, known := p.incidents[key]; known || len(p.incidents) < maxIncidents {
 			p.incidents[key] = n
 		}

@@ -85,8 +85,9 @@ func (in *Intruders) Due(suspects []PendingSuspect, now time.Time) (found []inci
 func (in *Intruders) sighting(key tokenKey, a *alert.Alert) incident.Sighting {
 	in.misuseOf(key).last = a
 	return incident.Sighting{
-		Key: a.Key.String(), Cluster: key.cluster, Subject: MisuseSubject(key.token), Name: "somebody with a token of custom-vault",
-		At: a.Timestamp, Decision: escalation.Decision{Wanted: escalation.Notify, Rule: "intruder"},
+		Key: a.Key.String(), Cluster: key.cluster, Subject: MisuseSubject(key.token), Name: "a token of custom-vault",
+		At: a.Timestamp, Decision: escalation.Decision{Wanted: escalation.Notify, Rule: "intruder", Severity: event.IntruderLevel},
+		Type: incident.StolenToken, Actor: "custom-vault",
 	}
 }
 

@@ -56,6 +56,13 @@ func (i Intent) Entry() ledger.Entry {
 	return e
 }
 
+// EnablesEntity reports whether an entry says that a disabled entity works again. A hold can also end with the entity
+// still disabled: by another hold, or because an operator has changed it.
+func EnablesEntity(e ledger.Entry) bool {
+	staysDisabled := e.Outcome == endLeft || e.Outcome == endLonger || e.Outcome == endLost
+	return e.ID == "enabled "+e.Act && !staysDisabled
+}
+
 // Entry is what the ledger says of a note; ok is false where that is nothing.
 func (n Note) Entry(at time.Time) (e ledger.Entry, ok bool) {
 	if h := n.Hold; h != nil {

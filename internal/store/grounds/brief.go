@@ -11,8 +11,10 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/detector"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/observe"
 )
 
 // briefDictionary is what formBrief is compressed with. It never changes.
@@ -34,6 +36,8 @@ type brief struct {
 	Place    declared.Place  `json:"place,omitzero"`
 	Accessor string          `json:"accessor,omitempty"` // raw, where the record has its hash
 	Login    *identity.Login `json:"login,omitempty"`
+	// Findings are the notable ones. Without them, evidence would stop at the size at which a rule last spoke.
+	Findings detector.Findings `json:"findings,omitempty"`
 }
 
 var briefPool = sync.Pool{New: func() any { return new(brief) }}
@@ -57,7 +61,7 @@ func WriteBrief(in *escalation.Input) ([]byte, error) {
 	defer briefPool.Put(doc)
 	*doc = brief{
 		At: a.Timestamp, Now: in.Now.UnixMilli(), Rule: a.Rule.ID, Level: a.Rule.Level, Groups: a.Rule.Groups, Agent: a.Agent,
-		Record: *a.Record, Place: in.Place, Login: in.Identity.Login,
+		Record: *a.Record, Place: in.Place, Login: in.Identity.Login, Findings: in.Seen.Findings.Notable(),
 	}
 	r := &doc.Record
 	r.ClientID, r.ClientToken, r.Auth.ClientToken, r.Auth.GrantingPolicies = "", shortened(r.ClientToken), shortened(r.Auth.ClientToken), nil
@@ -83,6 +87,7 @@ func readBrief(packed []byte) (Grounds, error) {
 			Kind: alert.KindAudit, Record: &b.Record,
 		},
 		Identity: identity.Identity{Accessor: b.Accessor, Login: b.Login},
+		Seen:     observe.Observations{Findings: b.Findings},
 		Place:    b.Place, Now: time.UnixMilli(b.Now).UTC(), Past: new(Past),
 	}}, err
 }

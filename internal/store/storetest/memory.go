@@ -74,6 +74,13 @@ func merged(stored, n incident.Incident) incident.Incident {
 	if !n.Last.Before(stored.Last) {
 		stored.Name, stored.Last = n.Name, n.Last
 	}
+	if n.Alerts > stored.Alerts {
+		stored.Subject = n.Subject
+	}
+	if n.Alerts >= stored.Alerts {
+		stored.Type, stored.Actor = n.Type, n.Actor
+	}
+	stored.Severity = max(stored.Severity, n.Severity)
 	if n.Grave.After(stored.Grave) {
 		stored.Grave = n.Grave
 	}

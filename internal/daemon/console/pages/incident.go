@@ -125,8 +125,6 @@ func (n Incident) Undone() string {
 		return "Nothing is stopped. " + last.Text
 	case n.Asked < escalation.Revoke || len(n.Why.Held) == 0:
 		return last.Text
-	case n.Why.Unsure:
-		return "Nothing is stopped: it is too early to " + casefile.Doing[n.Asked]
 	}
 	return "Nothing is stopped. custom-vault advises to " + casefile.Doing[n.Asked] + ", but " + n.Why.Held[0]
 }
