@@ -87,6 +87,11 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 			return nil, err
 		}
 	}
+	if opts.keep != "" {
+		if err := os.CopyFS(opts.keep, os.DirFS(cfg.Store.Dir)); err != nil {
+			return nil, fmt.Errorf("keep the store: %w", err)
+		}
+	}
 	return decisions, cost.measure(context.WithoutCancel(ctx), cfg, fake, alerts)
 }
 
