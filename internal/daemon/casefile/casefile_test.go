@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/ledger"
@@ -59,32 +57,6 @@ func stolen(t *testing.T) []byte {
 }
 
 var now = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
-
-func TestTheStepsThatAnEventNames(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		do   string
-		want []Step
-	}{
-		{"", nil},
-		{"nothing has to be done", []Step{{Text: "Nothing has to be done"}}},
-		{
-			"if bob cannot explain this, revoke it: `vault token revoke -accessor a`. To stop everybody, seal: `vault operator seal`",
-			[]Step{{Text: "If bob cannot explain this, revoke it", Commands: []string{"vault token revoke -accessor a"}}, {Text: "To stop everybody, seal", Commands: []string{"vault operator seal"}}},
-		},
-		{
-			"disable him: `vault write a disabled=true`. This stops all tokens. To stop everybody, seal: `vault operator seal`",
-			[]Step{{Text: "Disable him", Commands: []string{"vault write a disabled=true"}, Note: "This stops all tokens"}, {Text: "To stop everybody, seal", Commands: []string{"vault operator seal"}}},
-		},
-		{"look: `vault status`, and `vault audit list`", []Step{{Text: "Look", Commands: []string{"vault status", "vault audit list"}}}},
-		{"ask \"x: `rm`\": `vault status`", []Step{{Text: "Ask \"x: `rm`\"", Commands: []string{"vault status"}}}},
-		{"ask \"\\\" `rm`\"", []Step{{Text: "Ask \"\\\" `rm`\""}}},
-	} {
-		if d := cmp.Diff(c.want, stepsOf(c.do)); d != "" {
-			t.Errorf("%s (-want +got):\n%s", c.do, d)
-		}
-	}
-}
 
 func TestAnAlertAsAnalystsSeeIt(t *testing.T) {
 	t.Parallel()
@@ -158,8 +130,11 @@ func TestAnIncidentOfWhichOnlyTheLedgerIsLeft(t *testing.T) {
 	if n.Cluster != "prod" || n.Asked != escalation.Seal {
 		t.Errorf("cluster %q, asked for %s", n.Cluster, n.Asked)
 	}
-	text := fmt.Sprint(n.Sentence, n.Done, n.Next)
-	for _, want := range []string{"Each node has said itself that it is sealed", "its alerts are not kept", "enrich texts sealed-by-us"} {
+	if n.View.Status != incident.StatusContained || n.View.Severity != incident.Critical || n.View.Summary == "" {
+		t.Errorf("%+v", n.View)
+	}
+	text := fmt.Sprint(n.Done, n.Next)
+	for _, want := range []string{"Each node has said itself that it is sealed", "enrich texts sealed-by-us"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("it does not say %q:\n%s", want, text)
 		}

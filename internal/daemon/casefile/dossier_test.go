@@ -9,7 +9,10 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/respond/ledger"
+	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store/sqlite"
 )
 
@@ -32,7 +35,7 @@ func TestADossierComparesAndProposes(t *testing.T) {
 	if !slices.Equal(addresses.Unusual, []string{"198.51.100.61"}) || !slices.Equal(addresses.Known, []string{"10.20.4.140"}) {
 		t.Errorf("%+v", addresses)
 	}
-	if d.Sentence != page.Incidents[0].Headline || d.Signs[0] != (Sign{meaning(d.Why.Because), d.Asked}) {
+	if d.Sentence != page.Incidents[0].Headline || d.Signs[0] != (Sign{d.View.Evidence[0].Text, d.Asked}) {
 		t.Errorf("the list says %q; the gravest sign is %+v", page.Incidents[0].Headline, d.Signs[0])
 	}
 	merged := strings.Replace(d.Declaration, "  networks:\n", "  networks:\n    - {name: datacentre, cidrs: [10.20.0.0/16]}\n", 1)
@@ -53,18 +56,24 @@ func TestTheStateFollowsTheLedger(t *testing.T) {
 		"proved":   {Kind: ledger.Proved, Act: "plan-1", Action: "disable", Ends: true},
 		"partly":   {Kind: ledger.Unproved, Act: "plan-1", Action: "disable", Ends: true, Outcome: "partly"},
 		"undone":   {Kind: ledger.Proved, Act: "plan-1", Action: "disable", Ends: true, ID: "enabled plan-1"},
+		"left":     {Kind: ledger.Proved, Act: "plan-1", Action: "disable", Ends: true, ID: "enabled plan-1", Outcome: "left"},
 		"signed":   {Kind: ledger.Asserted},
-		"closed":   {Kind: ledger.Closed},
+		"closed":   {Kind: ledger.Closed, At: now},
 	}
 	for history, want := range map[string]State{
 		"": Open, "asked signed": Waiting, "overdue": Open, "asked answered": Open, "planned": Responding, "planned proved": Contained,
 		"planned partly": Partly, "planned proved undone": Open, "planned proved closed": Closed, "closed asked": Waiting,
+		"planned proved left": Contained,
 	} {
 		var entries []ledger.Entry
 		for name := range strings.FieldsSeq(history) {
 			entries = append(entries, steps[name])
 		}
-		if got := stateOf(escalation.Notify, entries, now); got != want {
+		m := material{row: incident.Incident{Severity: incident.Medium}, entries: entries, goals: goalsOf(nil, entries)}
+		if history == "planned" {
+			m.goals = goalsOf([]response.Plan{{ID: "plan-1", Action: escalation.Disable, State: response.PlanRunning}}, entries)
+		}
+		if got := stateOf(incidentview.BuildHeader(m.facts(now))); got != want {
 			t.Errorf("%q: %s, want %s", history, got, want)
 		}
 	}

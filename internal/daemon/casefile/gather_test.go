@@ -8,7 +8,10 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 )
 
 // asked are requests, each a second after the one before: "read secret/data/a", and with a "!" in front, one that
@@ -52,24 +55,22 @@ func TestWhatLedUpToAnIncidentBelongsToIt(t *testing.T) {
 }
 
 // A login says whose it is, and not who used it.
-func TestWhoProbablyUsedALogin(t *testing.T) {
+func TestWhetherALoginWasMisused(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		matched    string
 		implies    []escalation.Implication
 		confidence identity.Confidence
-		want       string
 		misused    bool
 	}{
-		{"notable", nil, identity.Confirmed, "not known who", false},
-		{"one-of-yours", []escalation.Implication{escalation.OtherHands}, identity.Confirmed, "should not have it", true},
-		{"token-in-two-networks", nil, identity.Confirmed, "should not have it", true},
-		{"token-in-two-networks", nil, identity.Unconfirmed, "", false},
+		{"notable", nil, identity.Confirmed, false},
+		{"one-of-yours", []escalation.Implication{escalation.OtherHands}, identity.Confirmed, true},
+		{"token-in-two-networks", nil, identity.Confirmed, true},
+		{"token-in-two-networks", nil, identity.Unconfirmed, false},
 	} {
 		alerts := []seen{{}, {decision: escalation.Decision{Matched: []string{c.matched}, Implies: c.implies}}}
-		text, misused := userOf(alerts, Actor{Identity: identity.Identity{Confidence: c.confidence}})
-		if !strings.Contains(text, c.want) || c.want == "" && text != "" || misused != c.misused {
-			t.Errorf("%s, %s: %q, %t", c.matched, c.confidence, text, misused)
+		if misused := isMisused(alerts, Actor{Identity: identity.Identity{Confidence: c.confidence}}); misused != c.misused {
+			t.Errorf("%s, %s: %t", c.matched, c.confidence, misused)
 		}
 	}
 }
@@ -78,13 +79,13 @@ func TestWhoProbablyUsedALogin(t *testing.T) {
 func TestTheTokenThatMakesOthersIsRevokedFirst(t *testing.T) {
 	t.Parallel()
 	root := identity.Identity{Policies: identity.Policies{All: []string{"root"}}}
-	n := Incident{Asked: escalation.Revoke, Next: []Step{{Text: "Revoke", Commands: []string{"vault token revoke -accessor child"}}}}
+	n := Incident{View: incidentview.View{Next: []event.Step{{Text: "Revoke", Action: event.StepRevoke, Target: "child"}}}}
 	n.revokeFirst("x; reboot", root)
 	n.revokeFirst("maker", root)
-	if len(n.Next) != 2 || n.Next[0].Commands[0] != "vault token revoke -accessor maker" || !strings.Contains(n.Next[0].Text, "root token") {
-		t.Errorf("%+v", n.Next)
+	if len(n.Next) != 2 || n.Next[0].Commands[0] != "vault token revoke -accessor maker" || n.View.Next[0].Target != "maker" {
+		t.Errorf("%+v", n.View.Next)
 	}
-	closed := Incident{Asked: escalation.Revoke}
+	closed := Incident{View: incidentview.View{Header: incidentview.Header{Status: incident.StatusClosed}}}
 	if closed.revokeFirst("maker", root); len(closed.Next) > 0 {
 		t.Errorf("a closed incident has steps: %+v", closed.Next)
 	}

@@ -2,15 +2,16 @@ package casefile
 
 import (
 	"compress/gzip"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 	"testing"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store/sqlite"
 )
@@ -30,15 +31,19 @@ func TestASealFromBeforeTheLedgerIsTold(t *testing.T) {
 	s, err := sqlite.Open(t.Context(), dir)
 	must(t, err)
 	must(t, s.Close())
-	for id, want := range map[string]string{
-		"inc-e4bbe3c7ebc3": "Vault confirms that it is done: vault-3: sealed",
-		"inc-063ab98919d7": "has begun to seal",
-		"inc-701636ab3c7d": "Nothing was stopped",
+	for id, want := range map[string][]incidentview.Effect{
+		"inc-e4bbe3c7ebc3": {incidentview.EffectActive},
+		"inc-063ab98919d7": {incidentview.EffectRunning},
+		"inc-701636ab3c7d": nil,
 	} {
 		n, err := Read(t.Context(), look(t, dir), id, now)
 		must(t, err)
-		if len(n.Done) != 1 || !strings.Contains(n.Done[0].Text, want) {
-			t.Errorf("%s: %+v", id, n.Done)
+		var effects []incidentview.Effect
+		for _, r := range n.View.Responses {
+			effects = append(effects, r.Effect)
+		}
+		if len(n.Done) != 1 || !slices.Equal(effects, want) {
+			t.Errorf("%s: %+v, %+v", id, n.Done, n.View.Responses)
 		}
 	}
 }
@@ -53,18 +58,17 @@ func TestAnApprovedSealIsToldAsItsPlanStands(t *testing.T) {
 		Held: []escalation.Held{{Guard: "mode", Reason: "ask"}},
 	}
 	m := material{row: incident.Incident{ID: "inc-1", Cluster: "prod", Subject: "entity:thief"}, alerts: alerts}
+	m.row.Highest, m.row.Severity = escalation.Seal, incident.Critical
 	if n := gather(m, now); len(n.Why.Held) != 1 || n.Why.State != "" {
 		t.Errorf("without a plan: %+v", n.Why)
 	}
-	for state, next := range map[string]string{
-		response.PlanClosed: "sealed-by-us", response.PlanRunning: "seals Vault now", response.PlanFailed: "Not every node",
-	} {
-		m.goals = goalsOf([]response.Plan{{ID: "plan-1", Cluster: "prod", Action: escalation.Seal, State: state, Detail: "{}"}}, nil)
+	for state, want := range map[string]State{response.PlanClosed: Contained, response.PlanRunning: Responding, response.PlanFailed: Open} {
+		plan := response.Plan{ID: "plan-1", Cluster: "prod", Action: escalation.Seal, State: state, Started: now, Detail: "{}"}
+		m.goals = goalsOf([]response.Plan{plan}, nil)
 		n := gather(m, now)
-		steps := fmt.Sprint(n.Next, n.Timeline)
-		if n.Why.State != state || n.Requests.All != 1 || !strings.Contains(steps, next) ||
-			strings.Contains(steps, "enrich approvals") || strings.Contains(steps, "not done") {
-			t.Errorf("%s: %+v, %d requests, %s", state, n.Why, n.Requests.All, steps)
+		offersSeal := slices.ContainsFunc(n.View.Next, func(s event.Step) bool { return s.Action == event.StepApprove || s.Action == event.StepSeal })
+		if n.Why.State != state || n.Requests.All != 1 || stateOf(n.View.Header) != want || offersSeal {
+			t.Errorf("%s: %+v, %d requests, %+v", state, n.Why, n.Requests.All, n.View)
 		}
 	}
 }

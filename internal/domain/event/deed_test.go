@@ -8,28 +8,28 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/test/golden"
 )
 
 // Events about a seal say with these words why Vault was sealed.
 func TestADeedCanStandWithinASentence(t *testing.T) {
 	t.Parallel()
+	g := golden.New(t)
 	in, _ := bobsAlert()
-	says := func(want string) {
-		t.Helper()
-		if got := Deed(in); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
-	}
-	says("bob read secret/data/x from 10.0.0.7")
+	g.Add("a read", Deed(in))
 	in.Alert.Record.Type, in.Alert.Record.Auth.Judged, in.Alert.Record.Auth.Allowed = "request", true, true
 	in.Evidence = &escalation.Evidence{Counted: 10, Claim: escalation.Claim{Times: 10, Within: time.Minute, What: "requests by one token"}}
-	says("Vault allowed bob to read secret/data/x from 10.0.0.7, the last of 10 requests by one token within 60 seconds")
+	g.Add("a counted request", Deed(in))
 	in.Identity, in.Evidence = identity.Identity{Rung: identity.RungNobody, Why: identity.ReasonUnauthenticated}, nil
-	says("Vault allowed somebody without a token to read secret/data/x from 10.0.0.7")
+	g.Add("anonymous", Deed(in))
 	in.Alert.Record.Path = strings.Repeat("\x1b", 200)
-	says("")
+	if got := Deed(in); got != "" {
+		t.Errorf("too long: %q", got)
+	}
 	in.Alert.Record = nil
-	says("")
+	if got := Deed(in); got != "" {
+		t.Errorf("without a record: %q", got)
+	}
 }
 
 // A firewall on the way cannot block a program on the Vault server itself. A zone can be any text.

@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/test/golden"
 )
 
 func bobsAlert() (escalation.Input, escalation.Decision) {
@@ -47,15 +48,14 @@ func TestEnrichedEventSaysWhoDidWhatAndWhatFollows(t *testing.T) {
 	if !bytes.HasPrefix(body, []byte(`{"integration":"custom-vault","custom_vault":{"v":1,"event":"enriched","event_id":"`)) {
 		t.Errorf("begins with %.100s", body)
 	}
+	golden.New(t).Add("do and sentence", gjson.GetBytes(body, "custom_vault.do").Str, gjson.GetBytes(body, "custom_vault.sentence").Str)
 	for path, want := range map[string]string{
 		"alert_id": "1.2", "agent.id": "001", "cluster": "prod", "incident": "inc-1",
 		"actor.name": "bob", "actor.entity.id": "e-1", "actor.accessor": "abc", "actor.rung": "accessor",
 		"actor.entity.aliases.0": "bob (userpass)", "actor.policies.all.1": "limited-user",
 		"actor.token.metadata.0": "username=bob", "request.path": "secret/data/x", "request.outcome": "done",
 		"decision.action": "notify", "decision.wanted": "seal", "decision.held.0": "mode: seal is not armed",
-		"level": "14", "mitre.0": "T1555", "do": "if bob does not answer or cannot explain this, revoke the token, as a Vault administrator: `vault token revoke -accessor abc`. To stop everybody, applications too, seal Vault by hand, as a Vault administrator: `vault operator seal`",
-		"sentence": `bob read secret/data/x from 10.0.0.7. Why: Wazuh rule 100617 says "ten reads". custom-vault does not seal Vault cluster prod, though rule article-exfiltration asks for it: seal is not armed. ` +
-			"Next: if bob does not answer or cannot explain this, revoke the token, as a Vault administrator: `vault token revoke -accessor abc`. To stop everybody, applications too, seal Vault by hand, as a Vault administrator: `vault operator seal`.",
+		"level": "14", "mitre.0": "T1555",
 	} {
 		if got := gjson.GetBytes(body, "custom_vault."+path).String(); got != want {
 			t.Errorf("%s = %q, want %q", path, got, want)
@@ -65,16 +65,10 @@ func TestEnrichedEventSaysWhoDidWhatAndWhatFollows(t *testing.T) {
 
 // The event says what a frequency rule claimed, what was counted, and that this is why nothing is done.
 func TestAnEventAboutAClaimThatIsNotTrueSaysSo(t *testing.T) {
-	for verdict, c := range map[string]struct {
-		missing      int
-		first, words string
-	}{
-		"refuted": {0, "False alarm. ", "show only 3. Next: nothing has to be done."},
-		"incomplete": {7, "", "show only 3, and some records are missing (7), so this is not proved. " +
-			"custom-vault does not seal Vault cluster prod, though rule article-exfiltration asks for it: records are missing that would prove the alert. Next: if bob does not answer or cannot explain this, revoke the token, as a Vault administrator: `vault token revoke -accessor abc`. To stop everybody, applications too, seal Vault by hand, as a Vault administrator: `vault operator seal`."},
-	} {
+	g := golden.New(t)
+	for verdict, missing := range map[string]int{"refuted": 0, "incomplete": 7} {
 		in, decision := bobsAlert()
-		in.Evidence = &escalation.Evidence{Counted: 3, Missing: c.missing, Claim: escalation.Claim{
+		in.Evidence = &escalation.Evidence{Counted: 3, Missing: missing, Claim: escalation.Claim{
 			Rule: "100617", Times: 10, Within: time.Minute, What: "requests by one token",
 		}}
 		decision.Held = []escalation.Held{{Guard: verdict}}
@@ -82,11 +76,8 @@ func TestAnEventAboutAClaimThatIsNotTrueSaysSo(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := c.first + "bob read secret/data/x from 10.0.0.7. Why: Wazuh counted 10 requests by one token within 60 seconds (rule 100617), but Vault's own times " + c.words
-		if got := gjson.GetBytes(body, "custom_vault.sentence").String(); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
-		claim := fmt.Sprintf(`{"claimed":10,"counted":3,"missing":%d,"within_s":60,"verdict":%q}`, c.missing, verdict)
+		g.Add(verdict, gjson.GetBytes(body, "custom_vault.sentence").String())
+		claim := fmt.Sprintf(`{"claimed":10,"counted":3,"missing":%d,"within_s":60,"verdict":%q}`, missing, verdict)
 		if got := gjson.GetBytes(body, "custom_vault.claim").Raw; got != claim {
 			t.Errorf("%s, want %s", got, claim)
 		}
@@ -94,18 +85,15 @@ func TestAnEventAboutAClaimThatIsNotTrueSaysSo(t *testing.T) {
 }
 
 func TestTheSentenceOfALoginSaysHowItWent(t *testing.T) {
-	for want, record := range map[string]alert.Record{
-		"bob tried to log in at auth/userpass/login/bob (Vault's answer is not known)": {Type: "request"},
-		"bob logged in at auth/userpass/login/bob":                                     {Type: "response"},
-		"bob failed to log in at auth/userpass/login/bob":                              {Type: "response", Error: "invalid credentials"},
+	g := golden.New(t)
+	for name, record := range map[string]alert.Record{
+		"unanswered": {Type: "request"}, "done": {Type: "response"}, "failed": {Type: "response", Error: "invalid credentials"},
 	} {
 		in, _ := bobsAlert()
 		record.Operation, record.Path = "update", "auth/userpass/login/bob"
 		record.MountClass, record.MountType, record.MountPoint = "auth", "userpass", "auth/userpass/"
 		in.Alert.Record = &record
-		if got := accountOf(in, escalation.Decision{Action: escalation.Record}, 3, ""); got.did != want {
-			t.Errorf("%q, want %q", got, want)
-		}
+		g.Add(name, accountOf(in, escalation.Decision{Action: escalation.Record}, 3, "").did)
 	}
 }
 
@@ -113,10 +101,7 @@ func TestTheSentenceOfAnOperationalLineEndsOnce(t *testing.T) {
 	in, _ := bobsAlert()
 	in.Alert.Record, in.Alert.Rule.Description = nil, "[Vault operational] Critical: Vault has been sealed."
 	in.Alert.Operational = &alert.Operational{Message: "vault is sealed"}
-	want := `Vault's server log on vault-1 says "vault is sealed". Why: Wazuh rule 100617 says "Vault has been sealed". Next: find out who sealed Vault`
-	if got := Enriched(in, escalation.Decision{Action: escalation.Notify}, "").Sentence; !strings.HasPrefix(got, want) {
-		t.Errorf("%q, want %q", got, want)
-	}
+	golden.New(t).Add("sealed", Enriched(in, escalation.Decision{Action: escalation.Notify}, "").Sentence)
 }
 
 func TestTheSameCauseHasTheSameID(t *testing.T) {
@@ -195,7 +180,7 @@ func TestAPathAroundAPolicyIsTold(t *testing.T) {
 	if e.Request.Path != "secret/metadata/app/key" || e.Request.PathChecked != in.Alert.Record.Path {
 		t.Errorf("%+v", e.Request)
 	}
-	if !strings.Contains(e.Sentence, "read secret/metadata/app/key from") || !strings.Contains(e.Sentence, "checked its policies for another path, secret/metadata/x/../app/key") {
+	if !strings.Contains(e.Sentence, e.Request.Path) || !strings.Contains(e.Sentence, e.Request.PathChecked) {
 		t.Error(e.Sentence)
 	}
 }
@@ -214,29 +199,30 @@ func TestAMisuseNamesThePoliciesOfTheToken(t *testing.T) {
 	in, _ := bobsAlert()
 	in.Alert.Record.Auth.Policies = []string{"default", "x`; reboot", "admin", "wazuh-lookup"}
 	e := Misuse(&incident.Incident{Alerts: 1}, DaemonsToken, in.Alert)
-	if !strings.Contains(e.Do, "See what it allows: `vault policy read admin`, `vault policy read wazuh-lookup`. Then ") {
+	if !strings.Contains(e.Do, ": `vault policy read admin`, `vault policy read wazuh-lookup`. ") {
 		t.Error(e.Do)
 	}
 }
 
 func TestAMisuseSaysWhoseTokenItWasAndWhatToDo(t *testing.T) {
 	in, _ := bobsAlert()
+	g := golden.New(t)
 	opened := time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
 	for _, c := range []struct {
 		token    Credential
 		requests int
 		last     *alert.Alert
-		want     string
 	}{
-		{DaemonsToken, 1, in.Alert, "Somebody at 10.0.0.7 uses the token that belongs to custom-vault, the Wazuh integration for Vault, at Vault cluster prod: 1 request. The last request read secret/data/x from 10.0.0.7. Why: the token is probably stolen; whoever has it can find out who owns which token. Vault allowed the last request, which custom-vault never makes, so the token has too many rights. Next: revoke the token"},
-		{SamePolicyToken, 38, in.Alert, "Somebody at 10.0.0.7 uses a token with the rights of custom-vault, the Wazuh integration for Vault, at Vault cluster prod: 38 requests since 2026-11-24T14:00:00Z. The last request read "},
-		{SealersToken, 2, nil, "Somebody else uses the token that belongs to vault-seal, the sealer of custom-vault (the Wazuh integration for Vault), at Vault cluster prod: 2 requests since 2026-11-24T14:00:00Z. Why: whoever has it can seal Vault"},
+		{DaemonsToken, 1, in.Alert},
+		{SamePolicyToken, 38, in.Alert},
+		{SealersToken, 2, nil},
 	} {
 		e := Misuse(&incident.Incident{ID: "inc", Cluster: "prod", Alerts: c.requests, Opened: opened}, c.token, c.last)
-		if !strings.HasPrefix(e.Sentence, c.want) || e.Intruder.Token != c.token || e.Intruder.Requests != c.requests {
+		g.Add(string(c.token), e.Sentence)
+		if e.Intruder.Token != c.token || e.Intruder.Requests != c.requests {
 			t.Errorf("%s: %+v", e.Sentence, e.Intruder)
 		}
-		if policy := map[Credential]string{DaemonsToken: "wazuh-lookup", SamePolicyToken: "wazuh-lookup", SealersToken: "wazuh-seal"}[c.token]; !strings.Contains(e.Do, ". See what it allows: `vault policy read "+policy+"`") {
+		if policy := map[Credential]string{DaemonsToken: "wazuh-lookup", SamePolicyToken: "wazuh-lookup", SealersToken: "wazuh-seal"}[c.token]; !strings.Contains(e.Do, "`vault policy read "+policy+"`") {
 			t.Errorf("does not say how to see what the thief can do: %s", e.Do)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/test/golden"
 )
 
 // Whoever names a path, a user or an agent must not be able to speak in our name.
@@ -33,6 +34,7 @@ func TestWhatAStrangerWroteIsSetOff(t *testing.T) {
 // An analyst sorts by level. What is behind an alert must not look harmless beside it.
 func TestAnEventHasAtLeastTheLevelOfItsAlert(t *testing.T) {
 	t.Parallel()
+	g := golden.New(t)
 	refuted := &escalation.Evidence{Claim: escalation.Claim{Rule: "100617", Times: 10}, Counted: 3}
 	for name, c := range map[string]struct {
 		alert  int
@@ -41,20 +43,19 @@ func TestAnEventHasAtLeastTheLevelOfItsAlert(t *testing.T) {
 		grave  int
 		change func(*escalation.Input)
 		want   int
-		says   string
 	}{
-		"ordinary":         {3, escalation.Record, escalation.Record, 3, nil, 3, ""},
-		"notable":          {7, escalation.Record, escalation.Record, 7, nil, 7, ""},
-		"an incident":      {12, escalation.Notify, escalation.Notify, 12, nil, 12, "Next: "},
-		"found by a rule":  {3, escalation.Notify, escalation.Notify, 13, nil, 13, "Next: "},
-		"watched":          {3, escalation.Watch, escalation.Watch, 11, nil, 5, ""},
-		"an act held back": {10, escalation.Notify, escalation.Seal, 10, nil, 12, "Next: "},
-		"a response":       {14, escalation.Seal, escalation.Seal, 14, nil, 15, "Next: block 10.0.0.7 at the firewall"},
-		"refuted":          {14, escalation.Watch, escalation.Seal, 14, func(in *escalation.Input) { in.Evidence = refuted }, 5, "False alarm. "},
-		"a declared job":   {14, escalation.Record, escalation.Record, 14, func(in *escalation.Input) { in.Declared = declared.Known{Job: "nightly"} }, 3, "This is expected: it fits the declared job nightly."},
-		"a routine":        {12, escalation.Watch, escalation.Watch, 12, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 5, "This is expected: the actor does this as a routine."},
-		"a grave routine":  {14, escalation.Watch, escalation.Watch, 14, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 14, "Next: "},
-		"a local rule, 16": {16, escalation.Notify, escalation.Notify, 16, nil, 15, "Next: "},
+		"ordinary":         {3, escalation.Record, escalation.Record, 3, nil, 3},
+		"notable":          {7, escalation.Record, escalation.Record, 7, nil, 7},
+		"an incident":      {12, escalation.Notify, escalation.Notify, 12, nil, 12},
+		"found by a rule":  {3, escalation.Notify, escalation.Notify, 13, nil, 13},
+		"watched":          {3, escalation.Watch, escalation.Watch, 11, nil, 5},
+		"an act held back": {10, escalation.Notify, escalation.Seal, 10, nil, 12},
+		"a response":       {14, escalation.Seal, escalation.Seal, 14, nil, 15},
+		"refuted":          {14, escalation.Watch, escalation.Seal, 14, func(in *escalation.Input) { in.Evidence = refuted }, 5},
+		"a declared job":   {14, escalation.Record, escalation.Record, 14, func(in *escalation.Input) { in.Declared = declared.Known{Job: "nightly"} }, 3},
+		"a routine":        {12, escalation.Watch, escalation.Watch, 12, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 5},
+		"a grave routine":  {14, escalation.Watch, escalation.Watch, 14, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 14},
+		"a local rule, 16": {16, escalation.Notify, escalation.Notify, 16, nil, 15},
 	} {
 		in, decision := bobsAlert()
 		in.Alert.Rule.Level = c.alert
@@ -62,7 +63,9 @@ func TestAnEventHasAtLeastTheLevelOfItsAlert(t *testing.T) {
 			c.change(&in)
 		}
 		decision.Action, decision.Wanted, decision.Severity, decision.Held = c.action, c.wanted, c.grave, nil
-		if e := Enriched(in, decision, ""); e.Level != c.want || !strings.Contains(e.Sentence, c.says) || (e.Level >= 8) != (e.Do != "") {
+		e := Enriched(in, decision, "")
+		g.Add(name, e.Sentence)
+		if e.Level != c.want || (e.Level >= 8) != (e.Do != "") {
 			t.Errorf("%s: level %d, %s", name, e.Level, e.Sentence)
 		}
 	}
@@ -79,13 +82,13 @@ func TestAWrongCountDoesNotHideWhatElseWasFound(t *testing.T) {
 	} {
 		in, decision := bobsAlert()
 		change(&in)
-		if e := Enriched(in, decision, ""); e.Do != "nothing has to be done" {
+		if e := Enriched(in, decision, ""); e.Do != textOf(noAction) {
 			t.Errorf("%s: %s", name, e.Sentence)
 		}
 		decision.Besides = []string{"the token acts in two networks"}
 		decision.Reasons = decision.Besides
 		e := Enriched(in, decision, "")
-		if e.Level != 14 || !strings.Contains(e.Sentence, "Why: the token acts in two networks") || strings.Contains(e.Sentence, "False alarm") || !strings.Contains(e.Do, "vault token revoke") {
+		if e.Level != 14 || !strings.HasPrefix(e.Why, decision.Besides[0]) || !strings.HasPrefix(e.Sentence, "bob") || actionsOf(e) != "revoke seal" {
 			t.Errorf("%s: level %d, %s", name, e.Level, e.Sentence)
 		}
 	}
@@ -113,23 +116,22 @@ func TestALongStoryStillSaysWhoAndWhatToDo(t *testing.T) {
 	in.Alert.Record.Path, in.Alert.Record.Namespace, in.Alert.Rule.Description = long, long, long
 	decision.Held = []escalation.Held{{Guard: "halt", Reason: strings.Repeat("x", 500)}}
 	e := Enriched(in, decision, "")
-	if len(e.Sentence) > maxSentence || !strings.HasPrefix(e.Sentence, "bob read ") || !strings.Contains(e.Sentence, "vault token revoke -accessor abc") {
+	if len(e.Sentence) > maxSentence || !strings.HasPrefix(e.Sentence, "bob ") || !strings.Contains(e.Sentence, "vault token revoke -accessor abc") {
 		t.Errorf("%d bytes: %s", len(e.Sentence), e.Sentence)
 	}
 }
 
 func TestHowMuchWasDoneAndWhere(t *testing.T) {
 	t.Parallel()
+	g := golden.New(t)
 	record := &alert.Record{Path: "secret/a"}
-	for want, l := range map[string]observe.Lately{
-		"": {Requests: 1, Paths: 1, Latest: []string{"secret/a"}},
-		"Within one minute: 10 requests on 1 path, 2 denied requests, 1 login":                {Requests: 10, Paths: 1, Latest: []string{"secret/a"}, Denied: 2, Logins: 1},
-		"Within one minute: 9 requests on 7 paths (a, b, c, d, e and 2 more), 1 failed login": {Requests: 9, Paths: 7, Latest: []string{"a", "b", "c", "d", "e"}, Failed: 1},
-		"Within one minute, at least: 5 denied requests":                                      {Denied: 5, AtLeast: true},
+	for name, l := range map[string]observe.Lately{
+		"one request": {Requests: 1, Paths: 1, Latest: []string{"secret/a"}},
+		"one path":    {Requests: 10, Paths: 1, Latest: []string{"secret/a"}, Denied: 2, Logins: 1},
+		"many paths":  {Requests: 9, Paths: 7, Latest: []string{"a", "b", "c", "d", "e"}, Failed: 1},
+		"at least":    {Denied: 5, AtLeast: true},
 	} {
-		if got := extentText(l, record); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
+		g.Add(name, extentText(l, record))
 	}
 }
 
@@ -138,7 +140,7 @@ func TestNoCommandHasAStrangersWords(t *testing.T) {
 	t.Parallel()
 	in, decision := bobsAlert()
 	in.Identity.Accessor, in.Identity.Entity.ID = "x; rm -rf /", "$(reboot)"
-	if e := Enriched(in, decision, ""); strings.Contains(e.Do, "rm -rf") || strings.Contains(e.Do, "reboot") || !strings.Contains(e.Do, "block 10.0.0.7") {
+	if e := Enriched(in, decision, ""); strings.Contains(e.Do, "rm -rf") || strings.Contains(e.Do, "reboot") || actionsOf(e) != "block seal" {
 		t.Error(e.Do)
 	}
 }
@@ -153,7 +155,7 @@ func TestEveryKindSaysWhatToDo(t *testing.T) {
 		ForeignSource(in, decision, Foreign{Lines: 1}), NoSources("prod", time.Unix(0, 0)), OtherManager(in.Alert, "plan-1", "prod"),
 		Misuse(n, DaemonsToken, nil), Misuse(n, SamePolicyToken, in.Alert), Misuse(n, SealersToken, in.Alert),
 	} {
-		if e.Why == "" || e.Do == "" || !strings.Contains(e.Sentence, "Next: ") || len(e.Sentence) > 700 {
+		if e.Why == "" || e.Do == "" || !strings.Contains(e.Sentence, e.Do) || len(e.Sentence) > 700 {
 			t.Errorf("%s: %s", e.Kind, e.Sentence)
 		}
 	}
@@ -162,13 +164,15 @@ func TestEveryKindSaysWhatToDo(t *testing.T) {
 // A machine cannot be asked, and to stop it stops an application.
 func TestWhomToAskAboutAMachine(t *testing.T) {
 	t.Parallel()
+	g := golden.New(t)
 	in, decision := bobsAlert()
 	in.Identity.Entity.Aliases[0].MountType = "kubernetes"
-	if e := Enriched(in, decision, ""); !strings.Contains(e.Do, "ask the team that owns bob. If nobody there answers") {
-		t.Error(e.Do)
-	}
-	in.Identity.Token.Type = "batch"
-	if e := Enriched(in, decision, ""); !strings.Contains(e.Do, "This stops the real bob, too") {
-		t.Error(e.Do)
+	for tokenType, want := range map[string]string{"service": "revoke seal", "batch": "disable seal"} {
+		in.Identity.Token.Type = tokenType
+		e := Enriched(in, decision, "")
+		g.Add(tokenType, e.Do)
+		if got := actionsOf(e); got != want {
+			t.Errorf("%s: steps %q, want %q", tokenType, got, want)
+		}
 	}
 }
