@@ -1,5 +1,5 @@
 <!--
-  Detections, family A: somebody hides from the watchers. Ids 100700 to 100729. docs/detections.md explains each rule, its level and the usual innocent cause.
+  Detections, family A: evasion of audit logging. Ids 100700 to 100729. docs/detections.md explains each rule, its level and the usual innocent cause.
 
   Rules for requests are children of 100611, and also of the two rules that count requests. Otherwise those two would hide every tenth request. Rules for
   responses are children of 100612 and of its children 100615 and 100616. None of these rules needs the daemon.
@@ -57,7 +57,7 @@
     <if_sid>100607</if_sid>
     <field name="vault_message" type="pcre2">^enable audit mount failed\b</field>
     <regex type="pcre2">prefixing is not enabled|not be executable|in the plugin directory</regex>
-    <description>[Vault A3] Vault refused an audit device that could write a program (CVE-2025-6000): $(vault_message)</description>
+    <description>[Vault A3] Vault blocked an audit device that could write an executable (CVE-2025-6000): $(vault_message)</description>
     <group>vault_a3,</group>
     <mitre>
       <id>T1059</id>
@@ -70,7 +70,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/(?:mounts|auth)/.</field>
     <regex type="pcre2">"audit_non_hmac_(?:request|response)_keys":(?:"\w|\[[^\]]*\w)</regex>
-    <description>[Vault A4] Hashing switched off for keys of $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault A4] Hashing disabled for keys of $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_a4,</group>
     <mitre>
       <id>T1562.006</id>
@@ -93,7 +93,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/config/auditing/request-headers/.</field>
-    <description>[Vault A4] Header is logged in clear: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault A4] Header is logged in plaintext: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_a4,</group>
     <mitre>
       <id>T1562.006</id>
@@ -111,7 +111,7 @@
   <rule id="100709" level="8">
     <if_sid>100707</if_sid>
     <field name="request.data.hmac" type="pcre2">^hmac-sha256:</field>
-    <description>[Vault A4] Header is logged now, perhaps in clear: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault A4] Header is now logged, possibly in plaintext: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_a4,</group>
     <mitre>
       <id>T1562.006</id>
@@ -146,7 +146,7 @@
     <if_sid>100711</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^sys/</field>
-    <description>[Vault A8] Change to the system, and a part of its record is missing: $(request.operation) $(request.path), by $(auth.display_name).</description>
+    <description>[Vault A8] System change with a truncated audit record: $(request.operation) $(request.path), by $(auth.display_name).</description>
     <group>vault_a8,</group>
     <mitre>
       <id>T1562.006</id>
@@ -157,7 +157,7 @@
     <if_sid>100711</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^(?:identity/(?!lookup/|oidc/(?:introspect|provider/))|auth/(?:token/(?:create|roles/)|.+/(?:roles?|users|groups|map|certs|config)(?:/|$)))</field>
-    <description>[Vault A8] Change to who may do what, and a part of its record is missing: $(request.operation) $(request.path), by $(auth.display_name).</description>
+    <description>[Vault A8] Access control change with a truncated audit record: $(request.operation) $(request.path), by $(auth.display_name).</description>
     <group>vault_a8,</group>
     <mitre>
       <id>T1562.006</id>
@@ -172,7 +172,7 @@
     <field name="request.operation" type="pcre2">^(?:read|list|scan|recover|help)$</field>
     <field name="request.path" type="pcre2">\S</field>
     <regex type="pcre2">"type":"response"(?:,\s*"[^"]*+":\s*(?:"(?:[^"\\]|\\.)*+"|[\w.+-]++|\{(?:[^{}]++|\{(?:[^{}]++|\{(?:[^{}]++|\{[^{}]*+\})*+\})*+\})*+\}|\[[^][]*+]))*+\}[^{]*(?:\s\{[^{}]*+\}\s*)?$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*$</regex>
-    <description>[Vault A8] Answer with more fields than Wazuh reads: $(request.operation) $(request.path), to $(auth.display_name).</description>
+    <description>[Vault A8] Response with more fields than Wazuh reads: $(request.operation) $(request.path), to $(auth.display_name).</description>
     <group>vault_a8,</group>
   </rule>
 
@@ -203,7 +203,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/quotas/config$</field>
     <regex type="pcre2">"(?:absolute_)?rate_limit_exempt_paths":(?:"\w|\[[^\]]*\w)</regex>
-    <description>[Vault A11] Rate limits switched off for some paths: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault A11] Rate limits disabled for some paths: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_a11,</group>
     <mitre>
       <id>T1562.001</id>

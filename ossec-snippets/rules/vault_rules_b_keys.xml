@@ -23,7 +23,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.path" type="pcre2">^(?:auth/token/create(?:/|-orphan$|$)|sys/wrapping/unwrap$)</field>
     <field name="response.auth.policies" type="pcre2">"root"</field>
-    <description>[Vault B2] Root token made: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B2] Root token created: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b2,</group>
     <mitre>
       <id>T1098.001</id>
@@ -35,7 +35,7 @@
     <field name="request.path" type="pcre2">^auth/token/create(?:/|-orphan$|$)</field>
     <field name="auth.policies" type="pcre2">"root\\?"</field>
     <field name="response.wrap_info.wrapped_accessor" type="pcre2">\S</field>
-    <description>[Vault B2] A root token made a wrapped token, whose policies cannot be seen: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B2] A root token created a wrapped token with unknown policies: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b2,</group>
     <mitre>
       <id>T1098.001</id>
@@ -66,7 +66,7 @@
     <if_sid>100612,100615,100616,100613,100624,100625</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/(?:(?:namespaces/.+/)?generate-root(?:-token)?|generate-recovery-token|replication/dr/secondary/generate-operation-token)/update$</field>
-    <description>[Vault B3] Unseal key sent to make a root token: $(request.path), from $(request.remote_address).</description>
+    <description>[Vault B3] Unseal key submitted to generate a root token: $(request.path), from $(request.remote_address).</description>
     <group>vault_b3,</group>
     <mitre>
       <id>T1098</id>
@@ -93,7 +93,7 @@
     <field name="request.path" type="pcre2">^(?!sys/(?:seal$|step-down$|generate-|decode-token$))</field>
     <different_field>auth.accessor</different_field>
     <same_location />
-    <description>[Vault B3] Root token probably generated: one is used after somebody else sent unseal keys for it: $(request.operation) $(request.path), from $(request.remote_address).</description>
+    <description>[Vault B3] Root token probably generated: one is used after another client submitted unseal keys: $(request.operation) $(request.path), from $(request.remote_address).</description>
     <group>vault_b3,vault_b1,</group>
     <mitre>
       <id>T1098</id>
@@ -124,7 +124,7 @@
   <rule id="100739" level="13">
     <if_sid>100600</if_sid>
     <field name="vault_message" type="pcre2">^(?:rekey|rotation) initialized\b</field>
-    <description>[Vault B4] New unseal keys are being made: $(vault_message)</description>
+    <description>[Vault B4] Rekey of the unseal keys started: $(vault_message)</description>
     <group>vault_b4,</group>
     <mitre>
       <id>T1531</id>
@@ -134,7 +134,7 @@
   <rule id="100740" level="15">
     <if_sid>100739</if_sid>
     <regex type="pcre2">threshold(?:=|":)1\b</regex>
-    <description>[Vault B4] New unseal keys are being made, and one of them alone will open Vault: $(vault_message)</description>
+    <description>[Vault B4] Rekey started with a threshold of one key: $(vault_message)</description>
     <group>vault_b4,</group>
     <mitre>
       <id>T1531</id>
@@ -156,7 +156,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/(?:namespaces/.+/)?(?:rekey(?:-recovery-key)?/(?:init|update|verify)|rotate/(?:root|recovery)(?:/(?:init|update|verify))?)$</field>
-    <description>[Vault B4] New unseal keys are being made: $(request.path), from $(request.remote_address).</description>
+    <description>[Vault B4] Rekey of the unseal keys started: $(request.path), from $(request.remote_address).</description>
     <group>vault_b4,</group>
     <mitre>
       <id>T1531</id>
@@ -168,7 +168,7 @@
     <if_sid>100611,100617,100618</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/(?:(?:namespaces/.+/)?generate-root(?:-token)?|generate-recovery-token|replication/dr/secondary/generate-operation-token)/(?:attempt|update)$</field>
-    <description>[Vault B3] Root token asked for: $(request.path), from $(request.remote_address).</description>
+    <description>[Vault B3] Root token generation requested: $(request.path), from $(request.remote_address).</description>
     <group>vault_b3,</group>
     <mitre>
       <id>T1098</id>
@@ -179,7 +179,7 @@
     <if_sid>100611,100617,100618</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/(?:namespaces/.+/)?(?:rekey(?:-recovery-key)?/(?:init|update|verify)|rotate/(?:root|recovery)(?:/(?:init|update|verify))?)$</field>
-    <description>[Vault B4] New unseal keys asked for: $(request.path), from $(request.remote_address).</description>
+    <description>[Vault B4] Rekey requested: $(request.path), from $(request.remote_address).</description>
     <group>vault_b4,</group>
     <mitre>
       <id>T1531</id>
@@ -190,7 +190,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^delete$</field>
     <field name="request.path" type="pcre2">^sys/(?:rekey(?:-recovery-key)?|rotate/(?:root|recovery))/(?:init|verify)$</field>
-    <description>[Vault B4] New unseal keys cancelled: $(request.path), from $(request.remote_address).</description>
+    <description>[Vault B4] Rekey cancelled: $(request.path), from $(request.remote_address).</description>
     <group>vault_b4,</group>
   </rule>
 
@@ -211,7 +211,7 @@
     <field name="request.operation" type="pcre2">^(?:read|delete)$</field>
     <field name="request.path" type="pcre2">^sys/(?:namespaces/.+/)?(?:rekey/(?:recovery-key-)?|rotate/(?:root|recovery)/)backup$</field>
     <field name="auth.policy_results.allowed" type="pcre2">^true$</field>
-    <description>[Vault B5] Somebody asked for the backup of the unseal keys, and there is none: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B5] Backup of unseal keys requested, but none exists: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b5,</group>
     <mitre>
       <id>T1552.004</id>
@@ -223,7 +223,7 @@
     <if_sid>100611,100617,100618</if_sid>
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.path" type="pcre2">^sys/(?:namespaces/.+/)?seal$</field>
-    <description>[Vault B6] Somebody asked to seal Vault: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have refused.</description>
+    <description>[Vault B6] Seal requested: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have denied it.</description>
     <group>vault_b6,</group>
     <mitre>
       <id>T1489</id>
@@ -235,7 +235,7 @@
     <if_sid>100730</if_sid>
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.path" type="pcre2">^sys/(?:namespaces/.+/)?seal$</field>
-    <description>[Vault B6] Somebody with a root token asked to seal Vault: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have refused.</description>
+    <description>[Vault B6] Seal requested with a root token: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have denied it.</description>
     <group>vault_b6,vault_b1,</group>
     <mitre>
       <id>T1489</id>
@@ -247,7 +247,7 @@
     <if_sid>100611,100617,100618</if_sid>
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.path" type="pcre2">^sys/step-down$</field>
-    <description>[Vault B8] Active node told to step down, by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B8] Step-down of the active node requested, by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b8,</group>
     <mitre>
       <id>T1499</id>
@@ -258,7 +258,7 @@
     <if_sid>100730</if_sid>
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.path" type="pcre2">^sys/step-down$</field>
-    <description>[Vault B8] Active node told to step down with a root token, by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B8] Step-down of the active node requested with a root token, by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b8,vault_b1,</group>
     <mitre>
       <id>T1499</id>
@@ -266,7 +266,7 @@
     </mitre>
   </rule>
 
-  <!-- The nightly backup does this, too. The daemon knows who may do it, and from where. When somebody reads this alert, the data has already left Vault. -->
+  <!-- The nightly backup does this, too. The daemon knows who may do it, and from where. By the time this alert is read, the data has already left Vault. -->
   <rule id="100755" level="8">
     <if_sid>100612,100615,100616,100713</if_sid>
     <field name="request.operation" type="pcre2">^read$</field>
@@ -284,7 +284,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/storage/raft/snapshot(?:-force)?$</field>
     <field name="auth.policy_results.allowed" type="pcre2">^true$</field>
-    <description>[Vault B10] Somebody asked to replace all data from a snapshot: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B10] Restore of all data from a snapshot requested: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b10,</group>
     <mitre>
       <id>T1565.001</id>
@@ -328,7 +328,7 @@
     <if_sid>100611,100617,100618</if_sid>
     <field name="request.path" type="pcre2">^sys/raw(?:/|$)</field>
     <field name="auth.policy_results.allowed" type="pcre2">^true$</field>
-    <description>[Vault B12] Access to raw storage, past all policies: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B12] Raw storage access, which bypasses all policies: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b12,</group>
     <mitre>
       <id>T1555</id>
@@ -350,7 +350,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/replication/.*/secondary-token$</field>
-    <description>[Vault B13] Token for a new secondary made: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B13] Token for a new secondary created: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b13,</group>
     <mitre>
       <id>T1537</id>
@@ -370,7 +370,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/rotate/(?:keyring/)?config$</field>
     <field name="request.data.enabled" type="pcre2">^false$</field>
-    <description>[Vault B13] Automatic rotation of the encryption key switched off, by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B13] Automatic rotation of the encryption key disabled, by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b13,</group>
     <mitre>
       <id>T1562.001</id>
@@ -383,7 +383,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/rotate/(?:keyring/)?config$</field>
     <field name="request.data.enabled" type="pcre2">^hmac-sha256:</field>
-    <description>[Vault B13] Automatic rotation of the encryption key configured, perhaps switched off, by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault B13] Automatic rotation of the encryption key configured, possibly disabled, by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_b13,</group>
     <mitre>
       <id>T1562.001</id>

@@ -21,7 +21,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^sys/polic(?:y|ies/(?:detailed/)?acl)/(?i:default)$</field>
-    <description>[Vault C1] Policy default changed, which nearly every token has: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C1] Default policy changed, which nearly every token has: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c1,</group>
     <mitre>
       <id>T1098</id>
@@ -78,7 +78,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^auth/(?:(?!/(?:login|config)/).)+/(?:(?:roles|users|groups|map|certs)/.|role/(?![^/]+/(?:tag$|(?:custom-)?secret-id(?:-accessor)?(?:/|$))).)</field>
-    <description>[Vault C7] Who may log in was changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C7] Auth method user or role changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c7,</group>
     <mitre>
       <id>T1136</id>
@@ -103,7 +103,7 @@
     <field name="request.path" type="pcre2">^auth/.+/role/[^/]+/secret-id$</field>
     <field name="response.data.secret_id_ttl" type="pcre2">^0$</field>
     <field name="response.data.secret_id_num_uses" type="pcre2">^0$</field>
-    <description>[Vault C9] Secret id made that never expires: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C9] Non-expiring secret ID created: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c9,</group>
     <mitre>
       <id>T1098.001</id>
@@ -114,7 +114,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^auth/.+/role/[^/]+/custom-secret-id$</field>
-    <description>[Vault C9] Secret id made with a value that the caller chose: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C9] Custom secret ID created: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c9,</group>
     <mitre>
       <id>T1098.001</id>
@@ -124,7 +124,7 @@
   <rule id="100770" level="9">
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.path" type="pcre2">^auth/token/create-orphan$</field>
-    <description>[Vault C10] Orphan token made: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Orphan token created: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,</group>
     <mitre>
       <id>T1550.001</id>
@@ -135,7 +135,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.path" type="pcre2">^auth/token/create(?:/|$)</field>
     <field name="request.data.no_parent" type="pcre2">^true$</field>
-    <description>[Vault C10] Token made without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Token created without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,</group>
     <mitre>
       <id>T1550.001</id>
@@ -147,7 +147,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.path" type="pcre2">^auth/token/create(?:/|$)</field>
     <field name="request.data.no_parent" type="pcre2">^hmac-sha256:</field>
-    <description>[Vault C10] Token made, perhaps without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Token created, possibly without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,</group>
     <mitre>
       <id>T1550.001</id>
@@ -158,7 +158,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.path" type="pcre2">^auth/token/create(?:/|-orphan$|$)</field>
     <field name="request.data.id" type="pcre2">\S</field>
-    <description>[Vault C10] Token made with an id of the caller's choice: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Token created with a custom ID: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,</group>
     <mitre>
       <id>T1550.001</id>
@@ -170,7 +170,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.path" type="pcre2">^auth/token/create(?:/|-orphan$|$)</field>
     <field name="response.auth.token_ttl" type="pcre2">^(?:276480[1-9]|27648[1-9]\d|2764[9]\d\d|276[5-9]\d{3}|27[7-9]\d{4}|2[89]\d{5}|[3-9]\d{6}|\d{8,})(?:\.\d+)?$</field>
-    <description>[Vault C10] Token that lives longer than 32 days made: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Token created with a TTL over 32 days: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,</group>
     <mitre>
       <id>T1550.001</id>
@@ -182,7 +182,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^auth/token/roles/.</field>
     <field name="request.data.orphan" type="pcre2">^true$</field>
-    <description>[Vault C10] Token role changed, which makes orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Token role changed, which creates orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,</group>
     <mitre>
       <id>T1550.001</id>
@@ -194,7 +194,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^auth/token/roles/.</field>
     <field name="request.data.orphan" type="pcre2">^hmac-sha256:</field>
-    <description>[Vault C10] Token role changed, which may make orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Token role changed, which may create orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,</group>
     <mitre>
       <id>T1550.001</id>
@@ -205,7 +205,7 @@
   <rule id="100784" level="14">
     <if_sid>100731</if_sid>
     <field name="request.path" type="pcre2">^auth/token/create-orphan$</field>
-    <description>[Vault C10] Root token made without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Root token created without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,vault_b2,</group>
     <mitre>
       <id>T1550.001</id>
@@ -216,7 +216,7 @@
   <rule id="100785" level="14">
     <if_sid>100731</if_sid>
     <field name="request.data.no_parent" type="pcre2">^true$</field>
-    <description>[Vault C10] Root token made without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault C10] Root token created without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_c10,vault_b2,</group>
     <mitre>
       <id>T1550.001</id>
@@ -250,7 +250,7 @@
   <rule id="100777" level="9">
     <if_sid>100600</if_sid>
     <field name="vault_message" type="pcre2">^Error determining plugin version\b</field>
-    <description>[Vault C11] A registered plugin did not start as one: $(vault_message)</description>
+    <description>[Vault C11] A registered plugin failed to start: $(vault_message)</description>
     <group>vault_c11,</group>
     <mitre>
       <id>T1505</id>

@@ -4,12 +4,12 @@
 -->
 <group name="vault,vault_detections,">
 
-  <!-- A honey secret: a secret or a folder whose name begins with "vault-canary", and that nobody needs. For other names, copy this rule to your
+  <!-- A decoy: a secret or a folder whose name begins with "vault-canary", and that no workload uses. For other names, copy this rule to your
        zz_local_rules.xml and give it an id of your own. The rule fires whether Vault allows the request or not. -->
   <rule id="100800" level="14">
     <if_sid>100611,100617,100618</if_sid>
     <field name="request.path" type="pcre2">(?:^|/)vault-canary[^/]*(?:/|$)</field>
-    <description>[Vault D5] Somebody used a secret that is bait: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault D5] Decoy secret accessed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_d5,</group>
     <mitre>
       <id>T1555</id>
@@ -22,7 +22,7 @@
     <field name="request.mount_class" type="pcre2">^secret$</field>
     <field name="request.mount_type" type="pcre2">^(?:database|aws|azure|gcp|gcpkms|alicloud|ldap|openldap|ad|consul|nomad|rabbitmq|mongodbatlas|terraform|kubernetes)$</field>
     <field name="request.path" type="pcre2">^(?!.+/(?:roles?|static-roles?|rolesets?|static-accounts?|impersonated-accounts?|creds|static-creds|library|keys)/).+/(?:config|rotate-root)(?:/|$)</field>
-    <description>[Vault D7] Main credentials or configuration of a secrets engine changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault D7] Root credentials or configuration of a secrets engine changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_d7,</group>
     <mitre>
       <id>T1098</id>

@@ -15,7 +15,7 @@
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/destroy/.</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/destroy/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1destroy/.</regex>
-    <description>[Vault E1] Versions of a secret destroyed for good: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault E1] Versions of a secret permanently destroyed: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e1,</group>
     <mitre>
       <id>T1485</id>
@@ -28,7 +28,7 @@
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">/metadata/.</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/metadata/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1metadata/.</regex>
-    <description>[Vault E1] Secret with all its versions deleted for good: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault E1] Secret and all its versions permanently deleted: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e1,</group>
     <mitre>
       <id>T1485</id>
@@ -40,7 +40,7 @@
     <field name="request.operation" type="pcre2">^delete$</field>
     <field name="request.mount_type" type="pcre2">^kv$</field>
     <field name="request.path" type="pcre2">^(?!.+/(?:data|metadata)/)</field>
-    <description>[Vault E1] Secret of an engine without versions deleted for good: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault E1] Unversioned secret permanently deleted: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e1,</group>
     <mitre>
       <id>T1485</id>
@@ -147,7 +147,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^delete$</field>
     <field name="request.path" type="pcre2">^sys/mounts/.</field>
-    <description>[Vault E5] Secrets engine removed with all that was in it: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault E5] Secrets engine removed with all its data: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_e5,</group>
     <mitre>
       <id>T1485</id>

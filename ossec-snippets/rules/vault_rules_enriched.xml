@@ -16,10 +16,10 @@
     <description>What looks like an event of custom-vault.</description>
   </rule>
 
-  <!-- This rule also matches after an upgrade, until somebody restarts the daemon. -->
+  <!-- This rule also matches after an upgrade, until the daemon is restarted. -->
   <rule id="100655" level="12">
     <if_sid>100635,100636</if_sid>
-    <description>Somebody on $(hostname) imitates events of custom-vault or reports of vault-seal. Do not believe them.</description>
+    <description>Forged custom-vault event or vault-seal report on $(hostname). Do not trust it.</description>
     <mitre>
       <id>T1565.001</id>
     </mitre>
@@ -53,7 +53,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- custom-vault does not seal again for what happened before somebody unsealed Vault, so a person has to decide -->
+  <!-- custom-vault does not seal again for what happened before Vault was unsealed, so an operator has to decide -->
   <rule id="100637" level="15">
     <if_sid>100631</if_sid>
     <field name="custom_vault.decision.action">^notify$</field>
@@ -149,7 +149,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- Somebody else uses a Vault token of custom-vault -->
+  <!-- A Vault token of custom-vault is compromised -->
   <rule id="100650" level="14">
     <if_sid>100630</if_sid>
     <field name="custom_vault.event">^intruder$</field>
@@ -203,7 +203,7 @@
     </mitre>
   </rule>
 
-  <!-- The same, soon after somebody removed an audit device or took Vault's keys -->
+  <!-- The same, soon after an audit device was removed or Vault's keys were taken -->
   <rule id="100997" level="14">
     <if_sid>100995</if_sid>
     <field name="custom_vault.level">^14$</field>
@@ -214,7 +214,7 @@
     </mitre>
   </rule>
 
-  <!-- The daemon's store is lost, or somebody has replaced it by an old copy -->
+  <!-- The daemon's store is lost, or was replaced with an old copy -->
   <rule id="100656" level="10">
     <if_sid>100630</if_sid>
     <field name="custom_vault.event">^store$</field>
@@ -241,7 +241,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- One event about many new actors: a job may log in again for each request, or somebody hides among them -->
+  <!-- One event about many new actors: a job may log in again for each request, or an attacker hides among them -->
 
   <rule id="100658" level="5">
     <if_sid>100630</if_sid>
@@ -258,7 +258,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- The head of the ledger. Whoever keeps this alert can check later whether somebody has changed the ledger. -->
+  <!-- The head of the ledger. Keep this alert to check later whether the ledger was altered. -->
   <rule id="100657" level="3">
     <if_sid>100630</if_sid>
     <field name="custom_vault.event">^ledger$</field>
@@ -277,7 +277,7 @@
 
 <group name="vault_response,vault_approval,">
 
-  <!-- custom-vault asks people whether to respond. Somebody has to answer before the deadline. -->
+  <!-- custom-vault requests an approval, which expires at its deadline. -->
 
   <rule id="100638" level="14">
     <if_sid>100630</if_sid>
@@ -286,7 +286,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- Vault stays open, because somebody said no, or because nobody answered in time -->
+  <!-- Vault stays unsealed, because the approval was rejected or has expired -->
   <rule id="100639" level="12">
     <if_sid>100638</if_sid>
     <field name="custom_vault.approval.state">^denied$|^lapsed$</field>
@@ -294,7 +294,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- Somebody said yes. Further events tell about the response. -->
+  <!-- The response was approved. Further events report its progress. -->
   <rule id="100648" level="5">
     <if_sid>100638</if_sid>
     <field name="custom_vault.approval.state">^approved$</field>
@@ -310,7 +310,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- Somebody has stopped all responses, or allows them again -->
+  <!-- Responses were halted or resumed -->
   <rule id="100649" level="12">
     <if_sid>100630</if_sid>
     <field name="custom_vault.event">^halted$|^resumed$</field>
@@ -440,7 +440,7 @@
     <options>no_full_log</options>
   </rule>
 
-  <!-- The time is over, but somebody has changed the entity meanwhile, so it stays disabled until a person decides -->
+  <!-- The time is up, but the entity has changed meanwhile, so it stays disabled until an operator decides -->
   <rule id="100987" level="10">
     <if_sid>100640</if_sid>
     <field name="custom_vault.response.state">^left$</field>

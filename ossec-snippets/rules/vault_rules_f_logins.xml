@@ -67,7 +67,7 @@
   <rule id="100853" level="7">
     <if_sid>100612,100615,100616,100713</if_sid>
     <field name="request.path" type="pcre2">^(?:sys/(?:capabilities-accessor$|audit-hash/.|audit/?$|internal/(?:counters/activity/export$|inspect/.)|pprof(?:/|$)|monitor/?$|in-flight-req/?$|host-info/?$|config/state/.)|auth/token/accessors/?$)</field>
-    <description>[Vault F10] Somebody reads how Vault is set up: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault F10] Vault configuration read: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_f10,</group>
     <mitre>
       <id>T1526</id>

@@ -1,7 +1,7 @@
 <!--
   Detections, families G to L: new features of Vault and OpenBao, trust in other systems, and ways around a policy. Ids 100900 to 100959.
 
-  Rules marked "from documentation" follow the documentation only. Nobody has sent us a record of such a request yet.
+  Rules marked "from documentation" follow the documentation only. They have not been tested against a recorded request.
 -->
 <group name="vault,vault_detections,">
 
@@ -41,7 +41,7 @@
     </mitre>
   </rule>
 
-  <!-- From documentation: Vault Enterprise. Somebody adds a destination, or sends secrets to one. -->
+  <!-- From documentation: Vault Enterprise. A destination is added, or secrets are sent to one. -->
   <rule id="100903" level="14">
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
@@ -80,7 +80,7 @@
     <if_sid>100612,100615,100616,100713</if_sid>
     <!-- \x26 is the ampersand: the server API refuses a bare one, and analysisd does not decode entities. -->
     <field name="request.request_uri" type="pcre2">[?\x26](?:read|recover)_snapshot_id=</field>
-    <description>[Vault H2] Secret read from a snapshot, or brought back from it: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault H2] Secret read or recovered from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_h2,</group>
     <mitre>
       <id>T1555</id>
@@ -90,7 +90,7 @@
   <rule id="100907" level="12">
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^recover$</field>
-    <description>[Vault H2] Secret brought back from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault H2] Secret recovered from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_h2,</group>
     <mitre>
       <id>T1565.001</id>
@@ -126,7 +126,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^kmip$</field>
     <field name="request.path" type="pcre2">/scope/[^/]+/role/[^/]+/credential/(?:generate|sign)$</field>
-    <description>[Vault H5] Credential for a KMIP client made: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault H5] KMIP client credential created: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_h5,</group>
     <mitre>
       <id>T1098.001</id>
@@ -161,7 +161,7 @@
   <rule id="100913" level="5">
     <if_sid>100912</if_sid>
     <field name="request.data.enabled" type="pcre2">^false$</field>
-    <description>[Vault I1] Certificates by ACME switched off: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault I1] Certificates by ACME disabled: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_i1,</group>
   </rule>
 
@@ -170,7 +170,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^pki$</field>
     <field name="request.path" type="pcre2">/acme/new-eab$</field>
-    <description>[Vault I1] Key for an ACME client made: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault I1] ACME client key created: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_i1,</group>
     <mitre>
       <id>T1649</id>
@@ -223,7 +223,7 @@
     <field name="request.mount_type" type="pcre2">^pki$</field>
     <field name="request.path" type="pcre2">^(?:(?!/roles/).)+/roles/[^/]+$</field>
     <field name="request.data.no_store" type="pcre2">^(?!false$)</field>
-    <description>[Vault I3] Role whose certificates are not kept, so that nobody can list them: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault I3] Role whose certificates are not stored, and so cannot be listed: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_i3,</group>
     <mitre>
       <id>T1649</id>
@@ -250,7 +250,7 @@
     <field name="request.mount_type" type="pcre2">^ssh$</field>
     <field name="request.path" type="pcre2">^(?:(?!/roles/).)+/roles/[^/]+$</field>
     <field name="request.data.allow_empty_principals" type="pcre2">^(?!false$)</field>
-    <description>[Vault I4] Role for SSH certificates that are good for every user: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault I4] Role for SSH certificates that are valid for every user: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_i4,</group>
     <mitre>
       <id>T1021.004</id>
@@ -263,7 +263,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.mount_type" type="pcre2">^ssh$</field>
     <field name="request.path" type="pcre2">/(?:sign|issue)/[^/]+$</field>
-    <description>[Vault I4] SSH key signed without naming users: good for the role's default user, or for all if the role has none: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault I4] SSH key signed without naming users: valid for the role's default user, or for all if the role has none: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_i4,</group>
     <mitre>
       <id>T1021.004</id>
@@ -344,7 +344,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/control-group/authorize$</field>
-    <description>[Vault J3] Somebody approved a request that a control group held back: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault J3] Control group request approved: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_j3,</group>
     <mitre>
       <id>T1098</id>
@@ -367,7 +367,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^sys/config/group-policy-application$</field>
-    <description>[Vault J4] Policies of groups are applied in another way: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault J4] Group policy application mode changed: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_j4,</group>
     <mitre>
       <id>T1098</id>
@@ -379,7 +379,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch)$</field>
     <field name="request.path" type="pcre2">^sys/internal/counters/config$</field>
     <field name="request.data.enabled" type="pcre2">\S</field>
-    <description>[Vault J5] Counting of clients configured, perhaps switched off: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault J5] Counting of clients configured, possibly disabled: $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_j5,</group>
     <mitre>
       <id>T1562.001</id>
@@ -436,7 +436,7 @@
 
   <rule id="100943" level="12">
     <if_sid>100940,100941,100942</if_sid>
-    <description>[Vault K2] Vault checked another path than the one that it used: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault K2] Vault authorised one path and used another: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_k2,</group>
     <mitre>
       <id>T1548</id>
@@ -492,7 +492,7 @@
     <if_sid>100613,100624,100625</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^sys/(?:policy|policies/(?:detailed/)?(?:acl|egp|rgp|password))/.*\.\.</field>
-    <description>[Vault K3] Policy whose name climbs out of its folder refused: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault K3] Policy name with path traversal denied: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_k3,</group>
     <mitre>
       <id>T1098</id>
@@ -503,7 +503,7 @@
   <rule id="100948" level="11">
     <if_sid>100611,100617,100618</if_sid>
     <regex type="pcre2">"headers":\{(?:[^"{}]++|"(?:[^"\\]++|\\.)*+")*?"(?:[^"\\]{1025}|(?:[^"\\{]++|\{(?!\\")|\\(?:["\\/]|u(?!00[01])))*+(?:\\u00[01]|\\[bfnrt]|\{\\"))</regex>
-    <description>[Vault K5] Odd header with a request: control characters, JSON, or more than 1 kB: $(request.operation) $(request.path), from $(request.remote_address).</description>
+    <description>[Vault K5] Suspicious request header: control characters, JSON, or more than 1 kB: $(request.operation) $(request.path), from $(request.remote_address).</description>
     <group>vault_k5,</group>
     <mitre>
       <id>T1562.006</id>
@@ -516,7 +516,7 @@
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^sys/(?:namespaces/.+/)?(?:rekey(?:-recovery-key)?|generate-root(?:-token)?|rotate/(?:root|recovery))(?:/|$)</field>
     <field name="error" type="pcre2">permission denied|missing client token|invalid token</field>
-    <description>[Vault K6] Somebody without the right to do so asked for a root token or new unseal keys: $(request.operation) $(request.path), from $(request.remote_address).</description>
+    <description>[Vault K6] Unauthorised request for a root token or new unseal keys: $(request.operation) $(request.path), from $(request.remote_address).</description>
     <group>vault_k6,</group>
     <mitre>
       <id>T1098</id>
@@ -528,7 +528,7 @@
     <if_sid>100612,100615,100616</if_sid>
     <field name="request.operation" type="pcre2">^(?:create|update|patch|delete)$</field>
     <field name="request.path" type="pcre2">^sys/workflows/.</field>
-    <description>[Vault L1] Workflow changed, which acts with rights of its own: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
+    <description>[Vault L1] Workflow changed, which runs with its own privileges: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).</description>
     <group>vault_l1,</group>
     <mitre>
       <id>T1098</id>

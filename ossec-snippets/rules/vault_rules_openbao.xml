@@ -79,7 +79,7 @@
     <field name="error" type="pcre2">^permission denied$</field>
     <field name="request.mount_running_version" type="pcre2">\+builtin\.bao$</field>
     <field name="request.mount_type" type="pcre2">^(?:userpass|ldap|approle)$</field>
-    <description>[Vault F1] Login refused because the user is locked out, or else disabled or bound to other addresses: $(request.path), from $(request.remote_address).</description>
+    <description>[Vault F1] Login denied because the user is locked out, or else disabled or bound to other addresses: $(request.path), from $(request.remote_address).</description>
     <group>authentication_failed,authentication_failures,vault_f1,</group>
     <mitre>
       <id>T1110.001</id>

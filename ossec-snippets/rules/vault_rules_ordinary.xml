@@ -19,7 +19,7 @@
     <field name="request.mount_type">^kv$</field>
     <field name="request.path" type="pcre2">/undelete/.</field>
     <regex type="pcre2">"path":"(?:(?!/(?:data|metadata|delete|undelete|destroy|subkeys)/)[^"])+/undelete/.|"mount_point":"(?:[^"]+/)?([^"]+/)",.*"path":"\1undelete/.</regex>
-    <description>[Vault audit] Versions of the secret $(request.path) brought back by $(auth.display_name).</description>
+    <description>[Vault audit] Versions of the secret $(request.path) recovered by $(auth.display_name).</description>
     <group>vault_ordinary,</group>
   </rule>
 
@@ -54,7 +54,7 @@
   <rule id="100874" level="4">
     <if_sid>100600</if_sid>
     <field name="vault_message" type="pcre2">(?:^|std(?:out|err) F |^\{"log":")(?:==>|==\\u003e) (?:Vault|OpenBao) shutdown triggered</field>
-    <description>[Vault operational] Info: Vault has got a signal to shut down.</description>
+    <description>[Vault operational] Info: Vault received a shutdown signal.</description>
     <group>vault_ordinary,</group>
   </rule>
 

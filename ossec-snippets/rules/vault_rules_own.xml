@@ -4,7 +4,7 @@
   100613, each entity that is disabled 100762, and each seal 100744.
 
   A request matches if its token has the right policies, and if these policies allow its operation and path (vault-policies/*.hcl). Vault writes all policies of
-  the token and of its identity into auth.policies. The display name proves nothing, because whoever makes a token chooses it. Only an administrator of Vault
+  the token and of its identity into auth.policies. The display name proves nothing, because the token's creator chooses it. Only an administrator of Vault
   can give a token a policy that he does not have himself. A token with a further policy, or a request on another path, does not match and keeps its alerts.
 
   These rules do not prove that custom-vault sent the request. The daemon knows its own requests and its own seals, and reports all others (100650).
@@ -25,7 +25,7 @@
     <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.path" type="pcre2">^(?:auth/token/(?:lookup-accessor|renew-self)|sys/capabilities-accessor|sys/audit-hash/(?!.*/\.).+)$</field>
-    <description>Question of the look-up token about an accessor, or its renewal.</description>
+    <description>Lookup token request about an accessor, or its renewal.</description>
   </rule>
 
   <rule id="100881" level="0">
@@ -33,7 +33,7 @@
     <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^read$</field>
     <field name="request.path" type="pcre2">^(?:auth/token/lookup-self|sys/(?:audit|auth|ha-status|locked-users|quotas/config|quotas/rate-limit/[^/.][^/]*)|identity/(?:entity|group)/id/[^/]+|identity/entity/name/(?!(?:.*/)?\.).+|auth/(?:[^/.][^/]*/){1,2}(?:role|certs|users)/[^/.][^/]*|sys/policies/acl/(?!.*(?:^|/)\.).+)$</field>
-    <description>Question of the look-up token about an identity, a policy or itself.</description>
+    <description>Lookup token request about an identity, a policy or itself.</description>
   </rule>
 
   <rule id="100882" level="0">
@@ -41,7 +41,7 @@
     <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^list$</field>
     <field name="request.path" type="pcre2">^(?:auth/token/accessors|identity/entity-alias/id|sys/quotas/rate-limit)/?$</field>
-    <description>Question of the look-up token about all accessors, aliases or rate limits.</description>
+    <description>Lookup token request about all accessors, aliases or rate limits.</description>
   </rule>
 
   <rule id="100883" level="3">
@@ -50,14 +50,14 @@
   </rule>
 
   <!-- The daemon tests a honey path: it asks for the secret, and Vault refuses. The records first pass the rules that an attacker's records pass, so the test
-       also finds a local rule that drops them. A thief of the token can add the parameter, too. He gets no secret, and the daemon reports him (100650). -->
+       also finds a local rule that drops them. An attacker with the token can add the parameter too, but gets no secret, and is reported (100650). -->
   <rule id="100809" level="3">
     <if_sid>100611,100613,100800</if_sid>
     <field name="request.data.custom_vault_test" type="pcre2">\S</field>
     <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="auth.policy_results.allowed" type="pcre2">^false$</field>
     <field name="request.operation" type="pcre2">^read$</field>
-    <description>[Vault own] Test with a token of custom-vault, which Vault has refused, from $(request.remote_address).</description>
+    <description>[Vault own] Test with a token of custom-vault, which Vault denied, from $(request.remote_address).</description>
   </rule>
 
   <!-- The token with which the daemon revokes and disables -->

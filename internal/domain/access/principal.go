@@ -48,17 +48,16 @@ type Refused struct {
 
 func (r *Refused) Error() string {
 	if r.Right == Look && r.Method == ByUnixPeer {
-		return fmt.Sprintf("the daemon answers only root, and those whom access.people in its configuration names: use sudo (you are "+
-			"%s)", r.ID)
+		return fmt.Sprintf("only root and the users in access.people may use the daemon: use sudo (you are %s)", r.ID)
 	}
 	switch r.Method {
 	case ByPasskey, ByOIDC:
-		return fmt.Sprintf("you (%s) may not %s: console.people in the daemon's configuration says who may", r.ID, r.Right)
+		return fmt.Sprintf("%s is not allowed to %s: see console.people in the daemon's configuration", r.ID, r.Right)
 	case ByToken:
 		return fmt.Sprintf("%s may not %s", r.ID, r.Right)
 	case ByUnixPeer, ByFileAccess:
 	}
-	return fmt.Sprintf("you (%s) may not %s: access.people in the daemon's configuration says who may", r.ID, r.Right)
+	return fmt.Sprintf("%s is not allowed to %s: see access.people in the daemon's configuration", r.ID, r.Right)
 }
 
 // Person is the human behind a principal, as far as that is known. Approvals store it.

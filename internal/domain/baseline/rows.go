@@ -82,7 +82,7 @@ func (b *Baselines) Adopt(cluster string, rows []Row, now time.Time) (taken []Ro
 			return nil, err
 		}
 		if read[i].Last > dayOf(now)+1 {
-			return nil, fmt.Errorf("the log goes on until %s, which is in the future", read[i].Last.time().Format(time.DateOnly))
+			return nil, fmt.Errorf("the log ends at %s, which is in the future", read[i].Last.time().Format(time.DateOnly))
 		}
 	}
 	for i, row := range rows {

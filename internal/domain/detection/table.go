@@ -155,7 +155,7 @@ var table = []row{
 	{
 		id: 100705, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_a4"}, techniques: []string{"T1562.006", "T1552"},
-		description: "[Vault A4] Hashing switched off for keys of $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault A4] Hashing disabled for keys of $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/(?:mounts|auth)/.`},
@@ -165,7 +165,7 @@ var table = []row{
 	{
 		id: 100707, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_a4"}, techniques: []string{"T1562.006", "T1552"},
-		description: "[Vault A4] Header is logged in clear: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault A4] Header is logged in plaintext: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/config/auditing/request-headers/.`},
@@ -182,7 +182,7 @@ var table = []row{
 	{
 		id: 100709, level: 8, parents: []int{100707},
 		groups: []string{"vault", "vault_detections", "vault_a4"}, techniques: []string{"T1562.006"},
-		description: "[Vault A4] Header is logged now, perhaps in clear: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault A4] Header is now logged, possibly in plaintext: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.data.hmac", `^hmac-sha256:`},
 		},
@@ -205,7 +205,7 @@ var table = []row{
 	{
 		id: 100712, level: 14, parents: []int{100711},
 		groups: []string{"vault", "vault_detections", "vault_a8"}, techniques: []string{"T1562.006"},
-		description: "[Vault A8] Change to the system, and a part of its record is missing: $(request.operation) $(request.path), by $(auth.display_name).",
+		description: "[Vault A8] System change with a truncated audit record: $(request.operation) $(request.path), by $(auth.display_name).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/`},
@@ -214,7 +214,7 @@ var table = []row{
 	{
 		id: 100729, level: 12, parents: []int{100711},
 		groups: []string{"vault", "vault_detections", "vault_a8"}, techniques: []string{"T1562.006"},
-		description: "[Vault A8] Change to who may do what, and a part of its record is missing: $(request.operation) $(request.path), by $(auth.display_name).",
+		description: "[Vault A8] Access control change with a truncated audit record: $(request.operation) $(request.path), by $(auth.display_name).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^(?:identity/(?!lookup/|oidc/(?:introspect|provider/))|auth/(?:token/(?:create|roles/)|.+/(?:roles?|users|groups|map|certs|config)(?:/|\n?$)))`},
@@ -223,7 +223,7 @@ var table = []row{
 	{
 		id: 100713, level: 3, parents: []int{100711},
 		groups:      []string{"vault", "vault_detections", "vault_a8"},
-		description: "[Vault A8] Answer with more fields than Wazuh reads: $(request.operation) $(request.path), to $(auth.display_name).",
+		description: "[Vault A8] Response with more fields than Wazuh reads: $(request.operation) $(request.path), to $(auth.display_name).",
 		when: []condition{
 			{"request.operation", `^(?:read|list|scan|recover|help)\n?$`},
 			{"request.path", `\S`},
@@ -233,7 +233,7 @@ var table = []row{
 	{
 		id: 100716, level: 7, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_a11"}, techniques: []string{"T1562.001"},
-		description: "[Vault A11] Rate limits switched off for some paths: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault A11] Rate limits disabled for some paths: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/quotas/config\n?$`},
@@ -280,7 +280,7 @@ var table = []row{
 	{
 		id: 100731, level: 14, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b2"}, techniques: []string{"T1098.001"},
-		description: "[Vault B2] Root token made: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B2] Root token created: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^(?:auth/token/create(?:/|-orphan\n?$|\n?$)|sys/wrapping/unwrap\n?$)`},
 			{"response.auth.policies", `"root"`},
@@ -289,7 +289,7 @@ var table = []row{
 	{
 		id: 100732, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b2"}, techniques: []string{"T1098.001"},
-		description: "[Vault B2] A root token made a wrapped token, whose policies cannot be seen: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B2] A root token created a wrapped token with unknown policies: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|-orphan\n?$|\n?$)`},
 			{"auth.policies", `"root\\?"`},
@@ -317,7 +317,7 @@ var table = []row{
 	{
 		id: 100735, level: 13, parents: []int{100612, 100615, 100616, 100613, 100624, 100625},
 		groups: []string{"vault", "vault_detections", "vault_b3"}, techniques: []string{"T1098"},
-		description: "[Vault B3] Unseal key sent to make a root token: $(request.path), from $(request.remote_address).",
+		description: "[Vault B3] Unseal key submitted to generate a root token: $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/(?:(?:namespaces/.+/)?generate-root(?:-token)?|generate-recovery-token|replication/dr/secondary/generate-operation-token)/update\n?$`},
@@ -334,7 +334,7 @@ var table = []row{
 	{
 		id: 100742, level: 13, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b4"}, techniques: []string{"T1531"},
-		description: "[Vault B4] New unseal keys are being made: $(request.path), from $(request.remote_address).",
+		description: "[Vault B4] Rekey of the unseal keys started: $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?(?:rekey(?:-recovery-key)?/(?:init|update|verify)|rotate/(?:root|recovery)(?:/(?:init|update|verify))?)\n?$`},
@@ -343,7 +343,7 @@ var table = []row{
 	{
 		id: 100960, level: 7, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b3"}, techniques: []string{"T1098"},
-		description: "[Vault B3] Root token asked for: $(request.path), from $(request.remote_address).",
+		description: "[Vault B3] Root token generation requested: $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/(?:(?:namespaces/.+/)?generate-root(?:-token)?|generate-recovery-token|replication/dr/secondary/generate-operation-token)/(?:attempt|update)\n?$`},
@@ -352,7 +352,7 @@ var table = []row{
 	{
 		id: 100961, level: 7, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b4"}, techniques: []string{"T1531"},
-		description: "[Vault B4] New unseal keys asked for: $(request.path), from $(request.remote_address).",
+		description: "[Vault B4] Rekey requested: $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?(?:rekey(?:-recovery-key)?/(?:init|update|verify)|rotate/(?:root|recovery)(?:/(?:init|update|verify))?)\n?$`},
@@ -361,7 +361,7 @@ var table = []row{
 	{
 		id: 100962, level: 7, parents: []int{100612, 100615, 100616},
 		groups:      []string{"vault", "vault_detections", "vault_b4"},
-		description: "[Vault B4] New unseal keys cancelled: $(request.path), from $(request.remote_address).",
+		description: "[Vault B4] Rekey cancelled: $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.path", `^sys/(?:rekey(?:-recovery-key)?|rotate/(?:root|recovery))/(?:init|verify)\n?$`},
@@ -379,7 +379,7 @@ var table = []row{
 	{
 		id: 100756, level: 14, parents: []int{100613, 100624, 100625},
 		groups: []string{"vault", "vault_detections", "vault_b5"}, techniques: []string{"T1552.004"},
-		description: "[Vault B5] Somebody asked for the backup of the unseal keys, and there is none: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B5] Backup of unseal keys requested, but none exists: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:read|delete)\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?(?:rekey/(?:recovery-key-)?|rotate/(?:root|recovery)/)backup\n?$`},
@@ -389,7 +389,7 @@ var table = []row{
 	{
 		id: 100744, level: 10, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b6"}, techniques: []string{"T1489"},
-		description: "[Vault B6] Somebody asked to seal Vault: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have refused.",
+		description: "[Vault B6] Seal requested: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have denied it.",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?seal\n?$`},
@@ -398,7 +398,7 @@ var table = []row{
 	{
 		id: 100757, level: 12, parents: []int{100730},
 		groups: []string{"vault", "vault_detections", "vault_b6", "vault_b1"}, techniques: []string{"T1489", "T1078.001"},
-		description: "[Vault B6] Somebody with a root token asked to seal Vault: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have refused.",
+		description: "[Vault B6] Seal requested with a root token: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have denied it.",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?seal\n?$`},
@@ -407,7 +407,7 @@ var table = []row{
 	{
 		id: 100745, level: 7, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b8"}, techniques: []string{"T1499"},
-		description: "[Vault B8] Active node told to step down, by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B8] Step-down of the active node requested, by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^sys/step-down\n?$`},
@@ -416,7 +416,7 @@ var table = []row{
 	{
 		id: 100758, level: 12, parents: []int{100730},
 		groups: []string{"vault", "vault_detections", "vault_b8", "vault_b1"}, techniques: []string{"T1499", "T1078.001"},
-		description: "[Vault B8] Active node told to step down with a root token, by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B8] Step-down of the active node requested with a root token, by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^sys/step-down\n?$`},
@@ -434,7 +434,7 @@ var table = []row{
 	{
 		id: 100746, level: 15, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b10"}, techniques: []string{"T1565.001"},
-		description: "[Vault B10] Somebody asked to replace all data from a snapshot: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B10] Restore of all data from a snapshot requested: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/storage/raft/snapshot(?:-force)?\n?$`},
@@ -462,7 +462,7 @@ var table = []row{
 	{
 		id: 100749, level: 14, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b12"}, techniques: []string{"T1555"},
-		description: "[Vault B12] Access to raw storage, past all policies: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B12] Raw storage access, which bypasses all policies: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^sys/raw(?:/|\n?$)`},
 			{"auth.policy_results.allowed", `^true\n?$`},
@@ -480,7 +480,7 @@ var table = []row{
 	{
 		id: 100751, level: 14, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b13"}, techniques: []string{"T1537"},
-		description: "[Vault B13] Token for a new secondary made: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B13] Token for a new secondary created: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/replication/.*/secondary-token\n?$`},
@@ -498,7 +498,7 @@ var table = []row{
 	{
 		id: 100753, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b13"}, techniques: []string{"T1562.001"},
-		description: "[Vault B13] Automatic rotation of the encryption key switched off, by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B13] Automatic rotation of the encryption key disabled, by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/rotate/(?:keyring/)?config\n?$`},
@@ -508,7 +508,7 @@ var table = []row{
 	{
 		id: 100759, level: 7, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b13"}, techniques: []string{"T1562.001"},
-		description: "[Vault B13] Automatic rotation of the encryption key configured, perhaps switched off, by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B13] Automatic rotation of the encryption key configured, possibly disabled, by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/rotate/(?:keyring/)?config\n?$`},
@@ -527,7 +527,7 @@ var table = []row{
 	{
 		id: 100761, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c1"}, techniques: []string{"T1098"},
-		description: "[Vault C1] Policy default changed, which nearly every token has: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C1] Default policy changed, which nearly every token has: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/polic(?:y|ies/(?:detailed/)?acl)/(?i:default)\n?$`},
@@ -572,7 +572,7 @@ var table = []row{
 	{
 		id: 100766, level: 7, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c7"}, techniques: []string{"T1136", "T1098"},
-		description: "[Vault C7] Who may log in was changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C7] Auth method user or role changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^auth/(?:(?!/(?:login|config)/).)+/(?:(?:roles|users|groups|map|certs)/.|role/(?![^/]+/(?:tag\n?$|(?:custom-)?secret-id(?:-accessor)?(?:/|\n?$))).)`},
@@ -590,7 +590,7 @@ var table = []row{
 	{
 		id: 100768, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c9"}, techniques: []string{"T1098.001"},
-		description: "[Vault C9] Secret id made that never expires: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C9] Non-expiring secret ID created: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^auth/.+/role/[^/]+/secret-id\n?$`},
@@ -601,7 +601,7 @@ var table = []row{
 	{
 		id: 100769, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c9"}, techniques: []string{"T1098.001"},
-		description: "[Vault C9] Secret id made with a value that the caller chose: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C9] Custom secret ID created: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^auth/.+/role/[^/]+/custom-secret-id\n?$`},
@@ -610,7 +610,7 @@ var table = []row{
 	{
 		id: 100770, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Orphan token made: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Orphan token created: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create-orphan\n?$`},
 		},
@@ -618,7 +618,7 @@ var table = []row{
 	{
 		id: 100771, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token made without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token created without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|\n?$)`},
 			{"request.data.no_parent", `^true\n?$`},
@@ -627,7 +627,7 @@ var table = []row{
 	{
 		id: 100782, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token made, perhaps without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token created, possibly without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|\n?$)`},
 			{"request.data.no_parent", `^hmac-sha256:`},
@@ -636,7 +636,7 @@ var table = []row{
 	{
 		id: 100772, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token made with an id of the caller's choice: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token created with a custom ID: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|-orphan\n?$|\n?$)`},
 			{"request.data.id", `\S`},
@@ -645,7 +645,7 @@ var table = []row{
 	{
 		id: 100773, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token that lives longer than 32 days made: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token created with a TTL over 32 days: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|-orphan\n?$|\n?$)`},
 			{"response.auth.token_ttl", `^(?:276480[1-9]|27648[1-9]\d|2764[9]\d\d|276[5-9]\d{3}|27[7-9]\d{4}|2[89]\d{5}|[3-9]\d{6}|\d{8,})(?:\.\d+)?\n?$`},
@@ -654,7 +654,7 @@ var table = []row{
 	{
 		id: 100774, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token role changed, which makes orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token role changed, which creates orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^auth/token/roles/.`},
@@ -664,7 +664,7 @@ var table = []row{
 	{
 		id: 100783, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token role changed, which may make orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token role changed, which may create orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^auth/token/roles/.`},
@@ -674,7 +674,7 @@ var table = []row{
 	{
 		id: 100784, level: 14, parents: []int{100731},
 		groups: []string{"vault", "vault_detections", "vault_c10", "vault_b2"}, techniques: []string{"T1550.001", "T1098.001"},
-		description: "[Vault C10] Root token made without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Root token created without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create-orphan\n?$`},
 		},
@@ -682,7 +682,7 @@ var table = []row{
 	{
 		id: 100785, level: 14, parents: []int{100731},
 		groups: []string{"vault", "vault_detections", "vault_c10", "vault_b2"}, techniques: []string{"T1550.001", "T1098.001"},
-		description: "[Vault C10] Root token made without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Root token created without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.data.no_parent", `^true\n?$`},
 		},
@@ -754,7 +754,7 @@ var table = []row{
 	{
 		id: 100800, level: 14, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_d5"}, techniques: []string{"T1555"},
-		description: "[Vault D5] Somebody used a secret that is bait: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault D5] Decoy secret accessed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `(?:^|/)vault-canary[^/]*(?:/|\n?$)`},
 		},
@@ -762,7 +762,7 @@ var table = []row{
 	{
 		id: 100801, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_d7"}, techniques: []string{"T1098"},
-		description: "[Vault D7] Main credentials or configuration of a secrets engine changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault D7] Root credentials or configuration of a secrets engine changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.mount_class", `^secret\n?$`},
@@ -842,7 +842,7 @@ var table = []row{
 	{
 		id: 100830, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e1"}, techniques: []string{"T1485"},
-		description: "[Vault E1] Versions of a secret destroyed for good: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E1] Versions of a secret permanently destroyed: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.mount_type", `^kv\n?$`},
@@ -853,7 +853,7 @@ var table = []row{
 	{
 		id: 100831, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e1"}, techniques: []string{"T1485"},
-		description: "[Vault E1] Secret with all its versions deleted for good: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E1] Secret and all its versions permanently deleted: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.mount_type", `^kv\n?$`},
@@ -864,7 +864,7 @@ var table = []row{
 	{
 		id: 100832, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e1"}, techniques: []string{"T1485"},
-		description: "[Vault E1] Secret of an engine without versions deleted for good: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E1] Unversioned secret permanently deleted: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.mount_type", `^kv\n?$`},
@@ -952,7 +952,7 @@ var table = []row{
 	{
 		id: 100839, level: 13, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e5"}, techniques: []string{"T1485"},
-		description: "[Vault E5] Secrets engine removed with all that was in it: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E5] Secrets engine removed with all its data: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.path", `^sys/mounts/.`},
@@ -988,7 +988,7 @@ var table = []row{
 	{
 		id: 100853, level: 7, parents: []int{100612, 100615, 100616, 100713},
 		groups: []string{"vault", "vault_detections", "vault_f10"}, techniques: []string{"T1526", "T1069"},
-		description: "[Vault F10] Somebody reads how Vault is set up: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault F10] Vault configuration read: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^(?:sys/(?:capabilities-accessor\n?$|audit-hash/.|audit/?\n?$|internal/(?:counters/activity/export\n?$|inspect/.)|pprof(?:/|\n?$)|monitor/?\n?$|in-flight-req/?\n?$|host-info/?\n?$|config/state/.)|auth/token/accessors/?\n?$)`},
 		},
@@ -1050,7 +1050,7 @@ var table = []row{
 	{
 		id: 100906, level: 12, parents: []int{100612, 100615, 100616, 100713},
 		groups: []string{"vault", "vault_detections", "vault_h2"}, techniques: []string{"T1555"},
-		description: "[Vault H2] Secret read from a snapshot, or brought back from it: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault H2] Secret read or recovered from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.request_uri", `[?\x26](?:read|recover)_snapshot_id=`},
 		},
@@ -1058,7 +1058,7 @@ var table = []row{
 	{
 		id: 100907, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_h2"}, techniques: []string{"T1565.001"},
-		description: "[Vault H2] Secret brought back from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault H2] Secret recovered from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^recover\n?$`},
 		},
@@ -1084,7 +1084,7 @@ var table = []row{
 	{
 		id: 100910, level: 11, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_h5"}, techniques: []string{"T1098.001"},
-		description: "[Vault H5] Credential for a KMIP client made: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault H5] KMIP client credential created: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^kmip\n?$`},
@@ -1114,7 +1114,7 @@ var table = []row{
 	{
 		id: 100913, level: 5, parents: []int{100912},
 		groups:      []string{"vault", "vault_detections", "vault_i1"},
-		description: "[Vault I1] Certificates by ACME switched off: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I1] Certificates by ACME disabled: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.data.enabled", `^false\n?$`},
 		},
@@ -1122,7 +1122,7 @@ var table = []row{
 	{
 		id: 100914, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_i1"}, techniques: []string{"T1649"},
-		description: "[Vault I1] Key for an ACME client made: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I1] ACME client key created: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^pki\n?$`},
@@ -1164,7 +1164,7 @@ var table = []row{
 	{
 		id: 100918, level: 11, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_i3"}, techniques: []string{"T1649"},
-		description: "[Vault I3] Role whose certificates are not kept, so that nobody can list them: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I3] Role whose certificates are not stored, and so cannot be listed: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^pki\n?$`},
@@ -1186,7 +1186,7 @@ var table = []row{
 	{
 		id: 100920, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_i4"}, techniques: []string{"T1021.004"},
-		description: "[Vault I4] Role for SSH certificates that are good for every user: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I4] Role for SSH certificates that are valid for every user: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^ssh\n?$`},
@@ -1197,7 +1197,7 @@ var table = []row{
 	{
 		id: 100921, level: 5, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_i4"}, techniques: []string{"T1021.004"},
-		description: "[Vault I4] SSH key signed without naming users: good for the role's default user, or for all if the role has none: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I4] SSH key signed without naming users: valid for the role's default user, or for all if the role has none: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^ssh\n?$`},
@@ -1263,7 +1263,7 @@ var table = []row{
 	{
 		id: 100928, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_j3"}, techniques: []string{"T1098"},
-		description: "[Vault J3] Somebody approved a request that a control group held back: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault J3] Control group request approved: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/control-group/authorize\n?$`},
@@ -1281,7 +1281,7 @@ var table = []row{
 	{
 		id: 100933, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_j4"}, techniques: []string{"T1098"},
-		description: "[Vault J4] Policies of groups are applied in another way: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault J4] Group policy application mode changed: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/config/group-policy-application\n?$`},
@@ -1290,7 +1290,7 @@ var table = []row{
 	{
 		id: 100930, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_j5"}, techniques: []string{"T1562.001"},
-		description: "[Vault J5] Counting of clients configured, perhaps switched off: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault J5] Counting of clients configured, possibly disabled: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/internal/counters/config\n?$`},
@@ -1345,7 +1345,7 @@ var table = []row{
 	{
 		id: 100943, level: 12, parents: []int{100940, 100941, 100942},
 		groups: []string{"vault", "vault_detections", "vault_k2"}, techniques: []string{"T1548"},
-		description: "[Vault K2] Vault checked another path than the one that it used: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault K2] Vault authorised one path and used another: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when:        []condition{},
 	},
 	{
@@ -1385,7 +1385,7 @@ var table = []row{
 	{
 		id: 100952, level: 13, parents: []int{100613, 100624, 100625},
 		groups: []string{"vault", "vault_detections", "vault_k3"}, techniques: []string{"T1098"},
-		description: "[Vault K3] Policy whose name climbs out of its folder refused: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault K3] Policy name with path traversal denied: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/(?:policy|policies/(?:detailed/)?(?:acl|egp|rgp|password))/.*\.\.`},
@@ -1394,7 +1394,7 @@ var table = []row{
 	{
 		id: 100948, level: 11, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_k5"}, techniques: []string{"T1562.006"},
-		description: "[Vault K5] Odd header with a request: control characters, JSON, or more than 1 kB: $(request.operation) $(request.path), from $(request.remote_address).",
+		description: "[Vault K5] Suspicious request header: control characters, JSON, or more than 1 kB: $(request.operation) $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"", `"headers":\{(?:(?>[^"{}]+)|"(?>(?:(?>[^"\\]+)|\\.)*)")*?"(?:[^"\\]{1025}|(?>(?:(?>[^"\\{]+)|\{(?!\\")|\\(?:["\\/]|u(?!00[01])))*)(?:\\u00[01]|\\[bfnrt]|\{\\"))`},
 		},
@@ -1402,7 +1402,7 @@ var table = []row{
 	{
 		id: 100949, level: 10, parents: []int{100613, 100624, 100625},
 		groups: []string{"vault", "vault_detections", "vault_k6"}, techniques: []string{"T1098"},
-		description: "[Vault K6] Somebody without the right to do so asked for a root token or new unseal keys: $(request.operation) $(request.path), from $(request.remote_address).",
+		description: "[Vault K6] Unauthorised request for a root token or new unseal keys: $(request.operation) $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?(?:rekey(?:-recovery-key)?|generate-root(?:-token)?|rotate/(?:root|recovery))(?:/|\n?$)`},
@@ -1412,7 +1412,7 @@ var table = []row{
 	{
 		id: 100950, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_l1"}, techniques: []string{"T1098"},
-		description: "[Vault L1] Workflow changed, which acts with rights of its own: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault L1] Workflow changed, which runs with its own privileges: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/workflows/.`},
@@ -1464,7 +1464,7 @@ var table = []row{
 	{
 		id: 100728, level: 8, parents: []int{100850},
 		groups: []string{"vault", "vault_detections", "authentication_failed", "authentication_failures", "vault_f1"}, techniques: []string{"T1110.001"},
-		description: "[Vault F1] Login refused because the user is locked out, or else disabled or bound to other addresses: $(request.path), from $(request.remote_address).",
+		description: "[Vault F1] Login denied because the user is locked out, or else disabled or bound to other addresses: $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"error", `^permission denied\n?$`},
 			{"request.mount_running_version", `\+builtin\.bao\n?$`},
@@ -1483,7 +1483,7 @@ var table = []row{
 	{
 		id: 100872, level: 3, parents: []int{100616},
 		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
-		description: "[Vault audit] Versions of the secret $(request.path) brought back by $(auth.display_name).",
+		description: "[Vault audit] Versions of the secret $(request.path) recovered by $(auth.display_name).",
 		when: []condition{
 			{"request.operation", `(?i)^update$`},
 			{"request.mount_type", `(?i)^kv$`},
@@ -1511,7 +1511,7 @@ var table = []row{
 	{
 		id: 100880, level: 0, parents: []int{100619, 100711},
 		groups:      []string{"vault", "vault_own"},
-		description: "Question of the look-up token about an accessor, or its renewal.",
+		description: "Lookup token request about an accessor, or its renewal.",
 		when: []condition{
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"request.operation", `^update\n?$`},
@@ -1521,7 +1521,7 @@ var table = []row{
 	{
 		id: 100881, level: 0, parents: []int{100619, 100711},
 		groups:      []string{"vault", "vault_own"},
-		description: "Question of the look-up token about an identity, a policy or itself.",
+		description: "Lookup token request about an identity, a policy or itself.",
 		when: []condition{
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"request.operation", `^read\n?$`},
@@ -1531,7 +1531,7 @@ var table = []row{
 	{
 		id: 100882, level: 0, parents: []int{100619, 100711},
 		groups:      []string{"vault", "vault_own"},
-		description: "Question of the look-up token about all accessors, aliases or rate limits.",
+		description: "Lookup token request about all accessors, aliases or rate limits.",
 		when: []condition{
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"request.operation", `^list\n?$`},
@@ -1547,7 +1547,7 @@ var table = []row{
 	{
 		id: 100809, level: 3, parents: []int{100611, 100613, 100800},
 		groups:      []string{"vault", "vault_own"},
-		description: "[Vault own] Test with a token of custom-vault, which Vault has refused, from $(request.remote_address).",
+		description: "[Vault own] Test with a token of custom-vault, which Vault denied, from $(request.remote_address).",
 		when: []condition{
 			{"request.data.custom_vault_test", `\S`},
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},

@@ -141,7 +141,7 @@ func (f *Facts) sum() {
 
 // signOf says for each family what its signals are signs of.
 var signOf = map[string]string{
-	"A": "blinding the audit log", "B": "going for Vault's keys", "C": "gaining rights", "D": "taking secrets", "E": "destroying data",
+	"A": "tampering with the audit log", "B": "targeting Vault's keys", "C": "gaining rights", "D": "taking secrets", "E": "destroying data",
 	"F": "a misused credential",
 }
 

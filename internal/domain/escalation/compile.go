@@ -165,7 +165,7 @@ func futilePart(node ast.Node) *wrong {
 		switch n := part.(type) {
 		case *ast.IdentifierNode:
 			if n.Value == "$env" { // it hides which facts a rule looks at, and so when the rule has to be asked
-				found = &wrong{n.Location().From, "$env is not taken: write the name of the fact itself"}
+				found = &wrong{n.Location().From, "$env is not allowed: use the name of the fact"}
 			}
 		case *ast.BuiltinNode:
 			if n.Name != "duration" || len(n.Arguments) != 1 {
@@ -173,7 +173,8 @@ func futilePart(node ast.Node) *wrong {
 			}
 			if text, written := n.Arguments[0].(*ast.StringNode); written {
 				if _, err := time.ParseDuration(text.Value); err != nil {
-					found = &wrong{text.Location().From, fmt.Sprintf("%q is not a duration such as 30s, 5m or 48h: a condition has no unit for days", text.Value)}
+					found = &wrong{text.Location().From, fmt.Sprintf("%q is not a duration such as 30s, 5m or 48h: conditions "+
+						"have no unit for days", text.Value)}
 				}
 			}
 		}

@@ -27,29 +27,30 @@ func costlyPart(node ast.Node) *wrong {
 			// expr takes the functions that have a predicate even if they are disabled. These two can double a text
 			// again and again.
 			if n.Name == "map" || n.Name == "reduce" {
-				refuse(n.Name + " is not taken: ask with any, all or count")
+				refuse(n.Name + " is not allowed: use any, all or count")
 			}
 		case *ast.BinaryNode:
 			pattern, written := n.Right.(*ast.StringNode)
 			switch {
 			case n.Operator == "..":
-				refuse("ranges are not taken: compare with >= and <=")
+				refuse("ranges are not allowed: compare with >= and <=")
 			case n.Operator != "matches":
 			case !written:
-				refuse("the pattern behind matches has to be written out: a fact may be an attacker's text")
+				refuse("the pattern after matches must be a literal, because an attacker may control a fact")
 			default:
 				if steps += stepsOf(pattern.Value); steps > maxSteps {
-					refuse(fmt.Sprintf("the patterns have %d steps, at most %d are taken: write * or + in place of large numbers in braces", steps, maxSteps))
+					refuse(fmt.Sprintf("the patterns have %d steps, and the limit is %d: use * or + instead of large "+
+						"counts in braces", steps, maxSteps))
 				}
 			}
 		}
 		return false
 	})
 	if deep := nested(node, maxNested+1); found == nil && deep != nil {
-		found = &wrong{deep.Location().From, fmt.Sprintf("at most %d of any, all and the like may stand in one another", maxNested)}
+		found = &wrong{deep.Location().From, fmt.Sprintf("any, all and similar functions may be nested at most %d deep", maxNested)}
 	}
 	if found == nil && writtenOut(node) > maxNodes {
-		found = &wrong{0, fmt.Sprintf("the condition has more than %d parts if each name of let stands for its value", maxNodes)}
+		found = &wrong{0, fmt.Sprintf("the condition has more than %d parts once the names of let are expanded", maxNodes)}
 	}
 	return found
 }

@@ -88,7 +88,7 @@ func (l *review) besides() []string {
 	}
 	var d Decision
 	if d.addText(l, found); len(d.Reasons) == 0 {
-		return []string{"rule " + found.Name + " asks for a look at it"}
+		return []string{"rule " + found.Name + " asks for a review"}
 	}
 	return d.Reasons
 }
@@ -200,5 +200,5 @@ func (s State) undone(action Action) string {
 	if action != Revoke && action != Disable || s.NoResponder == "" {
 		return ""
 	}
-	return s.NoResponder + ": do it by hand"
+	return s.NoResponder + ": do it manually"
 }

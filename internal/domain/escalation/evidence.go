@@ -60,17 +60,17 @@ func (e Evidence) String() string {
 	}
 	claimed := fmt.Sprintf("Wazuh counted %d %s within %.0f seconds (rule %s)", e.Claim.Times, e.Claim.What, e.Claim.Within.Seconds(), e.Claim.Rule)
 	if e.Hidden {
-		return claimed + "; the address is a load balancer's, and the audit log does not name the client behind it, so this is not proved"
+		return claimed + "; this is unconfirmed, because the address is a load balancer's and the audit log does not name the client"
 	}
-	counted := fmt.Sprintf("%s, but Vault's own times show only %d", claimed, e.Counted)
+	counted := fmt.Sprintf("%s, but Vault's timestamps show only %d", claimed, e.Counted)
 	switch e.Verdict() {
 	case Refuted:
 		return counted
 	case Incomplete:
-		return fmt.Sprintf("%s, and some records are missing (%d), so this is not proved", counted, e.Missing)
+		return fmt.Sprintf("%s; this is unconfirmed, because records are missing (%d)", counted, e.Missing)
 	case Proved:
 	}
-	return claimed + ", and Vault's own times show the same"
+	return claimed + ", and Vault's timestamps confirm it"
 }
 
 // Note remembers the alert's record if frequency rules count it, and returns what it has in common with the others that

@@ -20,31 +20,31 @@ type Facts struct {
 	Kind        string        `expr:"kind" doc:"audit (a record of the audit log), operational (a line of the server's log), report (of vault-seal), unread (a line of Vault's logs that custom-vault does not understand) or other."`
 	Operation   string        `expr:"operation" doc:"create, read, update, patch, delete, list, scan or help."`
 	Path        string        `expr:"path" doc:"The path without dots and empty parts. Where Vault has two names for one thing, this is the newer one: sys/policies/acl/x, not sys/policy/x."`
-	Unclean     bool          `expr:"unclean" doc:"Vault checked its policies for one path and used another one, because the path had dots, empty parts or a slash at its end."`
+	Unclean     bool          `expr:"unclean" doc:"The path had dots, empty parts or a trailing slash, so Vault checked its policies for one path and used another."`
 	Outcome     string        `expr:"outcome" doc:"done, denied, failed, or asked: the record is of the request, and another record has the answer."`
-	Cut         bool          `expr:"cut" doc:"A part of the audit record is missing. A value that is empty here may have been in that part."`
+	Cut         bool          `expr:"cut" doc:"The audit record is truncated. An empty fact may have been in the missing part."`
 	Login       bool          `expr:"login" doc:"The request is an attempt to log in."`
-	Administers bool          `expr:"administers" doc:"The request changes Vault's own settings, identities, or who may log in. What every user does below sys/, such as renewing a lease or asking for capabilities, does not count."`
+	Administers bool          `expr:"administers" doc:"The request changes Vault's configuration, identities or auth methods. Everyday requests below sys/, such as renewing a lease or checking capabilities, do not count."`
 	Created     bool          `expr:"entity_created" doc:"Vault made a new entity for this login."`
-	LogRaw      bool          `expr:"log_raw" doc:"The request adds an audit device that writes secrets in clear."`
+	LogRaw      bool          `expr:"log_raw" doc:"The request adds an audit device that logs secrets in plaintext."`
 	Unreviewed  bool          `expr:"unreviewed" doc:"The request writes a policy, and its text differs from the one in declared.policies."`
 	Mount       string        `expr:"mount" doc:"Path of the mount, such as secret/ or auth/userpass/."`
 	MountType   string        `expr:"mount_type" doc:"Type of the mount, such as kv, transit, userpass."`
 	Namespace   string        `expr:"namespace" doc:"Path of the namespace; empty for the root namespace."`
 	Address     string        `expr:"address" doc:"Address that the request came from. Behind a load balancer in declared.balancers it is the client's address, or empty if Vault does not log X-Forwarded-For."`
-	UserAgent   string        `expr:"user_agent" doc:"Name that the client gives itself. A client can choose any name."`
+	UserAgent   string        `expr:"user_agent" doc:"The client's User-Agent. A client can send any value."`
 	Message     string        `expr:"message" doc:"Message of a line of the server's log."`
 	Time        TimeFacts     `expr:"time" doc:"When it happened, by Vault's clock and in the time zone declared.zone."`
-	Endpoint    EndpointFacts `expr:"endpoint" doc:"What the request is, by one table for all built-in engines and auth methods."`
+	Endpoint    EndpointFacts `expr:"endpoint" doc:"The classification of the request, for all built-in engines and auth methods."`
 	Granting    []string      `expr:"granting" doc:"Policies that allowed the request."`
 
-	Network string `expr:"network" doc:"Name of the declared network that the address is in; empty if it is in none."`
-	Outside bool   `expr:"outside" doc:"The configuration declares networks, and the address is in none of them."`
-	AtHome  bool   `expr:"at_home" doc:"The actor is a person or a machine in a usual network, and nobody uses the same token from another one. For a machine the network must be a declared one. The owner shares the entity, and so its signals, with a thief."`
-	Honey   bool   `expr:"honey" doc:"The request is about a secret in declared.honey_paths, through any endpoint of its secrets engine."`
+	Network string `expr:"network" doc:"Name of the known network (declared.networks) that contains the address; empty if none does."`
+	Outside bool   `expr:"outside" doc:"Known networks are configured, and none contains the address."`
+	AtHome  bool   `expr:"at_home" doc:"The actor is a user or a machine on a usual network, and the token is not in use on another. For a machine it must be a known network. The owner shares the entity, and so its signals, with an attacker."`
+	Honey   bool   `expr:"honey" doc:"The request accesses a decoy (declared.honey_paths), through any endpoint of its secrets engine."`
 	Refuted bool   `expr:"refuted" doc:"A frequency rule raised the alert, and the daemon has counted fewer requests than the rule claims."`
 
-	Declared declared.Known  `expr:"declared" doc:"What the section declared of the configuration says about the request."`
+	Declared declared.Known  `expr:"declared" doc:"How the request matches the allowlist (the configuration section declared)."`
 	Actor    ActorFacts      `expr:"actor" doc:"Who acted."`
 	Last1m   observe.Span    `expr:"last_1m" doc:"What the actor did within the last minute."`
 	Last5m   observe.Span    `expr:"last_5m" doc:"The same within 5 minutes."`
@@ -52,8 +52,8 @@ type Facts struct {
 	Last1h   observe.Span    `expr:"last_1h" doc:"The same within an hour."`
 	Usual    observe.Usual   `expr:"usual" doc:"What the actor does on an ordinary day."`
 	New      observe.Novelty `expr:"new" doc:"What the actor did not use within the last 30 days."`
-	Pattern  observe.Pattern `expr:"pattern" doc:"What only several records together can show."`
-	Baseline baseline.Facts  `expr:"baseline" doc:"How the record of an answer compares with what was learned of the actor, its role and the site."`
+	Pattern  observe.Pattern `expr:"pattern" doc:"Patterns that span several records."`
+	Baseline baseline.Facts  `expr:"baseline" doc:"How a response record compares with the baselines of the actor, its role and the site."`
 	Findings FindingFacts    `expr:"findings" doc:"The findings that this request has created or added to, of its session or of all sessions of the actor. Repeats of earlier days are left out."`
 
 	Signals  []observe.Signal  `expr:"signals" doc:"What rules found about the actor within the last 24 hours, also in the present alert. A rule that names signals, around, weight or families is checked only if the present alert is a signal by itself."`
@@ -78,7 +78,7 @@ type EndpointFacts struct {
 	Verb  string `expr:"verb" doc:"take (a stored secret), mint (a credential), use (a key), list, survey (settings), write, destroy, grant (rights or logins), configure, hide (what is logged), login or other. Empty without an audit record."`
 	Kind  string `expr:"kind" doc:"What is handled, in the plural, such as secrets, credentials, certificates, decryptions, keys, snapshots, policies, logins, mounts or settings."`
 	Asset string `expr:"asset" doc:"The secret, role or key with its namespace and mount, the same through all its endpoints: secret/app/db for secret/data/app/db and secret/destroy/app/db."`
-	Grave bool   `expr:"grave" doc:"One such request hands out a key or all of Vault: an export, a snapshot, raw storage, a certificate without a role."`
+	Grave bool   `expr:"grave" doc:"A single such request exposes a key or all of Vault: an export, a snapshot, raw storage, a certificate without a role."`
 }
 
 // TimeFacts is what people read on a clock and in a calendar.
@@ -89,11 +89,11 @@ type TimeFacts struct {
 
 // ActorFacts is who acted.
 type ActorFacts struct {
-	Name             string        `expr:"name" doc:"The login name. If there is none, the display name of the token: whoever made the token chose it."`
+	Name             string        `expr:"name" doc:"The login name, or else the token's display name, which the token's creator can choose."`
 	Entity           string        `expr:"entity" doc:"Id of the entity; empty if there is none."`
-	Rung             string        `expr:"rung" doc:"How the daemon found out who it was: accessor, hash, entity, record, nobody or none (docs/identity.md)."`
-	Confirmed        bool          `expr:"confirmed" doc:"Vault itself has confirmed who it was."`
-	Anonymous        bool          `expr:"anonymous" doc:"The request had no valid token, or the record was cut before the part that names the token."`
+	Rung             string        `expr:"rung" doc:"How the daemon identified the actor: accessor, hash, entity, record, nobody or none (docs/identity.md)."`
+	Confirmed        bool          `expr:"confirmed" doc:"Vault has confirmed the identity."`
+	Anonymous        bool          `expr:"anonymous" doc:"The request had no valid token, or the record was truncated before the token."`
 	Kind             string        `expr:"kind" doc:"root (the token may do everything), person or machine. The auth method tells people from machines; empty if it does not."`
 	Method           string        `expr:"method" doc:"Type of the auth method with which the actor logs in, such as approle."`
 	Policies         []string      `expr:"policies" doc:"All policies of the token and the entity."`

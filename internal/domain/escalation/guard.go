@@ -16,7 +16,7 @@ type Guard struct {
 }
 
 // ByHand is the advice of most guards.
-const ByHand = "if the attack goes on, stop it by hand: vault token revoke -accessor ACCESSOR, or seal Vault: vault operator seal"
+const ByHand = "if the attack continues, contain it manually: vault token revoke -accessor ACCESSOR, or vault operator seal"
 
 // When says when a guard is asked.
 type When int
@@ -95,7 +95,7 @@ func heldBy(in Input, action Action, from When) []Held {
 }
 
 // atFirst begins the reason of a guard that has held only when the alert was first decided.
-const atFirst = "when this was first decided: "
+const atFirst = "at the first decision: "
 
 // carryOverHolds adds the guards that held an act back before, though they would not now. Somebody may have lifted the
 // halt file, or armed the action, because he knows what has happened. To learn later who it was is no reason to act

@@ -8,8 +8,8 @@ import (
 func beforeStartGuard() Guard {
 	return Guard{
 		Name: "before-start", Holds: holdBeforeStart, When: ordering,
-		What: "the alert is older than the daemon's first start, or than the loss of its store",
-		Do:   "find out whether somebody has dealt with it; " + ByHand,
+		What: "the alert predates the daemon's first start, or the loss of its store",
+		Do:   "check whether it has been handled; " + ByHand,
 	}
 }
 
@@ -24,7 +24,7 @@ func holdBeforeStart(in Input, _ Action) (string, bool) {
 			return "", false
 		}
 		began := in.State.Began.UTC().Format(time.RFC3339)
-		return fmt.Sprintf("the %s is from before %s, and custom-vault does not know what was done then", what, began), true
+		return fmt.Sprintf("the %s predates %s, and custom-vault has no record of responses before then", what, began), true
 	}
 	if reason, held := before("alert", in.Alert.Timestamp); held || in.Alert.Record == nil {
 		return reason, held

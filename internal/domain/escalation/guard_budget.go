@@ -11,7 +11,7 @@ type Budget struct{ Hour, Day int }
 func budgetGuard() Guard {
 	return Guard{
 		Name: budget, Holds: holdBudget, When: ordering,
-		What: "the cluster has had as many responses as the configuration allows within an hour or a day",
+		What: "the cluster has reached its hourly or daily limit of responses",
 		Do:   ByHand,
 	}
 }
@@ -20,10 +20,10 @@ func budgetGuard() Guard {
 // the budget when a command leaves; this looks at it beforehand.
 func holdBudget(in Input, action Action) (string, bool) {
 	if action == Seal && in.State.SealedLately {
-		return "the configuration allows no further seal of this cluster within an hour (decide.seals_per_hour)", true
+		return "the cluster has reached its hourly limit of seals (decide.seals_per_hour)", true
 	}
 	if action == Seal {
-		return "the configuration allows no further seal of this cluster within 24 hours (decide.seals_per_day)", in.State.SealBudget <= 0
+		return "the cluster has reached its daily limit of seals (decide.seals_per_day)", in.State.SealBudget <= 0
 	}
 	most, limited := in.State.Budgets[action]
 	if !limited || in.Past == nil {
@@ -34,6 +34,6 @@ func holdBudget(in Input, action Action) (string, bool) {
 	if hour < most.Hour && day < most.Day {
 		return "", false
 	}
-	return fmt.Sprintf("the cluster has had %d such responses within an hour and %d within a day, and the configuration allows "+
-		"no more (decide.%ss_per_hour, %[3]ss_per_day)", hour, day, action), true
+	return fmt.Sprintf("the cluster has reached its limit, with %d such responses in an hour and %d in a day "+
+		"(decide.%ss_per_hour, %[3]ss_per_day)", hour, day, action), true
 }

@@ -11,7 +11,7 @@ func clockSkewGuard() Guard {
 	return Guard{
 		Name: "clock-skew", Holds: holdClockSkew, When: ordering,
 		What: "the alert or its audit record is dated in the future",
-		Do:   "set the clocks right: timedatectl, chronyc tracking",
+		Do:   "synchronise the clocks: timedatectl, chronyc tracking",
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 func cooldownGuard() Guard {
 	return Guard{
 		Name: "cooldown", Holds: holdCooldown, When: deciding,
-		What: "the rule has asked for a response to the same actor a short time ago",
-		Do:   "look at the incident; " + ByHand,
+		What: "the rule recently responded to the same actor",
+		Do:   "review the incident; " + ByHand,
 	}
 }
 
@@ -22,12 +22,12 @@ func holdCooldown(in Input, _ Action) (string, bool) {
 		return "", false
 	}
 	if in.Asking.Repeats {
-		return "custom-vault has done the same to the same token or entity a moment ago", true
+		return "custom-vault has just applied the same response to this token or entity", true
 	}
 	if !in.Asking.Acted {
 		return "", false
 	}
-	return fmt.Sprintf("rule %s has already acted because of the same actor within its cooldown of %s",
+	return fmt.Sprintf("rule %s already responded to this actor within its cooldown of %s",
 		in.Asking.Rule, in.Asking.Cooldown), true
 }
 

@@ -40,7 +40,7 @@ func holdCorroboration(in Input, action Action) (string, bool) {
 			}
 		}
 	}
-	return "one sign of an attack is not enough: a seal needs two serious signs, of different kinds and from independent sources", true
+	return "a seal needs two high-severity signals of different kinds from independent sources, and there is only one", true
 }
 
 func counts(s observe.Signal) bool {

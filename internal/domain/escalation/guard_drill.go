@@ -9,7 +9,7 @@ func drillGuard() Guard {
 	return Guard{
 		Name: "drill", Holds: holdDrill, When: ordering,
 		What: "no drill has succeeded within decide.drilled_within",
-		Do:   "run enrich drill, and fix what it names; " + ByHand,
+		Do:   "run enrich drill, and fix what it reports; " + ByHand,
 	}
 }
 
@@ -20,11 +20,10 @@ func holdDrill(in Input, action Action) (string, bool) {
 		return "", false
 	}
 	if last.IsZero() {
-		return "no drill has succeeded at the cluster yet, and the configuration demands one (decide.drilled_within)", true
+		return "no drill has succeeded on this cluster yet, and decide.drilled_within requires one", true
 	}
 	if in.Now.Sub(last) <= within {
 		return "", false
 	}
-	return fmt.Sprintf("the last drill that succeeded at the cluster was %s ago, and the configuration demands "+
-		"a younger one (decide.drilled_within)", in.Now.Sub(last).Round(time.Hour)), true
+	return fmt.Sprintf("the last successful drill on this cluster was %s ago, longer than decide.drilled_within allows", in.Now.Sub(last).Round(time.Hour)), true
 }

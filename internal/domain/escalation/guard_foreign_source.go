@@ -5,8 +5,8 @@ import "fmt"
 func foreignSourceGuard() Guard {
 	return Guard{
 		Name: "foreign-source", Holds: holdForeignSource, When: ordering,
-		What: "the line came from a place that clusters[].sources does not list",
-		Do:   "add the place to clusters[].sources if Vault writes there",
+		What: "the line came from a log that is not in clusters[].sources",
+		Do:   "add the log to clusters[].sources if Vault writes it",
 	}
 }
 
@@ -16,6 +16,6 @@ func holdForeignSource(in Input, _ Action) (string, bool) {
 	if !in.State.ForeignSource {
 		return "", false
 	}
-	return fmt.Sprintf("custom-vault's configuration does not list %q on agent %s as a log of Vault cluster %s",
+	return fmt.Sprintf("%q on agent %s is not a configured log source of Vault cluster %s",
 		in.Alert.Location, in.Alert.Agent.ID, in.State.Cluster), true
 }

@@ -3,15 +3,15 @@ package escalation
 func haltGuard() Guard {
 	return Guard{
 		Name: "halt", Holds: holdHalt, When: ordering,
-		What: "somebody has halted all responses, or the daemon cannot see whether the halt file exists",
-		Do:   "when you want responses again, run enrich resume",
+		What: "responses are halted, or the daemon cannot check the halt file",
+		Do:   "run enrich resume to allow responses again",
 	}
 }
 
 // holdHalt: the kill switch is on, or nobody can tell whether it is.
 func holdHalt(in Input, _ Action) (string, bool) {
 	if in.State.HaltUnknown != "" {
-		return "custom-vault cannot see whether the halt file exists: " + in.State.HaltUnknown, true
+		return "custom-vault cannot check the halt file: " + in.State.HaltUnknown, true
 	}
-	return "the halt file exists", in.State.Halted
+	return "responses are halted", in.State.Halted
 }

@@ -3,8 +3,8 @@ package escalation
 func incompleteGuard() Guard {
 	return Guard{
 		Name: "incomplete", Holds: holdIncomplete, When: deciding,
-		What: "records are missing that would prove what Wazuh's rule reports",
-		Do:   "look at what the token did; " + ByHand,
+		What: "the records that would confirm Wazuh's count are missing",
+		Do:   "review what the token did; " + ByHand,
 	}
 }
 
@@ -17,5 +17,5 @@ func holdIncomplete(in Input, _ Action) (string, bool) {
 	if _, claims, _ := countedBy(in.Alert); !claims || in.Evidence != nil {
 		return "", false
 	}
-	return "custom-vault has not checked the count of Wazuh rule " + in.Alert.Rule.Shown(), true
+	return "custom-vault could not confirm the count of Wazuh rule " + in.Alert.Rule.Shown(), true
 }

@@ -4,7 +4,7 @@ func maintenanceGuard() Guard {
 	return Guard{
 		Name: "maintenance", Holds: holdMaintenance, When: ordering,
 		What: "the alert came during a maintenance window (declared.windows)",
-		Do:   "ask the people at work; " + ByHand,
+		Do:   "check with the operators doing the maintenance; " + ByHand,
 	}
 }
 
@@ -13,5 +13,5 @@ func holdMaintenance(in Input, _ Action) (string, bool) {
 	if in.State.Maintenance == "" {
 		return "", false
 	}
-	return "this is a maintenance window: " + in.State.Maintenance + " (declared.windows)", true
+	return "a maintenance window is active: " + in.State.Maintenance + " (declared.windows)", true
 }

@@ -11,8 +11,8 @@ var doing = map[Action]string{Revoke: "revoking", Disable: "disabling", Seal: "t
 func modeGuard() Guard {
 	return Guard{
 		Name: mode, Holds: holdMode, When: ordering,
-		What: "the configuration has not armed this response, or people have not approved it",
-		Do:   "run enrich approvals: it shows what waits for an answer; or arm it: decide.seal: armed; " + ByHand,
+		What: "the response is not armed, or has not been approved",
+		Do:   "run enrich approvals to list pending approvals, or arm the response, such as decide.seal: armed; " + ByHand,
 	}
 }
 
@@ -26,7 +26,7 @@ func holdMode(in Input, action Action) (string, bool) {
 	case !asks:
 		return fmt.Sprintf("%s is not armed (decide.%s is observe)", doing[action], action), true
 	}
-	reason := fmt.Sprintf("a person has to approve it (decide.%s is approve)", action)
+	reason := fmt.Sprintf("it needs approval (decide.%s is approve)", action)
 	if why := in.notAsked(action); why != "" {
 		reason += ", and " + why
 	}

@@ -10,6 +10,9 @@ import (
 // MovedOn is the name of the guard that leaves it to a person whether to seal again.
 const MovedOn = "moved-on"
 
+// UnsealedSince is a released format: the Wazuh rules of 0.1.0 and 0.2.0 raise an event's level when its text has this phrase.
+const UnsealedSince = "somebody has unsealed it"
+
 // Closure is the last time at which a whole cluster is known to have been sealed; the zero value says that none is
 // known.
 type Closure struct {
@@ -38,7 +41,7 @@ func movedOnGuard() Guard {
 	return Guard{
 		Name: MovedOn, Holds: holdMovedOn, When: ordering,
 		What: "the cluster was sealed after the request that the alert reports",
-		Do:   "ask whoever unsealed Vault whether the attacker was stopped; " + ByHand,
+		Do:   "ask the operator who unsealed Vault whether the attack was contained; " + ByHand,
 	}
 }
 
@@ -58,7 +61,7 @@ func holdMovedOn(in Input, action Action) (string, bool) {
 			stamp(seen), stamp(closed.At), closed.Why), true
 	}
 	// Rules 100637 and 100647 go by the words "somebody has unsealed it".
-	return fmt.Sprintf("this happened at %s, before Vault was sealed at %s. Since then somebody has unsealed it", stamp(seen), stamp(closed.At)), true
+	return fmt.Sprintf("this happened at %s, before Vault was sealed at %s. Since then %s", stamp(seen), stamp(closed.At), UnsealedSince), true
 }
 
 // EvidenceTime is when what an alert tells of last happened: by Vault's clock where there is an audit record.

@@ -8,8 +8,8 @@ import (
 func newConfigurationGuard() Guard {
 	return Guard{
 		Name: "new-configuration", Holds: holdNewConfiguration, When: ordering,
-		What: "the configuration was changed a moment ago",
-		Do:   "wait for decide.wait_after_change, or respond by hand",
+		What: "the configuration changed recently",
+		Do:   "wait for decide.wait_after_change, or respond manually",
 	}
 }
 
@@ -20,6 +20,6 @@ func holdNewConfiguration(in Input, _ Action) (string, bool) {
 	if in.State.Changed.IsZero() || age.Abs() >= in.State.ChangeWait {
 		return "", false
 	}
-	return fmt.Sprintf("the configuration was changed %s ago, and custom-vault does not respond for %s after a change "+
+	return fmt.Sprintf("the configuration changed %s ago, and responses pause for %s after a change "+
 		"(decide.wait_after_change)", max(age, 0).Round(time.Second), in.State.ChangeWait), true
 }

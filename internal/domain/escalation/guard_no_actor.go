@@ -15,9 +15,9 @@ func noActorGuard() Guard {
 func holdNoActor(in Input, _ Action) (string, bool) {
 	switch in.Identity.Rung {
 	case identity.RungNobody:
-		return "nobody with a valid token caused the alert", true
+		return "the request had no valid token", true
 	case identity.RungNone:
-		return "the log does not say who caused the alert", true
+		return "the log does not identify the actor", true
 	default:
 		return "", false
 	}

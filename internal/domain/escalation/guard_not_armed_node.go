@@ -5,8 +5,8 @@ import "fmt"
 func notArmedNodeGuard() Guard {
 	return Guard{
 		Name: "not-armed-node", Holds: holdNotArmedNode, When: ordering,
-		What: "another manager is the one that may respond",
-		Do:   "look at the events of the manager that decide.armed_node names",
+		What: "only another manager may respond",
+		Do:   "see the events of the manager in decide.armed_node",
 	}
 }
 

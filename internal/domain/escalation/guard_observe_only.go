@@ -3,7 +3,7 @@ package escalation
 func observeOnlyGuard() Guard {
 	return Guard{
 		Name: "observe-only", Holds: holdObserveOnly, When: ordering,
-		What: "decide.observe_only is set, so nothing but events leaves this machine",
+		What: "decide.observe_only is set, so the daemon only sends events",
 		Do:   ByHand,
 	}
 }

@@ -4,11 +4,11 @@ func ourOwnGuard() Guard {
 	return Guard{
 		Name: "our-own", Holds: holdOurOwn, When: deciding,
 		What: "the token belongs to custom-vault, on this Wazuh manager or another",
-		Do:   "see whether somebody has stolen it: search Wazuh for data.custom_vault.event: intruder",
+		Do:   "check whether it was stolen: search Wazuh for data.custom_vault.event: intruder",
 	}
 }
 
 // holdOurOwn: the daemon's own token does what the daemon does, and so do the tokens of other managers' daemons.
 func holdOurOwn(in Input, _ Action) (string, bool) {
-	return "the token is that of custom-vault, on this Wazuh manager or another", in.State.OurToken
+	return "the token belongs to custom-vault, on this Wazuh manager or another", in.State.OurToken
 }

@@ -3,8 +3,8 @@ package escalation
 func ownUnknownGuard() Guard {
 	return Guard{
 		Name: "own-unknown", Holds: holdOwnUnknown, When: deciding,
-		What: "Vault has not said yet how the daemon's own token appears in its audit log",
-		Do:   "let the daemon reach Vault; enrich status says what is missing",
+		What: "the daemon has not yet learned how its own token appears in the audit log",
+		Do:   "restore the daemon's access to Vault; enrich status shows what is missing",
 	}
 }
 
@@ -14,5 +14,5 @@ func holdOwnUnknown(in Input, _ Action) (string, bool) {
 	if !in.State.OwnUnknown {
 		return "", false
 	}
-	return "custom-vault does not know yet which requests in the audit log of cluster " + in.State.Cluster + " are its own", true
+	return "custom-vault cannot tell yet which requests in the audit log of cluster " + in.State.Cluster + " are its own", true
 }

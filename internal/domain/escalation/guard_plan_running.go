@@ -9,8 +9,8 @@ const (
 func planRunningGuard() Guard {
 	return Guard{
 		Name: planRunning, Holds: holdPlanRunning, When: deciding,
-		What: "a rule asks for a seal, and the cluster is being sealed already",
-		Do:   "wait for the event that says how that ended",
+		What: "a seal of the cluster is already in progress",
+		Do:   "wait for the event that reports its result",
 	}
 }
 

@@ -12,10 +12,10 @@ func protectedGuard() Guard {
 // until Vault has named the entity. The other acts ask Vault again before they touch somebody.
 func holdProtected(in Input, action Action) (string, bool) {
 	if action == Seal && in.Declared.Unnamed {
-		return "Vault has not said yet which name the actor has, so it may be in declared.protected", true
+		return "Vault has not confirmed the actor's name yet, so it may be in declared.protected", true
 	}
 	if name := in.Declared.Misnamed; name != "" {
-		return "declared.protected has the name " + name + ", which fits nobody and could mean the actor", true
+		return "declared.protected has the name " + name + ", which matches no known identity and could mean this actor", true
 	}
 	return "the actor is protected (declared.protected)", in.Declared.Protected
 }

@@ -11,7 +11,7 @@ func staleGuard() Guard {
 	return Guard{
 		Name: "stale", Holds: holdStale, When: ordering,
 		What: "the alert or its audit record is too old",
-		Do:   "find out whether the attack goes on; " + ByHand,
+		Do:   "check whether the attack continues; " + ByHand,
 	}
 }
 

@@ -22,13 +22,13 @@ func holdUnsure(in Input, action Action) (string, bool) {
 	who := in.Identity
 	confirmed := who.Confidence == identity.Confirmed && (who.Rung == identity.RungAccessor || who.Rung == identity.RungHash)
 	if r := in.Alert.Record; confirmed && r != nil && slices.Contains(r.Auth.Policies, "root") && KindOf(who) != "root" {
-		return "the record shows a root token, and Vault says that this token is none", true
+		return "the record shows a root token, but Vault says it is not one", true
 	}
 	switch action {
 	case Revoke:
-		return "Vault has not confirmed whose token it is", !confirmed && !hasOnlyRelatives(in)
+		return "Vault has not confirmed the token's owner", !confirmed && !hasOnlyRelatives(in)
 	case Disable:
-		return "Vault has not confirmed which entity it is", who.Entity == nil || !who.Entity.Confirmed
+		return "Vault has not confirmed the entity", who.Entity == nil || !who.Entity.Confirmed
 	default:
 	}
 	return "", false

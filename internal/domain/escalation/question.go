@@ -39,10 +39,10 @@ func (in Input) asksPeople(action Action, held []Held) bool {
 // notAsked says why people are not asked about an act; empty: they are.
 func (in Input) notAsked(action Action) string {
 	if why := in.State.undone(action); why != "" {
-		return "nobody is asked, since " + why
+		return "no approval was requested, because " + why
 	}
 	if in.State.NoCarrier && action == Seal {
-		return "nobody is asked, since no agent could be told: wazuh.api has no addresses"
+		return "no approval was requested, because no agent can be reached: wazuh.api has no addresses"
 	}
 	waiting, alike := 0, 0
 	for _, q := range in.State.Questions {
@@ -51,11 +51,11 @@ func (in Input) notAsked(action Action) string {
 		case !q.Seen.IsZero() && in.State.Closed.After(q.Seen): // what happens after a seal is a new attack
 		case !q.Denied.IsZero():
 			if q.Subject == in.Seen.Subject && in.Now.Sub(q.Denied).Abs() < DenialHolds {
-				return fmt.Sprintf("somebody said no at %s (approval %s)", stamp(q.Denied), q.ID)
+				return fmt.Sprintf("an approver rejected it at %s (approval %s)", stamp(q.Denied), q.ID)
 			}
 		case !in.Now.Before(q.Until):
 		case q.Subject == in.Seen.Subject && (q.Token == "" || q.Token == tokenOf(in)):
-			return fmt.Sprintf("people can answer until %s (approval %s)", stamp(q.Until), q.ID)
+			return fmt.Sprintf("the request expires at %s (approval %s)", stamp(q.Until), q.ID)
 		default:
 			waiting++
 			if action == Seal || q.Subject == in.Seen.Subject {
@@ -64,7 +64,7 @@ func (in Input) notAsked(action Action) string {
 		}
 	}
 	if alike >= mostAlike || waiting >= mostQuestions {
-		return fmt.Sprintf("%d questions about this cluster wait for an answer already", waiting)
+		return fmt.Sprintf("%d approvals are already pending for this cluster", waiting)
 	}
 	return ""
 }

@@ -47,7 +47,7 @@ func (s Silence) Begun(by string, now time.Time, rules []Rule) (Silence, error) 
 	s.Until = s.Until.UTC()
 	switch {
 	case s.Subject == "" && s.Rule == "":
-		return s, errors.New("name a subject or a rule: nobody silences everything")
+		return s, errors.New("a silence needs a subject or a rule")
 	case s.Why == "":
 		return s, errors.New("say why")
 	case max(len(s.Subject), len(s.Rule), len(s.Cluster)) > maxNamed:
@@ -71,11 +71,11 @@ func (s Silence) checkRule(rules []Rule) error {
 	i := slices.IndexFunc(rules, func(r Rule) bool { return r.Name == s.Rule })
 	switch {
 	case i < 0:
-		return fmt.Errorf("there is no rule %s: name one of custom-vault's, or the id of one of Wazuh's", display.Word(s.Rule, maxNamed))
+		return fmt.Errorf("there is no rule %s: use the name of a custom-vault rule, or the id of a Wazuh rule", display.Word(s.Rule, maxNamed))
 	case rules[i].Action > Notify:
-		return fmt.Errorf("rule %s asks to %s, and that is never silenced", s.Rule, rules[i].Action)
+		return fmt.Errorf("rule %s asks to %s, and responses cannot be silenced", s.Rule, rules[i].Action)
 	case rules[i].Severity == 0 && s.Subject == "":
-		return fmt.Errorf("rule %s goes by the level of Wazuh's rules, whatever they found: name the id of one of them, or a subject, too", s.Rule)
+		return fmt.Errorf("rule %s matches every Wazuh rule of a level: use the id of one Wazuh rule, or add a subject", s.Rule)
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ const disabledInstead = 24 * time.Hour
 func askingFor(rule *compiled, severity int, in Input) asking {
 	a := asking{compiled: rule, Action: rule.Action, For: rule.For, severity: severity}
 	if why := irrevocable(in); rule.Action == Revoke && why != "" {
-		a.Action, a.For, a.instead = Disable, disabledInstead, why+", so the entity is to be disabled"
+		a.Action, a.For, a.instead = Disable, disabledInstead, why+", so the entity is disabled instead"
 	}
 	return a
 }
@@ -33,7 +33,7 @@ func irrevocable(in Input) string {
 	case who.Entity == nil || !who.Entity.Confirmed || who.Entity.Gone:
 		return ""
 	case who.JWT != nil:
-		return "the actor has no token that could be revoked, but a JWT"
+		return "the actor uses a JWT, which cannot be revoked"
 	}
 	return "a batch token cannot be revoked"
 }

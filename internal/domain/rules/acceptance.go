@@ -1,15 +1,12 @@
 package rules
 
 import (
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/platform/strictyaml"
 )
 
 // Acceptance lists the responding rules that a site has accepted, by the action that they ask for. An action that was
@@ -69,7 +66,7 @@ func (s *Set) Keeping(a Acceptance) (*Set, error) {
 			kept = append(kept, retired.Name)
 		}
 	}
-	if slices.ContainsFunc(kept, func(name string) bool { return slices.Contains(secondOrder, name) }) {
+	if slices.ContainsFunc(kept, func(name string) bool { return hasRule(secondDefault(), name) }) {
 		kept = append(kept, signalsOfSecondRelease()...)
 	}
 	return s.Restoring(kept...)
@@ -79,7 +76,7 @@ func (s *Set) Keeping(a Acceptance) (*Set, error) {
 // family, so no reference tells which of them they need.
 func signalsOfSecondRelease() (names []string) {
 	for _, retired := range retiredRules() {
-		if slices.Contains(secondOrder, retired.Name) && !escalation.Carries(retired.Action) {
+		if hasRule(secondDefault(), retired.Name) && !escalation.Carries(retired.Action) {
 			names = append(names, retired.Name)
 		}
 	}
@@ -133,34 +130,6 @@ func (s *Set) WithHash(hash string) (earlier []escalation.Rule, found bool) {
 	return nil, false
 }
 
-//go:embed second.yml
-var secondRules []byte
-
-// secondOrder names the default rules of 0.2.0 in their order, on which their hash depends.
-var secondOrder = strings.Fields(`
-	notable incident grave-though-declared sweep-in-ceremony other-hands unusual-deed strong-deed token-in-two-networks
-	machine-outside root-outside ownerless-token-outside job-strays job-elsewhere administration-outside many-failed-logins
-	many-names bogus-tokens guessed-password account-taken-over revoked-token-used successor-token sleeping-token new-entity
-	sweep list-then-read many-refusals many-roles bulk-decryption honey-secret mass-destruction mass-revocation wave-of-writes
-	unusual-wave-of-writes snapshot-by-stranger hidden-deletion-time root-token-generated generate-root-loop self-granted
-	unreviewed-policy policies-grew self-granted-by-identity own-entity entities-merged lasting-token-by-person
-	denied-path-in-other-case first-wrap wrapped-away wrapping-token-intercepted jwt-in-two-places jwt-new-actor
-	jwt-many-subjects survey many-step-downs many-check-outs many-lasting-secret-ids hidden-request flooded-administration
-	secrets-in-clear hashes-changed two-signals stolen-credential returns-after-revocation second-holder successor-revoked theft
-	theft-goes-on blinded-and-in-power new-root-outside root-cannot-be-stopped audit-to-code`)
-
-// secondDefault returns the default rules as 0.2.0 had them.
-func secondDefault() []Rule {
-	var changed file
-	_, _ = strictyaml.Read(secondRules, &changed, "yaml", "expr") // a test holds it to secondDefaultHash
-	known := slices.Concat(changed.Rules, shipped(Default), retiredRules())
-	rules := make([]Rule, len(secondOrder))
-	for i, name := range secondOrder {
-		rules[i] = known[slices.IndexFunc(known, func(rule Rule) bool { return rule.Name == name })]
-	}
-	return rules
-}
-
 // asInSecondRelease gives the rules that 0.2.0 would have loaded from the same sets and files.
 func (s *Set) asInSecondRelease() []Rule {
 	var then Set
@@ -169,6 +138,8 @@ func (s *Set) asInSecondRelease() []Rule {
 		switch {
 		case name == Default:
 			then.add(secondDefault())
+		case name == Article:
+			then.add(readSecondRelease(Article))
 		case IsShipped(name):
 			then.add(shipped(name))
 		default:

@@ -3,35 +3,37 @@
 # refutes is held back by a guard.
 rules:
   - name: notable
-    description: Wazuh's rule asks for a review.
+    description: The Wazuh rule has level 8 or higher.
     when: rule.level >= 8
     action: watch
-    reasons: [the alert's level asks for a review]
+    reasons: ["the Wazuh rule has level 8 or higher"]
     matches: [{rule: {level: 8}}]
     ignores: [{rule: {level: 7}}]
 
   - name: incident
-    description: Wazuh's rule tells of an incident.
+    description: The Wazuh rule has level 12 or higher.
     when: rule.level >= 12
     action: notify
-    reasons: [the alert's level is that of an incident]
+    reasons: ["the Wazuh rule has level 12 or higher"]
     matches: [{rule: {level: 12}}]
     ignores: [{rule: {level: 11}}]
 
   - name: article-exfiltration
-    description: Ten requests by one token within a minute, the last of them a read. A service that starts does the same.
+    description: >
+      Ten requests by one token in a minute, ending in a read. False positive: a service that starts.
     when: rule.id == "100617"
     action: seal
     alone: true
-    reasons: ["the rule of the alert claims ten or more requests by one token within a minute, the last of them a read"]
+    reasons: ["Wazuh counted 10 or more requests by one token in a minute, ending in a read"]
     matches: [{rule: {id: 100617}}]
     ignores: [{rule: {id: 100618}}]
 
   - name: article-destruction
-    description: Ten requests by one token within a minute, the last of them a delete. A clean-up does the same.
+    description: >
+      Ten requests by one token in a minute, ending in a delete. False positive: a clean-up.
     when: rule.id == "100618"
     action: seal
     alone: true
-    reasons: ["the rule of the alert claims ten or more requests by one token within a minute, the last of them a delete"]
+    reasons: ["Wazuh counted 10 or more requests by one token in a minute, ending in a delete"]
     matches: [{rule: {id: 100618}}]
     ignores: [{rule: {id: 100617}}]

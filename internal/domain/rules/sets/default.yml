@@ -6,18 +6,19 @@
 rules:
   # ---- What the detectors have found (docs/learning.md). Confidence is 1 for low, 2 for medium and 3 for high -------
   - name: unusual-activity
-    description: A low finding, such as the first run of a rotation or a migration. It goes into the daily digest.
+    description: A low-confidence finding, such as the first run of a rotation or a migration. It is reported in the daily digest.
     when: >
       any(findings.kinds, # not in ["new-origin", "token-replay", "decoy-use"]) and declared.job == ""
     severity: 8
     action: watch
     cooldown: 24h
-    reasons: ["{actor.name} does something unusual. {findings.why}"]
+    reasons: ["anomalous activity by {actor.name}. {findings.why}"]
     matches: [{findings: {kinds: [bulk-read]}}]
     ignores: [{findings: {kinds: [new-origin]}}, {findings: {kinds: [bulk-read]}, declared: {job: nightly}}]
 
   - name: credential-misuse
-    description: A credential may be in other hands. Innocent for the first service that moves to another network.
+    description: >
+      A credential may be compromised. False positive: the first service that moves to another network.
     family: F
     when: findings.credential >= 2 and declared.job == ""
     severity: 12
@@ -30,7 +31,8 @@ rules:
     ignores: [{findings: {credential: 1}}, {findings: {credential: 2}, declared: {job: ci}}]
 
   - name: password-guessed
-    description: A login succeeds where many have failed. Innocent for a user who mistypes the password away from the usual desk.
+    description: >
+      A login succeeds after many failed ones. False positive: a user mistypes the password on an unusual network.
     row: F3
     when: '"password-guessing" in findings.kinds and not actor.anonymous and findings.credential >= 2'
     severity: 13
@@ -46,56 +48,63 @@ rules:
       - {findings: {kinds: [new-origin], credential: 2}}
 
   - name: secret-discovery
-    description: A client searches Vault. Innocent for a release that lacks a policy, or has a new way to find its secrets.
+    description: >
+      A client enumerates Vault. False positive: a release that lacks a policy, or looks up its secrets in a new way.
     row: D2
     when: findings.discovery >= 2 and declared.job == ""
     severity: 12
     action: notify
     cooldown: 24h
-    reasons: ["{actor.name} searches Vault. {findings.why}"]
+    reasons: ["{actor.name} is enumerating Vault. {findings.why}"]
     references: [T1526]
     matches: [{findings: {discovery: 2}}]
     ignores: [{findings: {discovery: 1}}, {findings: {discovery: 2}, declared: {job: ci}}]
 
   - name: secret-collection
-    description: An identity takes far more than usual. Innocent for a new task, or an owner's export.
+    description: >
+      An identity reads far more than usual. False positive: a new task, or an export by the owner.
     row: D1
     when: findings.collection >= 2 and declared.job == ""
     severity: 12
     action: notify
     cooldown: 24h
-    reasons: ["{actor.name} takes far more than usual. {findings.why}"]
+    reasons: ["{actor.name} accessed far more than usual. {findings.why}"]
     references: [T1555.006]
     matches: [{findings: {collection: 2}}]
     ignores: [{findings: {collection: 1}}, {findings: {collection: 2}, declared: {job: nightly}}]
 
   - name: data-destruction
-    description: An identity deletes, overwrites or revokes far more than usual. Innocent for a clean-up.
+    description: >
+      An identity deletes, overwrites or revokes far more than usual. False positive: a clean-up.
     row: E1
     when: findings.impact >= 2 and declared.job == "" and not (declared.responder and endpoint.kind != "secrets")
     severity: 13
     action: notify
     cooldown: 24h
-    reasons: ["{actor.name} destroys far more than usual. {findings.why}"]
+    reasons: ["{actor.name} destroyed far more than usual. {findings.why}"]
     references: [T1485]
     matches: [{findings: {impact: 2}}, {findings: {impact: 2}, declared: {responder: true}, endpoint: {kind: secrets}}]
     ignores: [{findings: {impact: 1}}, {findings: {impact: 2}, declared: {job: cleaner}}, {findings: {impact: 2}, declared: {responder: true}}]
 
   - name: privilege-escalation
-    description: An identity gains rights, creates access or changes the audit log, and does not usually do so. Innocent for a new administrator.
+    description: >
+      An identity gains privileges, creates access or changes audit logging, which it does not usually do. False positive: a new
+      administrator.
     family: C
     when: findings.privilege >= 2 and declared.job == "" and not declared.ceremony
     severity: 13
     action: notify
     cooldown: 24h
-    reasons: ["{actor.name} may be escalating its privileges. {findings.why}"]
+    reasons: ["possible privilege escalation by {actor.name}. {findings.why}"]
     references: [T1098]
     matches: [{findings: {privilege: 2}}]
     ignores: [{findings: {privilege: 1}}, {findings: {privilege: 2}, declared: {job: ci}}, {findings: {privilege: 2}, declared: {ceremony: true}}]
 
   # ---- Responses. Each takes two independent findings of the request's own session ---------------------------------
   - name: stolen-token
-    description: The credential has provably left its holder, or a password spray has found it, and the session does anything unusual or serious.
+    description: >
+      A credential is compromised with high confidence (token replay or password spraying), and the session does anything anomalous or
+      severe.
     when: >
       session.findings.credential == 3 and declared.job == ""
       and (max(session.findings.discovery, session.findings.collection, session.findings.impact, session.findings.privilege) >= 1
@@ -104,7 +113,7 @@ rules:
     action: revoke
     implies: other-hands
     cooldown: 10m
-    reasons: ["a credential of {actor.name} is stolen. {session.findings.why}"]
+    reasons: ["a credential of {actor.name} was stolen. {session.findings.why}"]
     references: [T1550.001]
     matches:
       - {session: {findings: {credential: 3, collection: 1}}}
@@ -117,7 +126,9 @@ rules:
       - {session: {findings: {credential: 3, collection: 1}}, declared: {job: ci}}
 
   - name: compromised-machine
-    description: A machine comes from a new place or with a borrowed token, and takes or destroys far more than usual. With a borrowed token, gaining rights is enough.
+    description: >
+      A machine identity appears on a new network or with a replayed token, and reads or destroys far more than usual. With a replayed
+      token, gaining privileges is enough.
     when: >
       baseline.machine and session.growing and session.findings.credential >= 2 and declared.job == "" and not declared.responder
       and (session.findings.collection >= 2 or session.findings.impact >= 2
@@ -140,8 +151,8 @@ rules:
 
   - name: audit-sabotage
     description: >
-      A session changes the audit devices, and either borrows a machine's token, or comes from an unusual place and registers a plugin
-      after an attempt to make an audit device write a program (CVE-2025-6000). It needs no history.
+      A session changes the audit devices with a machine's replayed token. Or it comes from an unusual network, tries to make an audit
+      device write an executable, and registers a plugin (CVE-2025-6000). Needs no baseline.
     when: >
       not declared.ceremony and declared.job == "" and outcome != "denied"
       and (baseline.machine and "A1" in rule.rows and session.findings.credential >= 2 and "token-replay" in session.findings.kinds
@@ -151,7 +162,7 @@ rules:
     action: revoke
     implies: other-hands
     cooldown: 10m
-    reasons: ["a session of {actor.name} from {address} tampers with the audit devices"]
+    reasons: ["{actor.name} tampered with the audit devices from {address}"]
     references: [T1562.008, CVE-2025-6000]
     matches:
       - {baseline: {machine: true}, rule: {rows: [A1]}, session: {findings: {credential: 2, kinds: [token-replay]}}}
@@ -166,8 +177,8 @@ rules:
 
   - name: secret-harvesting
     description: >
-      A session searches Vault, and takes what it finds. For a machine with a history, that needs no address and no User-Agent.
-      People export and migrate, so their sessions also need a finding about the credential: a medium one, or a low one with a high amount.
+      A session enumerates Vault and reads what it finds. For a machine with a baseline this needs neither an address nor a User-Agent.
+      Users export and migrate secrets, so their sessions also need a credential finding: a medium one, or a low one with a high volume.
     when: >
       session.growing and session.findings.discovery >= 1 and session.findings.collection >= 2 and declared.job == "" and not declared.responder
       and (session.findings.discovery >= 2 or session.findings.credential >= 2
@@ -176,7 +187,7 @@ rules:
     action: revoke
     implies: other-hands
     cooldown: 10m
-    reasons: ["a session of {actor.name} harvests secrets. {session.findings.why}"]
+    reasons: ["{actor.name} is harvesting secrets. {session.findings.why}"]
     references: [T1119, T1555.006]
     matches:
       - {session: {growing: true, findings: {discovery: 2, collection: 2}}}
@@ -190,7 +201,9 @@ rules:
       - {session: {findings: {discovery: 2, collection: 2}}}
 
   - name: stolen-password
-    description: A login with a guessed password, or with one that another identity has just set, takes or destroys far more than usual, or uses a decoy.
+    description: >
+      A session logs in with a guessed password, or one that another identity has just set. It then reads or destroys far more than usual,
+      or uses a decoy.
     when: >
       any(session.signals, .row in ["F3", "C8"]) and session.growing
       and (max(session.findings.collection, session.findings.impact) >= 2 or "decoy-use" in session.findings.kinds and declared.job == "")
@@ -200,7 +213,7 @@ rules:
     implies: other-hands
     for: 24h
     cooldown: 10m
-    reasons: ["the password of {actor.name} is stolen, so revoking the token is not enough. {session.findings.why}"]
+    reasons: ["the password of {actor.name} is compromised, so revoking the token is not enough. {session.findings.why}"]
     references: [T1078, T1110]
     matches:
       - {actor: {entity: e-1}, session: {signals: [{row: F3}], growing: true, findings: {collection: 2}}}
@@ -212,8 +225,8 @@ rules:
 
   - name: attacker-returns
     description: >
-      Revoking the token has not helped: the attacker holds the login credential, and has logged in again from the same place.
-      A new login with one of a role's several secret ids is no reason to disable the role.
+      After a revocation, the attacker logs in again from the same network, so the login credential is compromised. A new login with one
+      of a role's several secret IDs does not disable the role.
     when: >
       session.returned and actor.entity != "" and not declared.responder
       and (session.findings.credential >= 2 or session.growing and max(session.findings.collection, session.findings.impact) >= 2)
@@ -222,7 +235,7 @@ rules:
     implies: other-hands
     for: 24h
     cooldown: 10m
-    reasons: ["the attacker has logged in as {actor.name} again, so revoking the token is not enough. {session.findings.why}"]
+    reasons: ["the attacker logged in again as {actor.name}, so revoking the token is not enough. {session.findings.why}"]
     references: [T1078]
     matches:
       - {actor: {entity: e-1}, session: {returned: true, findings: {credential: 2}}}
@@ -234,23 +247,23 @@ rules:
 
   # ---- What Wazuh's rules have found ------------------------------------------------------------------------------
   - name: notable
-    description: The level of the Wazuh rule asks for a review.
+    description: The Wazuh rule has level 8 or higher.
     when: rule.level >= 8 and declared.job == ""
     action: watch
-    reasons: [the alert's level asks for a review]
+    reasons: ["the Wazuh rule has level 8 or higher"]
     matches: [{rule: {level: 8}}]
     ignores: [{rule: {level: 7}}, {rule: {level: 12}, declared: {job: nightly}}]
 
   - name: incident
     description: >
-      The level of the Wazuh rule is that of an incident, and the daemon's own count does not show a false alarm. Ten requests within a minute
-      are no incident. A ceremony does not excuse taking or destroying secrets. A responder is excused only for revocations.
+      The Wazuh rule has level 12 or higher, and the daemon's own count does not refute it. Ten requests in a minute are not an incident.
+      A ceremony does not exempt reading or destroying secrets. A responder is exempt only for revocations.
     when: >
       rule.level >= 12 and rule.id not in ["100617", "100618"] and not refuted and declared.job == ""
       and not (declared.ceremony and none(rule.rows, # matches "^[DE]")) and not (declared.responder and "E6" in rule.rows and not (outside and new.network_3d))
       and not (baseline.routine and rule.level < 14)
     action: notify
-    reasons: [the alert's level is that of an incident]
+    reasons: ["the Wazuh rule has level 12 or higher"]
     matches:
       - {rule: {level: 12}}
       - {rule: {level: 13, rows: [E5]}, declared: {ceremony: true}}
@@ -269,14 +282,14 @@ rules:
 
   - name: grave-though-declared
     description: >
-      A declared job, ceremony or responder does one of the gravest things, such as removing an audit device. A declaration excuses only a
-      generated root token, and a job that reads the bait.
+      An allowlisted job, ceremony or responder performs a critical operation, such as removing an audit device. The allowlist exempts
+      only a generated root token, and a job that reads a decoy.
     when: >
       rule.level >= 14 and any(rule.rows, # not in ["B3", "D5"]) and rule.id not in ["100617", "100618"]
       and (declared.job != "" or declared.ceremony or declared.responder)
     severity: 14
     action: notify
-    reasons: [this is too grave for a declaration to excuse it]
+    reasons: ["the allowlist does not cover critical operations"]
     matches:
       - {rule: {level: 14, rows: [A1]}, declared: {job: terraform}}
       - {rule: {level: 14, rows: [B2]}, declared: {ceremony: true}}
@@ -289,26 +302,28 @@ rules:
 
   # ---- Signals about a credential (family F) ----------------------------------------------------------------------
   - name: root-outside
-    description: A token with the policy root comes from outside the declared networks. After a use of the unseal keys, this is the second sign for a seal.
+    description: >
+      A token with the root policy is used outside the known networks. After a use of the unseal keys, this is the second signal for a
+      seal.
     row: F8
     when: outside and "root" in actor.policies
     severity: 12
     action: record
-    reasons: ["a root token comes from {address}, outside the declared networks"]
+    reasons: ["root token used from {address}, outside the known networks"]
     references: [T1078.004]
     matches: [{outside: true, actor: {policies: [root]}}]
     ignores: [{actor: {policies: [root]}}, {outside: true, actor: {policies: [admin]}}]
 
   - name: job-strays
     description: >
-      The identity of a declared job uses secrets on other paths, from another network or at another hour than declared. Wazuh is silent about the
-      reads of such a job. Innocent where the declaration is out of date.
+      An allowlisted job accesses secrets on other paths, from another network or at another time than configured. Wazuh raises no alerts
+      for the reads of such a job. False positive: the allowlist entry is out of date.
     row: F8
     when: declared.strayed and not (path matches "^(auth|sys|identity|cubbyhole)/")
     severity: 8 # too low for a revocation: the declared reads of a job look like a sweep
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} does something that its declared job does not do: {operation} {path} from {address}"]
+    reasons: ["{actor.name} went beyond its allowlisted job: {operation} {path} from {address}"]
     references: [T1078.004]
     matches: [{declared: {strayed: true}, operation: read, path: secret/data/payroll}]
     ignores:
@@ -316,25 +331,27 @@ rules:
       - {declared: {strayed: true}, operation: update, path: auth/token/renew-self}
 
   - name: job-elsewhere
-    description: The identity of a declared job comes from a network that has nothing in common with that of the job. Innocent after a move.
+    description: >
+      The identity of an allowlisted job is used from a network unrelated to the job's. False positive: the job has moved.
     row: F8
     when: declared.elsewhere
     severity: 10
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} comes from {address}, far from where its declared job runs"]
+    reasons: ["{actor.name} connected from {address}, far from the network of its allowlisted job"]
     references: [T1078.004]
     matches: [{declared: {strayed: true, elsewhere: true}}]
     ignores: [{declared: {strayed: true}}]
 
   - name: bogus-tokens
-    description: Somebody tries tokens. Innocent after a restore, when many applications have old ones.
+    description: >
+      One address tries many invalid tokens. False positive: applications with old tokens after a restore.
     row: F6
     when: actor.anonymous and outcome == "denied" and last_5m.tokens >= 10
     severity: 10
     action: watch
     cooldown: 1h
-    reasons: ["somebody at {address} tried {last_5m.tokens} invalid tokens within 5 minutes"]
+    reasons: ["{last_5m.tokens} invalid tokens tried from {address} in 5 minutes"]
     references: [T1528]
     matches: [{actor: {anonymous: true}, outcome: denied, last_5m: {tokens: 10}}]
     ignores:
@@ -343,7 +360,8 @@ rules:
       - {actor: {anonymous: true}, outcome: asked, last_5m: {tokens: 10}}
 
   - name: account-taken-over
-    description: Somebody else has set the password, and now the user logs in from a new address. Innocent after a reset by the help desk.
+    description: >
+      Another identity sets a user's password, and the next login comes from a new address. False positive: a reset by the help desk.
     row: C8
     family: F
     when: pattern.taken_over
@@ -351,27 +369,28 @@ rules:
     action: notify
     implies: other-hands
     cooldown: 1h
-    reasons: ["somebody else set the password of {actor.name}, and the next login comes from {address}"]
+    reasons: ["another identity set the password of {actor.name}, and the next login came from a new address, {address}"]
     references: [T1098]
     matches: [{pattern: {taken_over: true}}]
     ignores: [{pattern: {taken_over: false}}]
 
   - name: revoked-token-used
-    description: Somebody uses a token that custom-vault has revoked. Innocent if a machine has not noticed yet.
+    description: >
+      A token that custom-vault revoked is used again. False positive: a machine that keeps retrying with it.
     row: F5
     when: pattern.revoked
     severity: 13
     action: notify
     cooldown: 10m
-    reasons: ["somebody at {address} uses a token that custom-vault has revoked"]
+    reasons: ["a token that custom-vault revoked was used again from {address}"]
     references: [T1550.001]
     matches: [{pattern: {revoked: true}}]
     ignores: [{pattern: {revoked: false}}]
 
   - name: successor-token
     description: >
-      Minutes after custom-vault revoked a token, there is a new one of the same entity, address or session: a root token, or one in a new
-      network outside the declared ones. Innocent for an administrator on the same jump host, or for another instance of the service.
+      Minutes after custom-vault revoked a token, the same entity, address or session has a new one: a root token, or one on a new network
+      outside the known networks. False positive: an administrator on the same jump host, or another instance of the service.
     row: F5
     when: (pattern.reminted or session.pattern.reminted) and (actor.kind == "root" or outside and new.network_3d) and not declared.ceremony
     severity: 13
@@ -391,25 +410,28 @@ rules:
 
   # ---- Signals about acts -----------------------------------------------------------------------------------------
   - name: honey-secret
-    description: Somebody uses a secret that nobody needs for work. Innocent for a backup that is not declared.
+    description: >
+      A decoy secret is accessed. False positive: a backup job that is not allowlisted.
     row: D5
     when: (honey or operation == "read" and "D5" in rule.rows) and declared.job == ""
     severity: 14
     action: revoke
     cooldown: 10m
-    reasons: ["{actor.name} uses {path}, which nobody needs for work"]
+    reasons: ["{actor.name} accessed the decoy {path}"]
     references: [T1555.006]
     matches: [{honey: true}, {operation: read, rule: {rows: [D5]}}]
     ignores: [{operation: read}, {operation: create, rule: {rows: [D5]}}, {honey: true, declared: {job: nightly}}]
 
   - name: mass-revocation
-    description: Somebody revokes many tokens or leases, or disables many entities. Innocent for a responder who is not declared, or who travels.
+    description: >
+      An identity revokes many tokens or leases, or disables many entities. False positive: a responder who is not allowlisted, or is
+      travelling.
     row: E6
     when: last_5m.revocations >= 10 and declared.job == "" and (not declared.responder or outside and new.network_3d)
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} revoked {last_5m.revocations} tokens, leases or entities within 5 minutes"]
+    reasons: ["{actor.name} revoked {last_5m.revocations} tokens, leases or entities in 5 minutes"]
     references: [T1531]
     matches:
       - {last_5m: {revocations: 10}}
@@ -421,32 +443,34 @@ rules:
       - {last_5m: {revocations: 10}, declared: {responder: true}, new: {network_3d: true}}
 
   - name: snapshot-by-stranger
-    description: Somebody takes a snapshot, and it is not the declared backup. Innocent for a new job.
+    description: >
+      A snapshot is taken by an identity other than the allowlisted backup job. False positive: a new job.
     row: B9
     when: '"B9" in rule.rows and declared.job == ""'
     severity: 13
     action: notify
     cooldown: 10m
-    reasons: ["{actor.name} took a snapshot of all of Vault from {address}"]
+    reasons: ["{actor.name} took a full Vault snapshot from {address}"]
     references: [T1555.006]
     matches: [{rule: {rows: [B9]}}]
     ignores: [{rule: {rows: [B8]}}, {rule: {rows: [B9]}, declared: {job: nightly-snapshot}}]
 
   - name: hidden-deletion-time
-    description: Somebody sets the time after which a mount deletes its secrets, and Vault has hashed it. Innocent if it is 0, as Terraform sends it.
+    description: >
+      A mount's delete_version_after is set, and Vault has hashed the value. False positive: the value is 0, as Terraform sends it.
     when: rule.id == "100841" and declared.job == ""
     severity: 11
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} set the time after which secrets are deleted; it is not known, and may be 0 for never: read {path} to see it"]
+    reasons: ["{actor.name} set an automatic deletion time for secrets. The value is hashed, and may be 0 (never): read {path} to check"]
     references: [T1490]
     matches: [{rule: {id: 100841}}]
     ignores: [{rule: {id: 100841}, declared: {job: terraform}}, {rule: {id: 100835}}]
 
   - name: root-token-generated
     description: >
-      Somebody uses a root token that Vault made at the moment at which it accepted an unseal key. From Vault 2.0 on, the audit log does not
-      show which key was the last one. Innocent during a ceremony that is not declared.
+      A root token is used that Vault created when it accepted an unseal key. Since Vault 2.0 the audit log does not show which key was
+      the last. False positive: a ceremony that is not allowlisted.
     row: B3
     when: >
       actor.kind == "root" and not declared.ceremony
@@ -454,7 +478,7 @@ rules:
     severity: 15
     action: notify
     cooldown: 1h
-    reasons: ["somebody at {address} uses a root token that was generated with unseal keys"]
+    reasons: ["a root token generated with unseal keys was used from {address}"]
     references: [T1098]
     matches: [{actor: {kind: root, age: 1h}, around: [{rule: "100735", done: true, age: 1h}]}]
     ignores:
@@ -466,13 +490,13 @@ rules:
       - {actor: {kind: root, age: 2h}, around: [{rule: "100735", done: true, age: 1h}]}
 
   - name: generate-root-loop
-    description: Somebody without a token starts and cancels the generation of a root token again and again, perhaps to make custom-vault seal Vault.
+    description: An unauthenticated client repeatedly starts and cancels root token generation, possibly to provoke a seal.
     row: B3
     when: path startsWith "sys/generate-root/" and actor.anonymous and last_10m.writes + last_10m.deletes >= 6
     severity: 11
     action: watch
     cooldown: 1h
-    reasons: ["somebody at {address} starts and cancels the generation of a root token again and again"]
+    reasons: ["root token generation was repeatedly started and cancelled from {address}"]
     references: [T1499]
     matches: [{path: sys/generate-root/attempt, actor: {anonymous: true}, last_10m: {writes: 3, deletes: 3}}]
     ignores:
@@ -481,48 +505,52 @@ rules:
       - {path: auth/userpass/login/bob, actor: {anonymous: true}, last_10m: {writes: 6}}
 
   - name: self-granted
-    description: Somebody writes a policy and then uses it. Innocent during a roll-out.
+    description: >
+      An identity writes a policy and then uses it. False positive: a rollout.
     row: C3
     when: pattern.self_granted and declared.job == ""
     severity: 13
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} uses {path}, and a policy that is only minutes old allows it: {granting}"]
+    reasons: ["{actor.name} accessed {path} through a policy written minutes earlier: {granting}"]
     references: [T1098.003]
     matches: [{pattern: {self_granted: true}}]
     ignores: [{pattern: {self_granted: false}}, {pattern: {self_granted: true}, declared: {job: terraform}}]
 
   - name: unreviewed-policy
-    description: Somebody writes a policy, and its text differs from the reviewed one (declared.policies). Innocent for a hot fix.
+    description: >
+      A policy is written that differs from the reviewed text (declared.policies). False positive: a hotfix.
     row: C2
     when: unreviewed and outcome == "done"
     severity: 13
     action: notify
     cooldown: 10m
-    reasons: ["{actor.name} writes {path} with a text that nobody has reviewed"]
+    reasons: ["{actor.name} wrote {path}, which differs from the reviewed policy"]
     references: [T1098]
     matches: [{unreviewed: true, outcome: done}]
     ignores: [{outcome: done}, {unreviewed: true, outcome: denied}]
 
   - name: policies-grew
-    description: Somebody's entity, or one of its groups, has a new policy. Innocent if somebody has a new task.
+    description: >
+      An entity, or one of its groups, has a new policy. False positive: a user with a new task.
     row: C5
     when: new.policy and new.learned and declared.job == ""
     severity: 9
     action: watch
     cooldown: 24h
-    reasons: ["{actor.name} has a new policy. It is one of these: {actor.identity_policies}"]
+    reasons: ["{actor.name} has a new policy, one of {actor.identity_policies}"]
     references: [T1098.003]
     matches: [{new: {policy: true, learned: true}}]
     ignores: [{new: {learned: true}}, {new: {policy: true}}, {new: {policy: true, learned: true}, declared: {job: ci}}]
 
   - name: self-granted-by-identity
-    description: Somebody changes an entity or a group, and minutes later has a new policy himself. Innocent if an administrator joins a new team.
+    description: >
+      A user changes an entity or a group, and has a new policy minutes later. False positive: an administrator joins a new team.
     when: new.policy and any(signals, .row == "C5") and any(signals, .row == "C4" and .done and .age <= duration("15m"))
     severity: 13
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} changed an entity or a group, and now has a new policy. It is one of these: {actor.identity_policies}"]
+    reasons: ["{actor.name} changed an entity or a group, and now has a new policy, one of {actor.identity_policies}"]
     references: [T1098.003]
     matches: [{new: {policy: true}, signals: [{row: C5}, {row: C4, done: true, age: 15m}]}]
     ignores:
@@ -532,7 +560,7 @@ rules:
       - {new: {policy: true}, signals: [{row: C5, done: true}, {row: C4, done: true, age: 16m}]}
 
   - name: own-entity
-    description: Somebody changes his own entity, or tries to. No innocent cause is known.
+    description: An identity changes its own entity, or tries to. No known false positives.
     row: C4
     when: >
       path startsWith "identity/" and actor.entity != "" and (path contains actor.entity or path == "identity/entity/name/" + actor.name)
@@ -540,7 +568,7 @@ rules:
     severity: 12
     action: notify
     cooldown: 10m
-    reasons: ["{actor.name} asks to change its own entity, and may so get more rights"]
+    reasons: ["{actor.name} requested a change to its own entity, which can raise its privileges"]
     references: [T1098]
     matches:
       - {actor: {entity: e-1}, path: identity/entity/id/e-1, operation: update, outcome: done}
@@ -553,43 +581,46 @@ rules:
 
   - name: entities-merged
     description: >
-      Somebody merges entities, so one of them gets the rights of another. The log hides which ones. Innocent for a person with two logins, so it
-      leaves no signal.
+      Entities are merged, so one gains the privileges of another. The log does not show which. False positive: a user with two logins.
+      For that reason the rule leaves no signal.
     when: path == "identity/entity/merge" and outcome == "done" and declared.job == ""
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} merges entities, and may so get the rights of somebody else"]
+    reasons: ["{actor.name} merged entities, which can grant another identity's privileges"]
     references: [T1098]
     matches: [{path: identity/entity/merge, outcome: done}]
     ignores: [{path: identity/entity/merge, outcome: denied}, {path: identity/entity/merge, outcome: done, declared: {job: sync}}]
 
   - name: lasting-token-by-person
-    description: A person makes a token that is an orphan or lives long. Innocent when somebody sets up a daemon, so it leaves no signal.
+    description: >
+      A user creates an orphan or long-lived token. False positive: setting up a service. For that reason the rule leaves no signal.
     when: actor.kind == "person" and "C10" in rule.rows and path startsWith "auth/token/create" and not declared.ceremony
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} makes a token that is an orphan or lives long"]
+    reasons: ["{actor.name} created an orphan or long-lived token"]
     references: [T1550.001]
     matches: [{actor: {kind: person}, rule: {rows: [C10]}, path: auth/token/create-orphan}]
     ignores: [{actor: {kind: machine}, rule: {rows: [C10]}, path: auth/token/create-orphan}, {actor: {kind: person}, path: auth/token/create}]
 
   - name: denied-path-in-other-case
-    description: Vault allows a path that it has just denied, written with other capital letters. Innocent after a typing error.
+    description: >
+      Vault allows a path that it has just denied, written in a different letter case. False positive: a typo.
     row: K1
     family: C
     when: pattern.other_case
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["Vault denied {actor.name} a path, and then allowed it with other capital letters: {path}"]
+    reasons: ["Vault denied {actor.name} a path, then allowed it in a different letter case: {path}"]
     references: [T1548]
     matches: [{pattern: {other_case: true}}]
     ignores: [{pattern: {other_case: false}}]
 
   - name: first-wrap
-    description: Somebody wraps data of his own choice for the first time. Whoever has the wrapping token can fetch it without a login.
+    description: >
+      An identity wraps arbitrary data for the first time. Any holder of the wrapping token can fetch the data without logging in.
     row: H4
     family: D
     when: path == "sys/wrapping/wrap" and new.path and new.learned and outcome == "done"
@@ -606,52 +637,55 @@ rules:
       - {path: sys/wrapping/wrap, outcome: denied, new: {path: true, learned: true}}
 
   - name: wrapped-away
-    description: Data is wrapped in one network, and unwrapped in another one that is not declared. Innocent for a hand-over to a partner.
+    description: >
+      Data is wrapped on one network and unwrapped on another, outside the known networks. False positive: a handover to a partner.
     row: H4
     family: D
     when: pattern.wrapped_away
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["data that was wrapped in another network was unwrapped from {address}"]
+    reasons: ["data wrapped on another network was unwrapped from {address}"]
     references: [T1074]
     matches: [{pattern: {wrapped_away: true}}]
     ignores: [{pattern: {wrapped_away: false}}]
 
   - name: wrapping-token-intercepted
-    description: A wrapping token is used from two addresses. Only the first one got the secret, and it may be a thief.
+    description: A wrapping token is used from two addresses. Only the first received the secret, and it may be an attacker's.
     row: D12
     when: pattern.intercepted
     severity: 13
     action: notify
     cooldown: 1h
-    reasons: ["the wrapping token from {address} was already used from another address, and whoever did that has the secret"]
+    reasons: ["the wrapping token presented from {address} was already used from another address, which received the secret"]
     references: [T1528]
     matches: [{pattern: {intercepted: true}}]
     ignores: [{pattern: {intercepted: false}}]
 
   - name: jwt-in-two-places
-    description: One JWT comes from two addresses. Innocent if a proxy with several addresses is not in a declared network.
+    description: >
+      One JWT is used from two addresses. False positive: a proxy with several addresses outside the known networks.
     row: G3
     family: F
     when: pattern.jwt_shared
     severity: 13
     action: notify
     cooldown: 1h
-    reasons: ["one JWT of {actor.name} is used from two addresses, now from {address}"]
+    reasons: ["a JWT of {actor.name} was used from two addresses, most recently {address}"]
     references: [T1550.001]
     matches: [{pattern: {jwt_shared: true}}]
     ignores: [{pattern: {jwt_shared: false}}]
 
   - name: jwt-new-actor
-    description: A JWT names an actor who has never worked for this subject. Innocent for a new service.
+    description: >
+      A JWT names an actor that has never acted for this subject. False positive: a new service.
     row: G3
     family: F
     when: pattern.jwt_new_actor and new.learned
     severity: 8
     action: watch
     cooldown: 1h
-    reasons: ["a new actor works in the name of {actor.name}"]
+    reasons: ["a new actor is acting on behalf of {actor.name}"]
     references: [T1078]
     matches: [{pattern: {jwt_new_actor: true}, new: {learned: true}}]
     ignores:
@@ -659,14 +693,15 @@ rules:
       - {new: {learned: true}}
 
   - name: jwt-many-subjects
-    description: One actor works for many subjects. Innocent for a shared assistant, so the severity is too low for a revocation.
+    description: >
+      One actor acts for many subjects. False positive: a shared assistant. For that reason the severity is too low for a revocation.
     row: G3
     family: F
     when: pattern.jwt_subjects >= 10 and declared.job == ""
     severity: 8
     action: watch
     cooldown: 1h
-    reasons: ["the actor who works for {actor.name} worked for {pattern.jwt_subjects} subjects within 10 minutes"]
+    reasons: ["the actor behind {actor.name} acted for {pattern.jwt_subjects} subjects in 10 minutes"]
     references: [T1078]
     matches: [{pattern: {jwt_subjects: 10}}]
     ignores:
@@ -674,13 +709,15 @@ rules:
       - {pattern: {jwt_subjects: 10}, declared: {job: ci}}
 
   - name: survey
-    description: Somebody reads in several ways how Vault is set up. Innocent for vault debug, so the severity is too low for a revocation.
+    description: >
+      An identity reads several kinds of Vault configuration. False positive: vault debug. For that reason the severity is too low for a
+      revocation.
     row: F10
     when: pattern.surveys >= 4 and declared.job == "" and not baseline.covers
     severity: 8
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} read in {pattern.surveys} ways how Vault is set up, within 10 minutes"]
+    reasons: ["{actor.name} read {pattern.surveys} kinds of Vault configuration in 10 minutes"]
     references: [T1526]
     matches: [{pattern: {surveys: 4}}]
     ignores:
@@ -689,13 +726,14 @@ rules:
       - {pattern: {surveys: 4}, baseline: {covers: true}}
 
   - name: many-step-downs
-    description: Somebody tells the active node to step down again and again. Innocent during an upgrade.
+    description: >
+      The active node is repeatedly forced to step down. False positive: an upgrade.
     row: B8
     when: pattern.step_downs >= 3 and declared.job == ""
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} told the active node to step down {pattern.step_downs} times within 10 minutes"]
+    reasons: ["{actor.name} forced the active node to step down {pattern.step_downs} times in 10 minutes"]
     references: [T1499]
     matches: [{pattern: {step_downs: 3}}]
     ignores:
@@ -703,14 +741,15 @@ rules:
       - {pattern: {step_downs: 3}, declared: {job: ci}}
 
   - name: many-check-outs
-    description: Somebody checks many accounts out of libraries. Innocent for on-call work.
+    description: >
+      An identity checks out many library accounts. False positive: on-call work.
     row: H6
     family: D
     when: pattern.check_outs >= 5 and declared.job == ""
     severity: 11
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} checked out {pattern.check_outs} accounts within 10 minutes"]
+    reasons: ["{actor.name} checked out {pattern.check_outs} accounts in 10 minutes"]
     references: [T1078.002]
     matches: [{pattern: {check_outs: 5}}]
     ignores:
@@ -718,13 +757,14 @@ rules:
       - {pattern: {check_outs: 5}, declared: {job: ci}}
 
   - name: many-lasting-secret-ids
-    description: Somebody makes many secret ids, and this one never ends. Innocent for the roll-out of an old application.
+    description: >
+      An identity creates many secret IDs, and this one never expires. False positive: the rollout of a legacy application.
     row: C9
     when: '"C9" in rule.rows and pattern.secret_ids >= 10 and declared.job == ""'
     severity: 11
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} made {pattern.secret_ids} secret ids within 10 minutes"]
+    reasons: ["{actor.name} created {pattern.secret_ids} secret IDs in 10 minutes"]
     references: [T1098.001]
     matches: [{rule: {rows: [C9]}, pattern: {secret_ids: 10}}]
     ignores:
@@ -734,14 +774,14 @@ rules:
 
   - name: hidden-request
     description: >
-      Somebody with a valid token sends so much that the log does not show what the request does. A thief can hide each request behind a
-      header of 70 kB. Innocent for batches of many hundred items.
+      An authenticated request is so large that the truncated record does not show its operation. An attacker can hide any request behind
+      a 70 kB header. False positive: batches of many hundred items.
     row: A8
     when: cut and operation == "" and actor.anonymous == false and declared.job == ""
     severity: 10
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} sends requests that are too long for the log, so nobody sees what they do"]
+    reasons: ["{actor.name} sent oversized requests, so the log does not show what they did"]
     references: [T1562.006]
     matches: [{cut: true}]
     ignores:
@@ -752,14 +792,14 @@ rules:
 
   - name: flooded-administration
     description: >
-      Somebody changes Vault's settings or makes a token, with so many keys in the request that Wazuh's rules cannot see it. No innocent cause
-      is known.
+      A request changes Vault's configuration or creates a token, and has so many keys that Wazuh's rules cannot read it. No known false
+      positives.
     row: A8
     when: '"A8" in rule.rows and (administers or path startsWith "auth/token/create") and outcome == "done" and not actor.anonymous'
     severity: 14
     action: notify
     cooldown: 10m
-    reasons: ["{actor.name} hides {operation} {path} from Wazuh behind hundreds of keys"]
+    reasons: ["{actor.name} hid {operation} {path} from Wazuh behind hundreds of JSON keys"]
     references: [T1562.006]
     matches: [{rule: {rows: [A8]}, administers: true, outcome: done}, {rule: {rows: [A8]}, path: auth/token/create-orphan, outcome: done}]
     ignores:
@@ -769,25 +809,27 @@ rules:
       - {rule: {rows: [A8]}, administers: true, outcome: done, actor: {anonymous: true}}
 
   - name: secrets-in-clear
-    description: Somebody adds an audit device that writes secrets in clear. Innocent while somebody looks for a fault.
+    description: >
+      An audit device is added that logs secrets in plaintext. False positive: debugging.
     row: A5
     when: log_raw and outcome == "done"
     severity: 14
     action: notify
     cooldown: 10m
-    reasons: ["{actor.name} adds an audit device that writes secrets in clear: {path}"]
+    reasons: ["{actor.name} added an audit device that logs secrets in plaintext: {path}"]
     references: [T1562.006]
     matches: [{log_raw: true, outcome: done}]
     ignores: [{outcome: done}, {log_raw: true, outcome: denied}]
 
   - name: hashes-changed
-    description: Somebody removed an audit device and added it again within minutes. Its hashes now differ from all earlier ones. Innocent for a repair.
+    description: >
+      An audit device is removed and added again within minutes, which changes all its hashes. False positive: a repair.
     row: A10
     when: '"A2" in rule.rows and any(around, .row == "A1" and .done and .age <= duration("10m")) and not declared.ceremony'
     severity: 12
     action: notify
     cooldown: 1h
-    reasons: ["an audit device was removed and added again within 10 minutes, so hashes in older records can no longer be compared with new ones"]
+    reasons: ["an audit device was removed and added again within 10 minutes, so old and new hashes no longer match"]
     references: [T1070]
     matches: [{rule: {rows: [A2]}, around: [{row: A1, done: true, age: 10m}]}]
     ignores:
@@ -799,13 +841,13 @@ rules:
 
   - name: successor-revoked
     description: >
-      The reason for a revocation holds for the next token of the same session: one that the same parent creates, or that the same password
-      or secret id gives to the same address and client.
+      A revocation also applies to the next token of the same session: one that the same parent creates, or that the same password or
+      secret ID yields for the same address and client.
     when: session.pattern.reminted and any(session.signals, .rule == "successor-token" and .age == duration("0s"))
     severity: 13
     action: revoke
     cooldown: 10m
-    reasons: ["this token of {actor.name} follows one that custom-vault has revoked"]
+    reasons: ["this token of {actor.name} replaces one that custom-vault revoked"]
     references: [T1550.001]
     matches: [{session: {signals: [{rule: successor-token}], pattern: {reminted: true}}}]
     ignores:
@@ -817,8 +859,8 @@ rules:
   # ---- Pairs that may seal. The guard corroboration asks for two channels besides ----------------------------------
   - name: blinded-and-in-power
     description: >
-      S1. Somebody removed an audit device. The same actor, or somebody else within 15 minutes, gets full control of Vault.
-      The present actor did one of the two, or has a new root token. The work of a bystander confirms nothing.
+      S1. An audit device is removed, and the same actor, or another within 15 minutes, gains full control of Vault. The current actor
+      must have done one of the two, or hold a new root token: an unrelated actor's request confirms nothing.
     when: >
       any(around, .row == "A1" and .done and (.same or .age <= duration("15m")))
       and any(around, (.row in ["B2", "B10", "B12", "C11"] or .row == "B3" and .severity >= 15) and .done and (.same or .age <= duration("15m")))
@@ -826,7 +868,7 @@ rules:
     severity: 15
     action: seal
     cooldown: 1h
-    reasons: ["somebody removed an audit device, and somebody gets full control of Vault"]
+    reasons: ["an audit device was removed, and an actor gained full control of Vault"]
     matches:
       - {around: [{row: A1, done: true, same: true, age: 2h}, {row: B2, done: true}]}
       - {around: [{row: A1, done: true, age: 15m}, {row: B3, severity: 15, done: true, same: true, age: 20m}], actor: {kind: root, age: 1m}}
@@ -842,15 +884,15 @@ rules:
 
   - name: new-root-outside
     description: >
-      S2. Somebody used unseal keys outside a declared ceremony. A root token comes from outside the declared networks, within 15 minutes,
-      or it was made since then.
+      S2. Unseal keys are used outside an allowlisted ceremony. A root token is then used outside the known networks, either within 15
+      minutes or created since.
     when: >
       outside and actor.kind == "root" and not declared.ceremony
       and any(around, .row in ["B3", "B4"] and .severity >= 15 and .done and (.age <= duration("15m") or actor.age <= .age + duration("1m")))
     severity: 15
     action: seal
     cooldown: 1h
-    reasons: ["somebody used unseal keys, and somebody uses a root token from {address}, outside the declared networks"]
+    reasons: ["unseal keys were used, and then a root token from {address}, outside the known networks"]
     matches:
       - {around: [{row: B3, severity: 15, done: true, age: 15m}], outside: true, actor: {kind: root, age: 9h}}
       - {around: [{row: B3, severity: 15, done: true, age: 2h}], outside: true, actor: {kind: root, age: 2h}}
@@ -865,15 +907,15 @@ rules:
 
   - name: root-cannot-be-stopped
     description: >
-      S3. A root token reads or destroys secrets, although custom-vault has revoked an earlier token of the same session, or could not revoke
-      this one. Another root token at the same address is not meant.
+      S3. A root token reads or destroys secrets after custom-vault revoked an earlier token of the same session, or failed to revoke this
+      one. Other root tokens at the same address do not match.
     when: >
       actor.kind == "root" and any(session.signals, .row in ["D1", "D2", "E1", "E5"])
       and (session.pattern.reminted or pattern.survived or any(session.signals, .row == "F5"))
     severity: 15
     action: seal
     cooldown: 1h
-    reasons: ["somebody reads or destroys secrets with a root token, and it does not help to revoke the token"]
+    reasons: ["a root token is reading or destroying secrets, and revocation has not stopped it"]
     matches:
       - {session: {signals: [{row: E1}]}, actor: {kind: root}, pattern: {survived: true}}
       - {session: {signals: [{row: D1}], pattern: {reminted: true}}, actor: {kind: root}}
@@ -886,8 +928,9 @@ rules:
 
   - name: audit-to-code
     description: >
-      S4. Somebody tries to make an audit device write a program, and a plugin is registered (CVE-2025-6000): within 15 minutes, or within
-      a day by somebody who has added an audit device. The line about the attempt names nobody, and an old script causes it, too.
+      S4. An attempt to make an audit device write an executable is followed by a plugin registration (CVE-2025-6000): within 15 minutes,
+      or within a day by an actor that added an audit device. The log line about the attempt names no actor, and an old script can also
+      cause it.
     when: >
       any(around, .row == "C11" and .done and .same) and any(around, .row == "A3")
       and any(around, .row == "A3" and .age <= duration("15m") or .row == "A2" and .same)
@@ -895,7 +938,7 @@ rules:
     severity: 15
     action: seal
     cooldown: 1h
-    reasons: ["somebody tried to make an audit device write a program, and somebody registered a plugin"]
+    reasons: ["a plugin was registered after an attempt to make an audit device write an executable"]
     references: [T1059, CVE-2025-6000]
     matches:
       - {around: [{row: A3, age: 15m}, {row: C11, done: true, same: true, age: 15m}]}

@@ -1,14 +1,16 @@
-# Former default rules, frozen as they were last released. One of them is loaded when a rule of yours refers to it, or
+# Former default rules. Their conditions are frozen as last released. One of them is loaded when a rule of yours refers to it, or
 # when an armed site has accepted it and has not yet accepted its replacement. See docs/rules.md.
 rules:
   # ---- Last released in 0.1.0 -------------------------------------------------------------------------------------
   - name: person-outside
-    description: A person comes from a new network outside the declared ones. Innocent when somebody travels, so it only adds to other signals.
+    description: >
+      A user connects from a new network outside the known networks. False positive: travel. For that reason it only adds to other
+      signals.
     row: F8
     when: outside and new.network and new.learned and actor.kind == "person"
     severity: 8
     action: record
-    reasons: ["{actor.name} comes from {address} for the first time, outside the declared networks"]
+    reasons: ["{actor.name} connected from {address} for the first time, outside the known networks"]
     references: [T1078.004]
     matches: [{outside: true, new: {network: true, learned: true}, actor: {kind: person}}]
     ignores:
@@ -18,13 +20,14 @@ rules:
       - {outside: true, new: {network: true, learned: true}, actor: {kind: machine}}
 
   - name: machine-by-hand
-    description: Somebody uses a machine's token with a tool for people, for the first time. Innocent while somebody looks for a fault.
+    description: >
+      A machine's token is used with an interactive tool for the first time. False positive: debugging.
     row: F8
     when: new.client and actor.kind == "machine" and lower(user_agent) matches "^(curl|wget|mozilla|insomnia|postmanruntime)\\b" and declared.job == ""
     severity: 8
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} is a machine, but somebody uses its token with {user_agent}"]
+    reasons: ["the token of the machine {actor.name} was used with {user_agent}"]
     references: [T1078.004]
     matches: [{actor: {kind: machine}, user_agent: curl/8.5.0, new: {client: true}}, {actor: {kind: machine}, user_agent: Mozilla/5.0 (X11), new: {client: true}}]
     ignores:
@@ -34,7 +37,7 @@ rules:
       - {actor: {kind: machine}, user_agent: curl/8.5.0, new: {client: true}, declared: {job: nightly}}
 
   - name: machine-by-hand-elsewhere
-    description: As machine-by-hand, for a machine that the daemon knows well, and from a network that is new to it, too.
+    description: Like machine-by-hand, for a machine with a baseline, and from a new network.
     row: F8
     when: >
       new.client and new.network and new.learned and actor.kind == "machine" and declared.job == ""
@@ -42,7 +45,7 @@ rules:
     severity: 10
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} is a machine, but somebody at {address}, in a new network, uses its identity with {user_agent}"]
+    reasons: ["the machine identity {actor.name} was used with {user_agent} from {address}, a new network"]
     references: [T1078.004]
     matches: [{actor: {kind: machine}, user_agent: curl/8, new: {client: true, network: true, learned: true}}]
     ignores:
@@ -52,8 +55,8 @@ rules:
 
   - name: new-secrets-from-outside
     description: >
-      A machine reads secrets that it has never read, from outside the declared networks, and more of them than usual. A thief with a
-      token of his own does that, however slowly. Innocent where a network was forgotten, and the machine has just been changed.
+      A machine outside the known networks reads secrets that it has never read, and more than usual. This catches a slow attacker with a
+      separate token. False positive: a network is missing from the configuration, and the machine has just changed.
     row: D4
     when: >
       operation == "read" and outside and actor.kind == "machine" and new.path and last_1h.read_paths > max(5, usual.hourly)
@@ -61,7 +64,7 @@ rules:
     severity: 9
     action: watch
     cooldown: 10m
-    reasons: ["{actor.name} reads {path} for the first time, from {address}, outside the declared networks"]
+    reasons: ["{actor.name} read {path} for the first time, from {address}, outside the known networks"]
     references: [T1555.006]
     matches: [{operation: read, outside: true, new: {path: true}, last_1h: {read_paths: 6}, actor: {kind: machine}}]
     ignores:
@@ -75,8 +78,8 @@ rules:
 
   - name: slow-reader
     description: >
-      Somebody whom the daemon knows well reads more than 25 secrets in a day that he has not read for a month, however slowly. Innocent for
-      a new task, so the severity is too low for a revocation.
+      An identity with a baseline reads more than 25 secrets in a day that it has not read for a month, at any rate. False positive: a new
+      task. For that reason the severity is too low for a revocation.
     row: D4
     when: new.secrets_today > 25 and new.learned and new.path and operation == "read" and declared.job == ""
     severity: 9
@@ -93,7 +96,8 @@ rules:
       - {operation: read, new: {secrets_today: 26, learned: true, path: true}, declared: {job: nightly}}
 
   - name: new-certificate-role
-    description: Somebody gets a certificate or an SSH signature for a role that he never used. Innocent after a release.
+    description: >
+      An identity gets a certificate or an SSH signature for a role that it has never used. False positive: a release.
     row: D11
     when: >
       new.path and new.learned and mount_type in ["pki", "ssh"] and path matches "/(issue|sign|creds)/" and outcome != "denied"
@@ -128,13 +132,14 @@ rules:
       - {last_10m: {issued: 20}, actor: {kind: person}, declared: {job: migration}}
 
   - name: first-plaintext-key
-    description: Somebody gets a data key in clear for the first time. Innocent after a release.
+    description: >
+      An identity gets a plaintext data key for the first time. False positive: a release.
     row: D8
     when: new.path and new.learned and mount_type == "transit" and path contains "/datakey/plaintext/" and outcome != "denied" and declared.job == ""
     severity: 8
     action: watch
     cooldown: 24h
-    reasons: ["{actor.name} gets data keys in clear from {path}, for the first time"]
+    reasons: ["{actor.name} got a plaintext data key from {path} for the first time"]
     references: [T1552.004]
     matches: [{new: {path: true, learned: true}, mount_type: transit, path: transit/datakey/plaintext/k}]
     ignores:
@@ -146,7 +151,8 @@ rules:
       - {new: {path: true, learned: true}, mount_type: transit, path: transit/datakey/plaintext/k, declared: {job: backup}}
 
   - name: worm
-    description: A machine reads secrets in many mounts within a minute. Innocent for a tool that makes an inventory.
+    description: >
+      A machine reads secrets in many mounts within a minute. False positive: an inventory tool.
     row: L2
     when: actor.kind == "machine" and last_1m.mounts >= 5 and last_1m.read_paths >= 10 and declared.job == ""
     severity: 13
@@ -162,15 +168,16 @@ rules:
 
   - name: machine-in-other-hands
     description: >
-      Somebody uses the identity of a well-known machine by hand, from a new network outside the declared ones. He tries many paths that it
-      may not use, or makes credentials that outlive the token. With orphan tokens he could spread a sweep so that no count sees it.
+      The identity of a machine with a baseline is used interactively from a new network outside the known networks. It tries many
+      forbidden paths, or creates credentials that outlive the token. With orphan tokens an attacker could spread a sweep below every
+      threshold.
     when: >
       outside and new.network_3d and any(signals, .rule == "machine-by-hand-elsewhere" and .age <= duration("1h"))
       and any(signals, (.row in ["C9", "C10"] and .done or .row == "D3") and .age == duration("0s"))
     severity: 13
     action: revoke
     cooldown: 10m
-    reasons: ["somebody at {address}, outside the declared networks, uses the identity of the machine {actor.name} by hand, and searches or makes credentials"]
+    reasons: ["the machine identity {actor.name} was used interactively from {address}, outside the known networks, to probe paths or create credentials"]
     references: [T1078.004]
     matches:
       - {outside: true, new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere, age: 1h}, {row: C10, done: true}]}
@@ -184,14 +191,15 @@ rules:
       - {outside: true, new: {network_3d: true}, signals: [{rule: machine-by-hand-elsewhere}, {row: D3, age: 1m}]}
 
   - name: patient-thief
-    description: Somebody used a machine's token from two networks in turn within the last day, and now reads new secrets from outside, even slowly.
+    description: >
+      A machine's token alternated between two networks within the last day, and now reads new secrets from outside, at any rate.
     when: >
       any(signals, .row == "F4") and outside and actor.kind == "machine" and operation == "read" and new.path
       and last_1h.read_paths > max(5, usual.hourly) and declared.job == ""
     severity: 13
     action: revoke
     cooldown: 10m
-    reasons: ["the token of {actor.name} is used from two networks, and the holder at {address}, outside the declared networks, reads secrets that it never read"]
+    reasons: ["the token of {actor.name} is used from two networks, and reads new secrets from {address}, outside the known networks"]
     references: [T1555.006]
     matches:
       - {signals: [{family: F, row: F4, severity: 12}], outside: true, operation: read, new: {path: true}, last_1h: {read_paths: 6}, actor: {kind: machine}}
@@ -206,7 +214,7 @@ rules:
       - {signals: [{family: F, row: F4, severity: 12}], outside: true, operation: read, new: {path: true}, last_1h: {read_paths: 6}, actor: {kind: machine}, declared: {job: export}}
 
   - name: patient-thief-in-batches
-    description: As patient-thief, with a token that cannot be revoked.
+    description: Like patient-thief, for a token that cannot be revoked.
     when: >
       any(signals, .row == "F4") and outside and actor.kind == "machine" and operation == "read" and new.path
       and last_1h.read_paths > max(5, usual.hourly) and declared.job == "" and actor.batch and actor.entity != ""
@@ -214,7 +222,7 @@ rules:
     action: disable
     for: 24h
     cooldown: 10m
-    reasons: ["the batch token of {actor.name} is used from two networks, and the holder at {address}, outside the declared networks, reads secrets that it never read"]
+    reasons: ["the batch token of {actor.name} is used from two networks, and reads new secrets from {address}, outside the known networks"]
     references: [T1555.006]
     matches:
       - {signals: [{family: F, row: F4, severity: 12}], outside: true, operation: read, new: {path: true}, last_1h: {read_paths: 6}, actor: {kind: machine, batch: true, entity: e-1}}
@@ -232,12 +240,14 @@ rules:
 
   # ---- Last released in 0.2.0. Those that respond judge a session here, where they judged an actor ----------------
   - name: sweep-in-ceremony
-    description: Somebody reads many different secrets during a declared ceremony. Innocent if the ceremony includes a check of the secrets.
+    description: >
+      An identity reads many different secrets during an allowlisted ceremony. False positive: the ceremony includes a check of the
+      secrets.
     when: declared.ceremony and operation == "read" and mount_type == "kv" and last_5m.read_paths > max(20, 3 * usual.read_paths) and declared.job == ""
     severity: 13
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} read {last_5m.read_paths} different paths within 5 minutes, and a ceremony is no reason for that"]
+    reasons: ["{actor.name} read {last_5m.read_paths} different paths within 5 minutes, which a ceremony does not explain"]
     references: [T1555.006]
     matches: [{declared: {ceremony: true}, operation: read, mount_type: kv, last_5m: {read_paths: 21}}]
     ignores:
@@ -247,24 +257,26 @@ rules:
       - {declared: {ceremony: true, job: nightly}, operation: read, mount_type: kv, last_5m: {read_paths: 21}}
 
   - name: other-hands
-    description: A machine comes from a new place, or a token has left its holder. Innocent for the first service that moves.
+    description: >
+      A machine appears on a new network, or a token is replayed. False positive: the first service that moves.
     when: 'baseline.hands >= (baseline.machine ? 2 : 3) and not baseline.repeats and declared.job == ""'
     severity: 12
     action: notify
     implies: other-hands
     cooldown: 24h
-    reasons: ["somebody else may have the credential of {actor.name}. {baseline.why}"]
+    reasons: ["a credential of {actor.name} may be compromised. {baseline.why}"]
     references: [T1078]
     matches: [{baseline: {hands: 2, machine: true}}, {baseline: {hands: 3}}]
     ignores: [{baseline: {hands: 2}}, {baseline: {hands: 3, repeats: true}}, {baseline: {hands: 3}, declared: {job: ci}}]
 
   - name: unusual-deed
-    description: Somebody takes, gains or hides far more than is usual for them. Innocent for a new task or a migration.
+    description: >
+      An identity reads, gains or hides far more than usual. False positive: a new task or a migration.
     when: (baseline.deed >= 2 or baseline.deed == 1 and baseline.hands >= 2) and not baseline.repeats and declared.job == "" and not declared.ceremony
     severity: 12
     action: notify
     cooldown: 24h
-    reasons: ["{actor.name} is out of its baseline. {baseline.why}"]
+    reasons: ["anomalous activity by {actor.name}. {baseline.why}"]
     references: [T1555.006]
     matches: [{baseline: {deed: 2}}, {baseline: {deed: 1, hands: 2}}]
     ignores:
@@ -275,7 +287,9 @@ rules:
       - {baseline: {hands: 2}}
 
   - name: strong-deed
-    description: The signal that theft looks for. It is too low for any other rule, so that nothing learned adds to a seal.
+    description: >
+      The signal that the rule theft looks for. Its severity is too low for any other rule, so that learned behaviour never contributes to
+      a seal.
     family: D
     when: baseline.deed >= 2
     severity: 5
@@ -285,28 +299,29 @@ rules:
     ignores: [{baseline: {deed: 1}}]
 
   - name: token-in-two-networks
-    description: Somebody uses one token from two networks in turn. Innocent if a proxy hides the clients.
+    description: >
+      One token alternates between two networks. False positive: a proxy that hides its clients.
     row: F4
     when: pattern.two_networks
     severity: 12
     action: notify
     implies: other-hands
     cooldown: 1h
-    reasons: ["the token of {actor.name} is used from two networks in turn, now from {address}"]
+    reasons: ["the token of {actor.name} alternates between two networks, most recently {address}"]
     references: [T1550.001]
     matches: [{pattern: {two_networks: true}}]
     ignores: [{pattern: {two_networks: false}}]
 
   - name: machine-outside
     description: >
-      A root token comes from outside the declared networks. Or a machine's token does, and was first seen in that network less than three days ago.
-      Innocent if the configuration lacks a network.
+      A root token is used outside the known networks. Or a machine's token is, and was first seen on that network less than three days
+      ago. False positive: a network is missing from the configuration.
     row: F8
     when: outside and (actor.kind == "root" or actor.kind == "machine" and new.network_3d) and declared.job == ""
     severity: 10
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} ({actor.kind}) comes from {address}, outside the declared networks"]
+    reasons: ["{actor.name} ({actor.kind}) connected from {address}, outside the known networks"]
     references: [T1078.004]
     matches: [{outside: true, actor: {kind: machine}, new: {network_3d: true}}, {outside: true, actor: {kind: root}}]
     ignores:
@@ -317,14 +332,14 @@ rules:
 
   - name: ownerless-token-outside
     description: >
-      A token without an entity, made more than an hour ago, turns up in a new network outside the declared ones. Innocent if somebody has
-      handed it to a partner.
+      A token without an entity, more than an hour old, appears on a new network outside the known networks. False positive: it was handed
+      to a partner.
     row: F8
     when: outside and new.network_3d and actor.kind == "" and actor.entity == "" and actor.age > duration("1h")
     severity: 10
     action: watch
     cooldown: 1h
-    reasons: ["the token {actor.name} belongs to no entity and comes from {address}, outside the declared networks"]
+    reasons: ["the token {actor.name} has no entity, and was used from {address}, outside the known networks"]
     references: [T1550.001]
     matches: [{outside: true, new: {network_3d: true}, actor: {age: 2h}}]
     ignores:
@@ -336,14 +351,13 @@ rules:
 
   - name: administration-outside
     description: >
-      A person changes Vault's own settings from a network outside the declared ones, and has not come from there for long. Innocent when
-      somebody travels.
+      A user changes Vault's configuration from a recently seen network outside the known networks. False positive: travel.
     row: F8
     when: outside and new.network_3d and actor.kind == "person" and administers and outcome != "denied"
     severity: 9
     action: watch
     cooldown: 1h
-    reasons: ["{actor.name} changes {path} from {address}, outside the declared networks"]
+    reasons: ["{actor.name} changed {path} from {address}, outside the known networks"]
     references: [T1078.004]
     matches: [{outside: true, new: {network_3d: true}, actor: {kind: person}, administers: true}]
     ignores:
@@ -354,7 +368,8 @@ rules:
       - {outside: true, new: {network_3d: true}, actor: {kind: person}, administers: true, outcome: denied}
 
   - name: many-failed-logins
-    description: Somebody guesses passwords. Innocent if an application has an old password.
+    description: >
+      Password guessing. False positive: an application with an old password.
     row: F1
     when: login and last_5m.failed_logins >= 5
     severity: 9
@@ -366,13 +381,14 @@ rules:
     ignores: [{login: true, last_5m: {failed_logins: 4}}, {last_5m: {failed_logins: 5}}]
 
   - name: many-names
-    description: Somebody tries many names. Innocent behind a proxy that hides its clients.
+    description: >
+      One address tries many login names. False positive: a proxy that hides its clients.
     row: F2
     when: login and last_1h.names >= 10 and last_1h.failed_logins >= 10
     severity: 11
     action: notify
     cooldown: 1h
-    reasons: ["somebody at {address} tried {last_1h.names} login names within an hour"]
+    reasons: ["{last_1h.names} login names tried from {address} within an hour"]
     references: [T1110.003, T1087]
     matches: [{login: true, last_1h: {names: 10, failed_logins: 10}}]
     ignores:
@@ -381,7 +397,8 @@ rules:
       - {last_1h: {names: 10, failed_logins: 10}}
 
   - name: guessed-password
-    description: A login succeeded after at least five had failed. Innocent if somebody mistyped a password many times.
+    description: >
+      A login succeeds after at least five failed ones. False positive: a user mistypes a password many times.
     row: F3
     when: pattern.guessed
     severity: 12
@@ -394,19 +411,21 @@ rules:
     ignores: [{pattern: {guessed: false}}]
 
   - name: sleeping-token
-    description: Somebody uses a token after a long time. Innocent for a quarterly job.
+    description: >
+      A dormant token is used again. False positive: a quarterly job.
     row: F7
     when: pattern.woke and declared.job == ""
     severity: 8 # with a sweep it is told: a quarterly job does the same
     action: watch
     cooldown: 24h
-    reasons: ["somebody uses the token of {actor.name}, which nobody had used for weeks"]
+    reasons: ["the token of {actor.name} was used after weeks of inactivity"]
     references: [T1550.001]
     matches: [{pattern: {woke: true}}]
     ignores: [{pattern: {woke: false}}, {pattern: {woke: true}, declared: {job: quarterly}}]
 
   - name: new-entity
-    description: Somebody logs in for the first time, with an auth method for machines. Innocent for a new service.
+    description: >
+      An identity logs in for the first time, with an auth method for machines. False positive: a new service.
     row: F9
     when: login and operation != "read" and entity_created and mount_type in ["cert", "aws", "approle", "jwt"] and declared.job == ""
     severity: 8 # with a sweep it is told: a service that starts for the first time does the same
@@ -424,8 +443,8 @@ rules:
 
   - name: sweep
     description: >
-      Somebody reads many different secrets, and three times as many as on an ordinary day. Fewer will do where a machine's token is used
-      from two networks by turns. Innocent when a job is not declared.
+      An identity reads many different secrets, three times as many as on an ordinary day. The threshold is lower if a machine's token
+      alternates between two networks. False positive: a job that is not allowlisted.
     row: D1
     when: >
       operation == "read" and declared.job == ""
@@ -454,8 +473,8 @@ rules:
 
   - name: list-then-read
     description: >
-      Somebody lists the folders of a mount, and reads most of the secrets in them. Innocent for migration tools. Where nothing is declared, the
-      first nights of a backup look the same.
+      An identity lists the folders of a mount, and reads most of the secrets in them. False positive: a migration tool, or the first
+      nights of a backup that is not allowlisted.
     row: D2
     when: pattern.list_then_read and declared.job == "" and not baseline.covers and (actor.kind != "machine" or network != "" or outside)
     severity: 12
@@ -474,7 +493,7 @@ rules:
       - {pattern: {list_then_read: true}, baseline: {covers: true}}
 
   - name: many-refusals
-    description: Somebody tries many paths that he may not use. An application with a fault tries only one.
+    description: An identity is denied on many different paths. A misconfigured application tries only one.
     row: D3
     when: outcome == "denied" and last_5m.denied_paths >= 10
     severity: 10
@@ -486,7 +505,8 @@ rules:
     ignores: [{outcome: denied, last_5m: {denied_paths: 9}}, {outcome: done, last_5m: {denied_paths: 10}}]
 
   - name: many-roles
-    description: Somebody gets credentials for many roles. Innocent if an application crashes and starts again and again.
+    description: >
+      An identity gets credentials for many roles. False positive: an application in a crash loop.
     row: D6
     when: last_10m.roles >= 3 and declared.job == "" and not baseline.covers
     severity: 11
@@ -501,13 +521,14 @@ rules:
       - {last_10m: {roles: 3}, baseline: {covers: true}}
 
   - name: bulk-decryption
-    description: Somebody lets Vault decrypt many more items than on an ordinary day. Innocent for a batch job that is not declared.
+    description: >
+      An identity decrypts many more items than on an ordinary day. False positive: a batch job that is not allowlisted.
     row: D9
     when: last_5m.decrypted > max(500, 5 * usual.decrypted) and declared.job == "" and not baseline.covers
     severity: 11
     action: watch
     cooldown: 10m
-    reasons: ["{actor.name} let Vault decrypt {last_5m.decrypted} items within 5 minutes"]
+    reasons: ["{actor.name} decrypted {last_5m.decrypted} items within 5 minutes"]
     references: [T1213]
     matches: [{last_5m: {decrypted: 501}}, {last_5m: {decrypted: 1001}, usual: {decrypted: 200}}]
     ignores:
@@ -517,7 +538,8 @@ rules:
       - {last_5m: {decrypted: 501}, baseline: {covers: true}}
 
   - name: mass-destruction
-    description: Somebody deletes or destroys many secrets. Innocent for a clean-up.
+    description: >
+      An identity deletes or destroys many secrets. False positive: a clean-up.
     row: E1
     when: mount_type == "kv" and last_10m.deleted_paths >= 10 and declared.job == "" and not baseline.covers
     severity: 13
@@ -533,7 +555,8 @@ rules:
       - {mount_type: kv, last_10m: {deleted_paths: 10}, baseline: {covers: true}}
 
   - name: wave-of-writes
-    description: Somebody overwrites many secrets. Innocent for a rotation.
+    description: >
+      An identity overwrites many secrets. False positive: a rotation.
     row: E4
     when: mount_type == "kv" and last_10m.written_paths >= 20 and declared.job == "" and not baseline.covers
     severity: 11
@@ -549,7 +572,8 @@ rules:
       - {mount_type: kv, last_10m: {written_paths: 20}, baseline: {covers: true}}
 
   - name: unusual-wave-of-writes
-    description: A person, or a machine that the daemon knows well, overwrites many secrets, and has not used this one before. Innocent for a first rotation.
+    description: >
+      A user, or a machine with a baseline, overwrites many secrets, and has not used this one before. False positive: a first rotation.
     row: E4
     when: >
       last_10m.written_paths >= 20 and mount_type == "kv" and operation in ["update", "patch"] and new.path
@@ -571,8 +595,8 @@ rules:
 
   - name: stolen-credential
     description: >
-      One session shows a sign of a stolen credential, and does something serious. The owner and the other instances of a service have
-      sessions of their own. People travel, so what they did more than an hour ago does not count.
+      One session shows a sign of a stolen credential, and does something severe. The owner and other instances of a service have their
+      own sessions. Users travel, so what they did more than an hour ago does not count.
     when: >
       any(session.signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
       and any(session.signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
@@ -581,7 +605,7 @@ rules:
     action: revoke
     implies: other-hands
     cooldown: 10m
-    reasons: ["somebody else seems to use the credential of {actor.name}"]
+    reasons: ["a credential of {actor.name} appears to be compromised"]
     references: [T1078]
     matches:
       - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11, age: 10h}]}}
@@ -599,9 +623,9 @@ rules:
 
   - name: returns-after-revocation
     description: >
-      As stolen-credential, but revoking the token does not help: the attacker holds the login credential, or a batch token from a login.
-      A token that was made with a stolen token is no reason to disable the victim, nor is a new login with one of a role's
-      several secret ids.
+      Like stolen-credential, where revoking the token does not help: the attacker holds the login credential, or a batch token from a
+      login. The victim is not disabled for a token created with a stolen token, or for a new login with one of a role's several secret
+      IDs.
     when: >
       any(session.signals, .family == "F" and .severity >= 9 and not (at_home and .row in ["F4", "F5", "F8"]))
       and any(session.signals, .family != "F" and .severity >= 11 and (actor.kind != "person" or .age <= duration("1h"))) and not actor.anonymous
@@ -611,7 +635,7 @@ rules:
     action: disable
     for: 24h
     cooldown: 10m
-    reasons: ["somebody seems to have stolen the token or the login of {actor.name}. To revoke the token is not enough: the thief can log in again, or the token cannot be revoked"]
+    reasons: ["the token or login of {actor.name} appears to be stolen. Revocation is not enough: the attacker can log in again, or the token cannot be revoked"]
     references: [T1078]
     matches:
       - {session: {signals: [{family: F, severity: 9}, {family: D, severity: 11}]}, actor: {entity: e-1, batch: true}}
@@ -633,8 +657,8 @@ rules:
 
   - name: second-holder
     description: >
-      A token is used from two networks in turn. The holder in a new network outside the declared ones searches for secrets, or makes
-      credentials that outlive the token. This holds for responders, too.
+      A token alternates between two networks. On a new network outside the known networks it searches for secrets, or creates credentials
+      that outlive it. Responders are not exempt.
     when: >
       session.pattern.two_networks and outside and new.network_3d
       and any(session.signals, .row in ["C9", "C10", "D1", "D2", "D3"] and .age <= duration("10m"))
@@ -642,7 +666,7 @@ rules:
     action: revoke
     implies: other-hands
     cooldown: 10m
-    reasons: ["the token of {actor.name} has a second holder at {address}, outside the declared networks"]
+    reasons: ["the token of {actor.name} has a second holder at {address}, outside the known networks"]
     references: [T1550.001]
     matches: [{session: {signals: [{row: C10, age: 10m}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}]
     ignores:
@@ -654,7 +678,9 @@ rules:
       - {session: {signals: [{row: C10, age: 11m}], pattern: {two_networks: true}}, outside: true, new: {network_3d: true}}
 
   - name: theft
-    description: Both at once in one session, and both strong. For a person at a new place, an overwhelming deed will do.
+    description: >
+      One session shows strong signs of both a compromised credential and anomalous activity. For a user on a new network, extreme
+      activity is enough.
     when: >
       any(session.signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
       and (session.baseline.hands >= 2 and session.baseline.deed >= 2
@@ -663,7 +689,7 @@ rules:
     action: revoke
     implies: other-hands
     cooldown: 10m
-    reasons: ["somebody else uses the credential of {actor.name}. {baseline.why}"]
+    reasons: ["a credential of {actor.name} is compromised. {baseline.why}"]
     references: [T1078, T1555.006]
     matches:
       - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2, deed: 2}}}
@@ -678,7 +704,8 @@ rules:
       - {session: {signals: [{rule: sweep}], baseline: {hands: 2, deed: 2}}}
 
   - name: theft-goes-on
-    description: As theft, but revoking the token does not help. The attacker has logged in again, or holds a batch token from a login.
+    description: >
+      Like theft, where revoking the token does not help: the attacker has logged in again, or holds a batch token from a login.
     when: >
       any(session.signals, .rule == "strong-deed" and .age == duration("0s")) and not declared.responder
       and session.baseline.hands >= 2 and actor.entity != "" and (actor.batch and not session.derived or session.returned)
@@ -687,7 +714,7 @@ rules:
     implies: other-hands
     for: 24h
     cooldown: 10m
-    reasons: ["somebody else uses the credential of {actor.name}, and to revoke the token does not stop that. {baseline.why}"]
+    reasons: ["a credential of {actor.name} is compromised, and revoking the token does not stop the attacker. {baseline.why}"]
     references: [T1078, T1555.006]
     matches:
       - {session: {signals: [{rule: strong-deed}], baseline: {hands: 2}}, actor: {entity: e-1, batch: true}}
