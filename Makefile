@@ -1,6 +1,6 @@
 # make demo   a stolen token and bob's story on a real Vault, from beginning to end
 # make test   the tests, in a few minutes; make test-all adds the slow ones
-# The other targets are listed by `make help`.
+# The other targets are listed by `make help-all`.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
@@ -37,7 +37,21 @@ MODE ?= seal
 KEEP ?= 0
 
 .PHONY: help
-help: ## show this list
+help: ## show the everyday targets
+	@printf '  make %-10s %s\n' \
+		build 'build the three programs into build/bin' \
+		demo 'play a revocation and a seal on a real Vault' \
+		test-fast 'run the unit tests, without Vault' \
+		test 'run all but the slow tests' \
+		test-all 'also run the slow tests and the race detector' \
+		lint 'run the linters' \
+		fmt 'format the code' \
+		docs 'regenerate the generated parts of the manual' \
+		packages 'build the deb, rpm, tar.gz and OCI packages' \
+		help-all 'list every target, with its options'
+
+.PHONY: help-all
+help-all: ## list every target
 	@awk -F ':.*## ' '/^##@ /{printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## /{printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 ##@ Build and try
@@ -370,7 +384,7 @@ DAYS ?= 21
 
 .PHONY: company
 company: $(if $(VAULT_BIN),,build/vault/$(VAULT_VERSION)/bin/vault) ## play weeks of a made-up company, and write its audit log with labels: SEED=N OUT=DIR [DAYS=21] [UNSEEN=1] [UNTIDY=1] [SECOND=1] [NETWORK=direct] [NO_USER_AGENT=1] [VAULT_BIN=PATH]
-	@test -n "$(SEED)" -a -n "$(OUT)" || { echo 'usage: make company SEED=N OUT=DIR; make help lists the options' >&2; exit 2; }
+	@test -n "$(SEED)" -a -n "$(OUT)" || { echo 'usage: make company SEED=N OUT=DIR; make help-all lists the options' >&2; exit 2; }
 	@cd lab && go build -o ../$(BIN)/company ./cmd/company
 	@VAULT_BIN='$(or $(VAULT_BIN),$<)' $(BIN)/company -seed $(SEED) -dir "$(OUT)" -days $(DAYS) $(if $(filter-out 0,$(UNSEEN)),-unseen) $(if $(filter-out 0,$(SECOND)),-second) \
 		-network '$(or $(NETWORK),direct)' $(if $(filter-out 0,$(UNTIDY)),-untidy) $(if $(filter-out 0,$(NO_USER_AGENT)),-no-user-agent)
@@ -392,7 +406,7 @@ parity-cluster: lab-postgres ## the same with its alerts split at random over th
 	$(WITH_POSTGRES) $(GO_TEST) -count=1 -v -run '^TestPostgres' ./test/decidereport -company "$(abspath $(COMPANY))"
 
 .PHONY: soak
-soak: build lab-vault ## run an idle daemon for ten minutes; then somebody else uses its token, and there must be an alert
+soak: build lab-vault ## run an idle daemon for ten minutes; then misuse its token, which must raise an alert
 	cd lab && go test -run TestOwnLookupsLeadToNoLookups -timeout 20m -v ./scenario/e2e -soak 10m
 
 .PHONY: hour

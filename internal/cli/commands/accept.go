@@ -13,7 +13,7 @@ import (
 
 func newRulesAccept(opts *cli.Options) *cobra.Command {
 	var yes bool
-	command := cli.Asking(opts, "accept [RULE]...", "Review new responding rules, and arm them", cobra.ArbitraryArgs,
+	command := cli.Asking(opts, "accept [RULE]...", "Review and arm new response rules", cobra.ArbitraryArgs,
 		func(ctx context.Context, daemon *api.Client, names []string) (view.Result, error) {
 			preview, err := api.NewRules.Call(ctx, daemon, api.None{})
 			shown := view.NewRules{Preview: preview, Accepted: []string{}}

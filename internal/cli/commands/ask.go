@@ -14,7 +14,7 @@ import (
 )
 
 func newStatus(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "status", "Show whether the daemon works, what is wrong, and what to do", cobra.NoArgs,
+	return cli.Asking(opts, "status", "Show the daemon's health, and how to fix problems", cobra.NoArgs,
 		func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
 			found, err := daemon.Status(ctx)
 			return view.Status(found), err
@@ -22,7 +22,7 @@ func newStatus(opts *cli.Options) *cobra.Command {
 }
 
 func newApprovals(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "approvals", "Show which responses wait until people approve them", cobra.NoArgs,
+	return cli.Asking(opts, "approvals", "List the responses that are waiting for approval", cobra.NoArgs,
 		func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
 			found, err := api.Approvals.Call(ctx, daemon, api.None{})
 			return append(view.Approvals{}, found...), err // never null in JSON
@@ -33,12 +33,12 @@ func newAnswer(opts *cli.Options, use, short string, yes bool) *cobra.Command {
 	var why string
 	command := cli.Asking(opts, use+" ID", short, cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 		if !yes && strings.TrimSpace(why) == "" {
-			return nil, cli.Usage(errors.New("say why: --why REASON"))
+			return nil, cli.Usage(errors.New("a reason is required: --why REASON"))
 		}
 		found, err := api.Answer.Call(ctx, daemon, service.Answer{ID: args[0], Yes: yes, Why: why})
 		return view.Answered(found), err
 	})
-	command.Flags().StringVar(&why, "why", "", "`reason`, which the event and the ledger show")
+	command.Flags().StringVar(&why, "why", "", "`reason` to record in the event and the ledger")
 	if !yes {
 		_ = command.MarkFlagRequired("why") // there is such a flag
 	}

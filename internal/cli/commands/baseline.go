@@ -16,20 +16,20 @@ import (
 )
 
 func newBaseline(opts *cli.Options) *cobra.Command {
-	show := cli.Asking(opts, "show NAME", "Show what is usual for an identity", cobra.ExactArgs(1),
+	show := cli.Asking(opts, "show NAME", "Show the baseline of an identity", cobra.ExactArgs(1),
 		func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 			found, err := api.Baseline.Call(ctx, daemon, args[0])
 			return view.Baselines(found), err
 		})
 	var why string
-	reset := cli.Asking(opts, "reset NAME", "Forget what was learned of an identity", cobra.ExactArgs(1),
+	reset := cli.Asking(opts, "reset NAME", "Reset the baseline of an identity", cobra.ExactArgs(1),
 		func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 			said, err := api.ResetBaseline.Call(ctx, daemon, service.Resetting{ID: args[0], Why: why})
 			return view.Said(said), err
 		})
-	reset.Flags().StringVar(&why, "why", "", "`reason`, which the ledger keeps")
+	reset.Flags().StringVar(&why, "why", "", "`reason` to record in the ledger")
 	_ = reset.MarkFlagRequired("why") // there is such a flag
-	return cli.Group("baseline", "Show or reset what the daemon has learned", show, reset)
+	return cli.Group("baseline", "Show or reset baselines", show, reset)
 }
 
 // teach hands what a scan has learned to the daemon, and says how many baselines it has taken. Parts count only with the last.
@@ -47,5 +47,5 @@ func teach(ctx context.Context, daemon *api.Client, cluster string, memory *pipe
 			return "", err
 		}
 	}
-	return fmt.Sprintf("the daemon has taken %d of %d baselines; it keeps its own where they reach as far back", taken, all), nil
+	return fmt.Sprintf("the daemon imported %d of %d baselines; it keeps its own where they cover as much history", taken, all), nil
 }

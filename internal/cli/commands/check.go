@@ -10,10 +10,10 @@ import (
 )
 
 func newCheck(opts *cli.Options) *cobra.Command {
-	command := &cobra.Command{Use: "check", Short: "Look for everything that is wrong, and say what mends it; it changes nothing", Args: cobra.NoArgs}
-	asJSON := command.Flags().Bool("json", false, "print the faults as JSON")
-	canary := command.Flags().Bool("canary", false, "also send a test event through Wazuh, and test the honey paths")
-	address := command.Flags().String("indexer", "", "`address` of the Wazuh indexer, at which to look for the index template")
+	command := &cobra.Command{Use: "check", Short: "Run all health checks, and print a fix for each problem", Args: cobra.NoArgs}
+	asJSON := command.Flags().Bool("json", false, "print the results as JSON")
+	canary := command.Flags().Bool("canary", false, "also send a test event through Wazuh, and test the decoys")
+	address := command.Flags().String("indexer", "", "`address` of the Wazuh indexer, to check its index template")
 	ca := command.Flags().String("indexer-ca", "/etc/filebeat/certs/root-ca.pem", "PEM `file` with its CA")
 	user := command.Flags().String("indexer-user", "admin", "`name` of a user who may read its templates")
 	password := command.Flags().String("indexer-password-file", "", "`file` with that user's password")

@@ -23,8 +23,9 @@ func Run(ctx context.Context, version string, args []string, stdin io.Reader, st
 func NewRoot(version string) *cobra.Command {
 	opts := &cli.Options{Version: version}
 	root := &cobra.Command{
-		Use:           "enrich",
-		Short:         "enrich belongs to custom-vault, the Wazuh integration for HashiCorp Vault. It says who is behind an alert, and can seal Vault.",
+		Use: "enrich",
+		Short: "enrich is the command line of custom-vault, the Wazuh integration for HashiCorp Vault.\nIt detects " +
+			"compromised credentials in Vault's audit log, and can revoke them or seal Vault.",
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.NoArgs,
@@ -32,19 +33,22 @@ func NewRoot(version string) *cobra.Command {
 	}
 	root.CompletionOptions.HiddenDefaultCmd = true
 	root.PersistentFlags().StringVarP(&opts.Config, "config", "c", config.DefaultPath, "configuration file")
-	cli.Section(root, "Find out what happened", newScan(opts), newIncident(opts), newShow(opts), sharing(opts, newLookup(opts)), newBaseline(opts),
-		sharing(opts, newExplain(opts)), newTail(opts), newTexts())
-	cli.Section(root, "Respond", sharing(opts, newSeal(opts)), sharing(opts, newRevoke(opts)), newUndo(opts), newRelease(opts), newSilence(opts), newApprovals(opts),
-		newProtected(opts),
-		newAnswer(opts, "approve", "Approve a response that waits for people", true),
-		newAnswer(opts, "deny", "Refuse a response that waits for people", false),
+	cli.Section(root, "Daily use",
+		newStatus(opts), sharing(opts, newCheck(opts)), newIncident(opts), newScan(opts), sharing(opts, newLookup(opts)),
+		newApprovals(opts), newAnswer(opts, "approve", "Approve a pending response", true),
+		newAnswer(opts, "deny", "Reject a pending response", false), sharing(opts, newRevoke(opts)), newUndo(opts))
+	cli.Section(root, "Emergencies",
+		sharing(opts, newSeal(opts)), newRelease(opts),
 		sharing(opts, newHalting(opts, "halt", "Stop all responses until enrich resume", haltAll(opts))),
 		sharing(opts, newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume)))
-	cli.Section(root, "Try before you arm", newRules(opts), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
-	cli.Section(root, "Prove what was done", newLedger(opts), newVerify(opts), newReport(opts))
-	cli.Section(root, "Install and run", sharing(opts, newSetup(opts)), sharing(opts, newCheck(opts)), newStatus(opts), newServe(opts), newConfig(opts),
-		newRuleset(opts), newStore(opts), newKeys(opts), newNotify(opts), newConsole(opts), sharing(opts, newSupport(opts)))
-	root.AddCommand(newVersion(version), newManual(version))
+	cli.Section(root, "Investigate", newShow(opts), newBaseline(opts), sharing(opts, newExplain(opts)), newTail(opts), newTexts())
+	cli.Section(root, "Tune and test",
+		newSilence(opts), newProtected(opts), newRules(opts), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
+	cli.Section(root, "Audit", newLedger(opts), newVerify(opts), newReport(opts))
+	cli.Section(root, "Install and operate",
+		sharing(opts, newSetup(opts)), newServe(opts), newConfig(opts), newRuleset(opts), newStore(opts), newKeys(opts),
+		newNotify(opts), newConsole(opts), sharing(opts, newSupport(opts)))
+	root.AddCommand(newVersion(version), newManual(version), newExitCodes())
 	root.Version = versionText(version)
 	root.SetVersionTemplate("{{.Version}}\n")
 	cli.Suggest(root)

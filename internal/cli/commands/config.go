@@ -15,13 +15,13 @@ import (
 )
 
 func newConfig(opts *cli.Options) *cobra.Command {
-	return cli.Group("config", "Check the configuration, or print what can be in it", newConfigCheck(opts),
+	return cli.Group("config", "Validate the configuration, or list its keys", newConfigCheck(opts),
 		cli.Printing("reference", "Print every key with its type, default and meaning", config.WriteReference))
 }
 
 func newConfigCheck(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "check", Short: "Check the configuration file and the files that it names", Args: cobra.NoArgs,
+		Use: "check", Short: "Validate the configuration file and the files it refers to", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			open := config.Open
 			if opts.Config == "-" {
@@ -52,15 +52,15 @@ func checkConfig(cmd *cobra.Command, file config.File) error {
 
 func newKeys(opts *cli.Options) *cobra.Command {
 	var finish bool
-	rotate := newKeysAct(opts, "rotate", "Replace the key, in two steps", func(files orderkey.Files, out io.Writer) error {
+	rotate := newKeysAct(opts, "rotate", "Rotate the key, in two steps", func(files orderkey.Files, out io.Writer) error {
 		if finish {
 			return files.Finish(out)
 		}
 		return files.Rotate(out)
 	})
 	rotate.Flags().BoolVar(&finish, "finish", false, "sign with the new key from now on; each Vault node must have it by then")
-	return cli.Group("keys", "Make, replace or show the keys that sign orders to agents",
-		newKeysAct(opts, "init", "Make the first key", orderkey.Files.Init), rotate,
+	return cli.Group("keys", "Create, rotate or show the keys that sign commands to agents",
+		newKeysAct(opts, "init", "Create the first key", orderkey.Files.Init), rotate,
 		newKeysAct(opts, "show", "Print the public keys for the Vault nodes", orderkey.Files.Show))
 }
 

@@ -25,18 +25,18 @@ func newConsole(opts *cli.Options) *cobra.Command {
 			found, err := api.Credentials.Call(ctx, daemon, api.None{})
 			return view.Credentials(found), err
 		})
-	remove := cli.Asking(opts, "remove ID|NAME", "Remove a passkey, an invitation or a token, or all of a name", cobra.ExactArgs(1),
+	remove := cli.Asking(opts, "remove ID|NAME", "Remove a passkey, an invitation, a token or an account", cobra.ExactArgs(1),
 		func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 			said, err := api.RemoveCredentials.Call(ctx, daemon, args[0])
 			return view.Said(said), err
 		})
-	return cli.Group("console", "Let people and programs into the web console", invite, newConsoleToken(opts), list, remove)
+	return cli.Group("console", "Manage access to the web console and its API", invite, newConsoleToken(opts), list, remove)
 }
 
 func newConsoleToken(opts *cli.Options) *cobra.Command {
 	var may []string
 	var until string
-	command := cli.Asking(opts, "token NAME", "Print a new token for the JSON API", cobra.ExactArgs(1),
+	command := cli.Asking(opts, "token NAME", "Create a token for the JSON API", cobra.ExactArgs(1),
 		func(ctx context.Context, daemon *api.Client, args []string) (_ view.Result, err error) {
 			asked := service.Issuing{Name: args[0]}
 			if asked.Until, err = terminal.ParseUntil(until, time.Now()); err != nil {
@@ -48,8 +48,9 @@ func newConsoleToken(opts *cli.Options) *cobra.Command {
 			issued, err := api.IssueToken.Call(ctx, daemon, asked)
 			return view.Issued(issued), err
 		})
-	command.Flags().StringSliceVar(&may, "may", nil, "`rights`, with commas: look, read, halt, resume, silence, close, seal, revoke, drill")
-	command.Flags().StringVar(&until, "until", "90d", "`time` when it ends, within a year: 2027-03-01, or in 12h or 30d")
+	command.Flags().StringSliceVar(&may, "may", nil, "comma-separated `permissions`: look, read, halt, resume, silence, close, "+
+		"seal, revoke, drill")
+	command.Flags().StringVar(&until, "until", "90d", "expiry `time`, within a year: 2027-03-01, or in 12h or 30d")
 	_ = command.MarkFlagRequired("may") // there is such a flag
 	return command
 }

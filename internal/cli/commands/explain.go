@@ -33,7 +33,7 @@ type explainOptions struct {
 func newExplain(opts *cli.Options) *cobra.Command {
 	var flags explainOptions
 	command := &cobra.Command{
-		Use: "explain ALERTS.json|ID", Short: "Explain what custom-vault did about an alert, and why", Args: cobra.ExactArgs(1),
+		Use: "explain ALERTS.json|ID", Short: "Explain the decision about an alert", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			action, ok := escalation.ParseAction(flags.whyNot)
 			if flags.whyNot != "" && (!ok || action < escalation.Notify) {
@@ -52,8 +52,9 @@ func newExplain(opts *cli.Options) *cobra.Command {
 		},
 	}
 	command.Flags().StringVar(&flags.id, "alert", "", "`id` of the alert in the file; by default the last one")
-	command.Flags().StringVar(&flags.whyNot, "why-not", "", "tell only what speaks against an `action`: notify, revoke, disable or seal")
-	command.Flags().StringVar(&flags.rules, "rules", "", "sets and files of `rules` for alerts in a file, with commas between them; by default those of the configuration")
+	command.Flags().StringVar(&flags.whyNot, "why-not", "", "show only what prevented an `action`: notify, revoke, disable or seal")
+	command.Flags().StringVar(&flags.rules, "rules", "", "comma-separated sets and files of `rules` for alerts in a file "+
+		"(default: from the configuration)")
 	command.Flags().BoolVar(&flags.asJSON, "json", false, "print the explanation as JSON")
 	return command
 }
@@ -114,12 +115,12 @@ func newAlert(opts *cli.Options) *cobra.Command {
 		Use: "alert FILE", Short: "Show what custom-vault would do about one alert", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !dryRun {
-				return cli.Usage(errors.New("enrich alert only looks: there is nothing that --dry-run=false could make it do"))
+				return cli.Usage(errors.New("enrich alert never changes anything, so --dry-run=false is not supported"))
 			}
 			return runAlert(cmd, opts, args[0], asJSON)
 		},
 	}
-	command.Flags().BoolVar(&dryRun, "dry-run", true, "for scripts of earlier releases; this command never does more than look")
+	command.Flags().BoolVar(&dryRun, "dry-run", true, "accepted for compatibility; this command never changes anything")
 	command.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	return command
 }
@@ -156,14 +157,17 @@ func newReplay(opts *cli.Options) *cobra.Command {
 	var wanted replay.Wanted
 	var asJSON bool
 	command := &cobra.Command{
-		Use: "replay ALERTS.json...", Short: "Show what rules would have done about old alerts", Args: cobra.MinimumNArgs(1),
+		Use: "replay ALERTS.json...", Short: "Evaluate rules against past alerts", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runReplay(cmd, opts, wanted, asJSON, args) },
 	}
-	command.Flags().StringArrayVar(&wanted.Rules, "rules", nil, "sets and files of `rules`, with commas between them; by default those of the configuration")
-	command.Flags().StringVar(&wanted.Since, "since", "", "tell only what was decided since a `time`: 2026-11-24, 2026-11-24T14:00:00Z, or 30d or 12h ago")
+	command.Flags().StringArrayVar(&wanted.Rules, "rules", nil, "comma-separated sets and files of `rules` (default: from "+
+		"the configuration)")
+	command.Flags().StringVar(&wanted.Since, "since", "", "show only decisions since a `time`: 2026-11-24, 2026-11-24T14:00:00Z, "+
+		"or 30d or 12h ago")
 	command.Flags().BoolVar(&asJSON, "json", false, "print the report as JSON")
-	command.Flags().BoolVar(&wanted.AsSet, "as-set", false, "count as armed only what the configuration arms, and for alerts that the daemon has handled, what it had armed then")
-	command.Flags().StringVar(&wanted.Report, "report", "", "write the report into a `file`, too, as JSON")
+	command.Flags().BoolVar(&wanted.AsSet, "as-set", false, "count only configured responses as armed; for alerts that the "+
+		"daemon handled, those armed at the time")
+	command.Flags().StringVar(&wanted.Report, "report", "", "also write the report to a `file` as JSON")
 	return command
 }
 

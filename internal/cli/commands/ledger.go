@@ -20,8 +20,8 @@ import (
 
 func newLedger(opts *cli.Options) *cobra.Command {
 	flags := &cli.StoreOptions{Options: opts}
-	command := cli.Group("ledger", "The record of what was decided and done, and whether somebody has changed it", newLedgerShow(flags), newLedgerVerify(flags), newLedgerHead(flags))
-	command.PersistentFlags().StringVar(&flags.Store, "store", "", "`folder` with a copy of the store, in place of the one in the configuration")
+	command := cli.Group("ledger", "Show and verify the tamper-evident record of decisions and responses", newLedgerShow(flags), newLedgerVerify(flags), newLedgerHead(flags))
+	command.PersistentFlags().StringVar(&flags.Store, "store", "", "`folder` with a copy of the store, instead of the configured one")
 	return command
 }
 
@@ -29,7 +29,7 @@ func newLedgerShow(flags *cli.StoreOptions) *cobra.Command {
 	var incident string
 	var from int64
 	command := &cobra.Command{
-		Use: "show", Short: "Show what the ledger says", Args: cobra.NoArgs,
+		Use: "show", Short: "Show the ledger's entries", Args: cobra.NoArgs,
 		RunE: flags.Reads(func(cmd *cobra.Command, kept *store.Reader, _ string, _ []string) error {
 			var unwritten error
 			err := service.NewHistory(kept).Ledger(cmd.Context(), access.StoreReader(), incident, from, func(row ledger.Row) bool {
@@ -41,14 +41,14 @@ func newLedgerShow(flags *cli.StoreOptions) *cobra.Command {
 	}
 	command.Flags().StringVar(&incident, "incident", "", "only entries about the incident with this `id`")
 	command.Flags().Int64Var(&from, "from", 0, "begin with the entry of this `number`")
-	command.Flags().BoolVar(&flags.JSON, "json", false, "print each entry as a line of JSON, as it is kept")
+	command.Flags().BoolVar(&flags.JSON, "json", false, "print each entry as a line of JSON, as stored")
 	return command
 }
 
 func newLedgerVerify(flags *cli.StoreOptions) *cobra.Command {
 	var anchors, keys []string
 	command := &cobra.Command{
-		Use: "verify", Short: "Find out whether somebody has changed the ledger",
+		Use: "verify", Short: "Check the ledger for tampering",
 		Args: cobra.ArbitraryArgs, // shells make several files of one pattern
 		RunE: flags.Reads(func(cmd *cobra.Command, kept *store.Reader, dir string, more []string) error {
 			if len(anchors) == 0 && len(more) > 0 {
@@ -71,15 +71,16 @@ func newLedgerVerify(flags *cli.StoreOptions) *cobra.Command {
 			return nil
 		}),
 	}
-	command.Flags().StringSliceVar(&anchors, "anchors", nil, "`files` of alerts.json, also compressed, or heads that enrich ledger head has written")
-	command.Flags().StringArrayVar(&keys, "key", nil, "public `key` that you have noted as this ledger's")
+	command.Flags().StringSliceVar(&anchors, "anchors", nil, "alerts.json `files`, optionally compressed, or heads from "+
+		"enrich ledger head")
+	command.Flags().StringArrayVar(&keys, "key", nil, "the ledger's expected public `key`")
 	command.Flags().BoolVar(&flags.JSON, "json", false, "print the findings as JSON")
 	return command
 }
 
 func newLedgerHead(flags *cli.StoreOptions) *cobra.Command {
 	return &cobra.Command{
-		Use: "head", Short: "Write the ledger's signed head, to keep it elsewhere", Args: cobra.NoArgs,
+		Use: "head", Short: "Print the ledger's signed head, to keep elsewhere", Args: cobra.NoArgs,
 		RunE: flags.Reads(func(cmd *cobra.Command, kept *store.Reader, dir string, _ []string) error {
 			return cli.Coded(audit.WriteHead(cmd.Context(), cmd.OutOrStdout(), kept, dir))
 		}),
@@ -87,7 +88,7 @@ func newLedgerHead(flags *cli.StoreOptions) *cobra.Command {
 }
 
 func newIncidentCertificate(opts *cli.Options) *cobra.Command {
-	return cli.Reading(opts, "certificate ID|last|PLAN", "Print the signed proof that a cluster was closed", cobra.ExactArgs(1), func(ctx context.Context, history service.History, args []string) (view.Result, error) {
+	return cli.Reading(opts, "certificate ID|last|PLAN", "Print the signed proof that a cluster was sealed", cobra.ExactArgs(1), func(ctx context.Context, history service.History, args []string) (view.Result, error) {
 		found, err := history.Certificate(ctx, access.StoreReader(), args[0])
 		return view.Certificate(found), err
 	})
@@ -96,7 +97,7 @@ func newIncidentCertificate(opts *cli.Options) *cobra.Command {
 func newVerify(opts *cli.Options) *cobra.Command {
 	var keys []string
 	var asJSON bool
-	command := &cobra.Command{Use: "verify FILE", Short: "Check a certificate that a cluster was closed", Args: cobra.ExactArgs(1), RunE: func(cmd *cobra.Command, args []string) error {
+	command := &cobra.Command{Use: "verify FILE", Short: "Verify the certificate of a seal", Args: cobra.ExactArgs(1), RunE: func(cmd *cobra.Command, args []string) error {
 		if len(keys) == 0 { // on the manager the key is at hand
 			if cfg, err := opts.Load(); err == nil {
 				keys = audit.KeyIn(cfg.Store.Dir)
@@ -111,7 +112,7 @@ func newVerify(opts *cli.Options) *cobra.Command {
 		}
 		return cli.Show(cmd, asJSON, genuine.Certificate, genuine.Write)
 	}}
-	command.Flags().StringArrayVar(&keys, "key", nil, "public `key` of the manager's ledger; on the manager itself it is known")
-	command.Flags().BoolVar(&asJSON, "json", false, "print what is certified as JSON")
+	command.Flags().StringArrayVar(&keys, "key", nil, "public `key` of the manager's ledger; optional on the manager itself")
+	command.Flags().BoolVar(&asJSON, "json", false, "print the certificate's content as JSON")
 	return command
 }

@@ -17,7 +17,7 @@ func newLookup(opts *cli.Options) *cobra.Command {
 	var asJSON bool
 	var cluster string
 	command := &cobra.Command{
-		Use: "lookup ACCESSOR|HASH|NAME", Short: "Ask Vault whose token it is, and what they may do", Args: cobra.ExactArgs(1),
+		Use: "lookup ACCESSOR|HASH|NAME", Short: "Look up a token's owner and permissions in Vault", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			key, err := vaultlookup.ReadKey(args[0], cmd.InOrStdin())
 			if err != nil {

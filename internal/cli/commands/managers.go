@@ -26,7 +26,7 @@ func sharing(opts *cli.Options, command *cobra.Command) *cobra.Command {
 				return
 			}
 			if err := managers.Share(cmd.Context(), cfg); err != nil {
-				cli.Warn(cmd.ErrOrStderr(), "the other managers know nothing of what this command has done: "+err.Error())
+				cli.Warn(cmd.ErrOrStderr(), "the other managers were not informed of this command: "+err.Error())
 			}
 		}()
 		return run(cmd, args)
@@ -54,13 +54,14 @@ func haltAll(opts *cli.Options) func(*api.Client, context.Context, string) (serv
 
 func newStoreRetire(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "retire MANAGER", Short: "Stop waiting for a manager that shared the store, and is gone for good", Args: cobra.ExactArgs(1),
+		Use: "retire MANAGER", Short: "Remove a manager that is permanently gone from a high availability group", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cfg, err := opts.Load()
 			if err != nil {
 				return err
 			}
-			return sayDone(cmd, managers.Retire(cmd.Context(), cfg, args[0]), "nobody waits for %s any more; it joins again if its daemon starts", args[0])
+			return sayDone(cmd, managers.Retire(cmd.Context(), cfg, args[0]), "%s is retired; it rejoins if "+
+				"its daemon starts", args[0])
 		},
 	}
 }

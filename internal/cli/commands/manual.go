@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"custom-vault/internal/cli"
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/terminal"
 )
 
@@ -19,7 +23,8 @@ func newManual(version string) *cobra.Command {
 		Use: "manual", Short: "Print the manual page: the help of every command", Args: cobra.NoArgs, Hidden: true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			root := cmd.Root()
-			_, err := fmt.Fprint(cmd.OutOrStdout(), terminal.ManPage(root.Name(), version, "who is behind an alert about HashiCorp Vault", helpOf(root)))
+			_, err := fmt.Fprint(cmd.OutOrStdout(), terminal.ManPage(root.Name(), version, "detect and contain compromised "+
+				"HashiCorp Vault credentials", helpOf(root)))
 			return cli.Failed(err)
 		},
 	}
@@ -36,10 +41,20 @@ func helpOf(command *cobra.Command) []terminal.ManSection {
 	return sections
 }
 
+// newExitCodes returns a help topic: a command that only has a text.
+func newExitCodes() *cobra.Command {
+	var text strings.Builder
+	text.WriteString("All commands share these exit codes. Each command's help lists those it uses.\n")
+	for _, code := range slices.Sorted(maps.Keys(exit.Meanings)) {
+		fmt.Fprintf(&text, "\n  %3d  %s", code, exit.Meanings[code])
+	}
+	return &cobra.Command{Use: "exit-codes", Short: "The exit codes of all commands", Long: text.String()}
+}
+
 func newTexts() *cobra.Command {
 	var asJSON bool
 	command := &cobra.Command{
-		Use: "texts [CODE]", Short: "Explain what custom-vault says: what happened, why it matters, what to do", Args: cobra.MaximumNArgs(1),
+		Use: "texts [CODE]", Short: "Explain the code of a health check, event, guard or log line", Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			all := catalog.Of(append(args, "")[0])
 			if len(all) == 0 {

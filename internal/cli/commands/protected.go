@@ -18,7 +18,7 @@ func newProtected(opts *cli.Options) *cobra.Command {
 			return view.ProtectedNames(found), err
 		})
 	var asked service.Pinning
-	pin := cli.Asking(opts, "pin NAME", "Pin a protected name to the identity that it fits now", cobra.ExactArgs(1),
+	pin := cli.Asking(opts, "pin NAME", "Pin a protected name to the identity that it matches now", cobra.ExactArgs(1),
 		func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 			asked.Name = args[0]
 			found, err := api.Pin.Call(ctx, daemon, asked)

@@ -24,11 +24,11 @@ var update = flag.Bool("update", false, "write docs/reference.md")
 const referenceHead = `# Reference
 
 This page is generated from the code. It has [exit codes](#exit-codes), [events](#events), [their fields](#fields-of-events) and [commands](#commands).
-Other pages have [configuration keys](configure.md#every-key), [faults](faults.md) and [metrics](operate.md#metrics).
+Other pages have [configuration keys](configure.md#every-key), [health checks](faults.md) and [metrics](operate.md#metrics).
 
 ## Exit codes
 
-The help of a command says which of them it uses.
+All commands share these codes, and `+"`enrich help exit-codes`"+` prints them. The help of a command lists those that it uses.
 
 | code | meaning |
 |---|---|

@@ -27,7 +27,7 @@ func newSeal(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Seal}
 	var yes, dryRun bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "seal", "Seal a Vault cluster now, and prove it", cobra.NoArgs, func(ctx context.Context, running *api.Client, _ []string) (said view.Result, err error) {
+	command = cli.Asking(opts, "seal", "Seal a Vault cluster now", cobra.NoArgs, func(ctx context.Context, running *api.Client, _ []string) (said view.Result, err error) {
 		err = orStandIn(command, opts, running, func(daemon *api.Client) (err error) {
 			if dryRun {
 				said, err = cli.CheckOrder(ctx, daemon, order)
@@ -43,10 +43,11 @@ func newSeal(opts *cli.Options) *cobra.Command {
 		})
 		return said, err
 	})
-	command.Flags().StringVar(&order.Why, "reason", "", "`reason`, which the events and the ledger show")
+	command.Flags().StringVar(&order.Why, "reason", "", "`reason` to record in events and the ledger")
 	command.Flags().StringVar(&order.Cluster, "cluster", "", "`name` of the cluster, where the configuration has several")
-	command.Flags().BoolVar(&yes, "yes", false, "do not ask whether to seal")
-	command.Flags().BoolVar(&dryRun, "dry-run", false, "only show which nodes would be sealed, what holds the seal back, and whether all is there that it needs")
+	command.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "only show which nodes would be sealed, what would block the seal, and "+
+		"whether the prerequisites are met")
 	_ = command.MarkFlagRequired("reason") // there is such a flag
 	return command
 }
@@ -82,7 +83,7 @@ func newDrill(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Drill}
 	var yes bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "drill", "Try all of a seal but the seal itself", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
+	command = cli.Asking(opts, "drill", "Test every step of a seal without sealing", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
 		return cli.CarryOut(ctx, command, daemon, order, func(preview view.Preview) string {
 			viaAgent := slices.ContainsFunc(preview.Nodes, func(n response.ProposedNode) bool { return n.Agent != "" || n.Ways() == "" })
 			if yes || !preview.Drilled.IsZero() || !viaAgent {
@@ -93,9 +94,9 @@ func newDrill(opts *cli.Options) *cobra.Command {
 				"Has each of them the present one? [y/N] "
 		})
 	})
-	command.Flags().StringVar(&order.Why, "reason", "to see whether a seal would work", "`reason`, which the events and the ledger show")
+	command.Flags().StringVar(&order.Why, "reason", "to see whether a seal would work", "`reason` to record in events and the ledger")
 	command.Flags().StringVar(&order.Cluster, "cluster", "", "`name` of the cluster, where the configuration has several")
-	command.Flags().BoolVar(&yes, "yes", false, "do not ask anything")
+	command.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return command
 }
 
@@ -104,7 +105,7 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 	var lasts time.Duration
 	var dryRun bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "revoke ACCESSOR|NAME", "Revoke a token, or disable an entity, and see Vault confirm it", cobra.ExactArgs(1),
+	command = cli.Asking(opts, "revoke ACCESSOR|NAME", "Revoke a token, or disable an entity", cobra.ExactArgs(1),
 		func(ctx context.Context, running *api.Client, args []string) (said view.Result, err error) {
 			if asked.Whom, err = vaultlookup.ReadKey(args[0], command.InOrStdin()); err != nil {
 				return nil, cli.Usage(err)
@@ -133,23 +134,23 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 			}
 			return said, err
 		})
-	command.Flags().StringVar(&asked.Why, "reason", "", "`reason`, which events and the ledger show")
+	command.Flags().StringVar(&asked.Why, "reason", "", "`reason` to record in events and the ledger")
 	command.Flags().StringVar(&asked.Cluster, "cluster", "", "`name` of the cluster; needed where several are configured")
 	command.Flags().DurationVar(&lasts, "for", 0, "how long an entity is disabled, such as 4h; by default until enrich undo")
-	command.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would be done, and whether something stands against it")
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would happen, and what would block it")
 	_ = command.MarkFlagRequired("reason") // there is such a flag
 	return command
 }
 
 func newUndo(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "undo INCIDENT|NAME", "Enable again whom custom-vault has disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+	return cli.Asking(opts, "undo INCIDENT|NAME", "Re-enable entities that custom-vault disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 		found, err := api.Undo.Call(ctx, daemon, service.Undoing{Of: args[0]})
 		return view.Said(found), err
 	})
 }
 
 func newRelease(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "release INCIDENT|PLAN", "Before you unseal: end the watch, and list what to replace", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+	return cli.Asking(opts, "release INCIDENT|PLAN", "Release a seal before you unseal, and list what to rotate", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 		found, err := api.Release.Call(ctx, daemon, args[0])
 		return view.Checklist(found), err
 	})
@@ -157,10 +158,10 @@ func newRelease(opts *cli.Options) *cobra.Command {
 
 func newIncidentRotate(opts *cli.Options) *cobra.Command {
 	var why string
-	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what is left to revoke or replace, and tick it off", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what to revoke or rotate, and mark items complete", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
 		found, err := api.Rotate.Call(ctx, daemon, service.Ticks{ID: args[0], Items: args[1:], Why: why})
 		return view.Checklist(found), err
 	})
-	command.Flags().StringVar(&why, "why", "", "`text` that says what you have done about the items")
+	command.Flags().StringVar(&why, "why", "", "`text` that describes what you did about the items")
 	return command
 }

@@ -18,14 +18,14 @@ import (
 )
 
 func newRules(opts *cli.Options) *cobra.Command {
-	return cli.Group("rules", "Show, check and test the rules that decide", newRulesShow(), newRulesLint(opts), newRulesTest(),
+	return cli.Group("rules", "Show, validate and test decision rules", newRulesShow(), newRulesLint(opts), newRulesTest(),
 		newRulesAccept(opts),
-		cli.Printing("reference", "Print the keys of a rule, and what its condition can name", rules.WriteKeysAndFacts))
+		cli.Printing("reference", "Print the keys of a rule, and the facts its condition can use", rules.WriteKeysAndFacts))
 }
 
 func newRulesShow() *cobra.Command {
 	return &cobra.Command{
-		Use: "show [SET]", Short: "Print a set of rules that comes with the program: default, article or retired", Args: cobra.MaximumNArgs(1),
+		Use: "show [SET]", Short: "Print a built-in rule set: default, article or retired", Args: cobra.MaximumNArgs(1),
 		ValidArgs: []string{rules.Default, rules.Article, rules.Retired},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, err := rules.Source(rules.ReadFile, append(args, rules.Default)[0])
@@ -40,7 +40,7 @@ func newRulesShow() *cobra.Command {
 
 func newRulesLint(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "lint FILE...", Short: "Check files of rules and of tests", Args: cobra.MinimumNArgs(1),
+		Use: "lint FILE...", Short: "Validate rule files and test files", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			beside := slices.Clone(args)
 			if cfg, err := opts.Load(); err == nil { // files can be checked without a configuration
@@ -72,7 +72,7 @@ func newRulesTest() *cobra.Command {
 	var run string
 	command := &cobra.Command{
 		Use:   "test [SET|FILE]...",
-		Short: "Test rules by their examples and by recorded alerts",
+		Short: "Test rules against their examples and recorded alerts",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			only, err := regexp.Compile(run)
 			if err != nil {
@@ -94,17 +94,17 @@ func newRulesTest() *cobra.Command {
 			return nil
 		},
 	}
-	command.Flags().StringVar(&run, "run", "", "test only what has a name that matches this regular expression")
+	command.Flags().StringVar(&run, "run", "", "run only tests whose name matches this regular expression")
 	return command
 }
 
 func newRuleset(opts *cli.Options) *cobra.Command {
-	return cli.Group("ruleset", "Install the decoders and rules that Wazuh loads, or write them into a folder",
-		newRulesetPlacing("install", "Install the decoders and rules on this manager, and keep files that somebody has changed", cobra.NoArgs,
+	return cli.Group("ruleset", "Install or export the Wazuh decoders and rules",
+		newRulesetPlacing("install", "Install the decoders and rules on this manager, keeping modified files", cobra.NoArgs,
 			func(home string, base int, v manager.Variant, _ []string) (manager.Placed, error) {
 				return manager.InstallRules(home, base, v)
 			}),
-		newRulesetPlacing("write DIR", "Write the decoders and rules into a folder, for a manager", cobra.ExactArgs(1),
+		newRulesetPlacing("write DIR", "Write the decoders and rules to a folder", cobra.ExactArgs(1),
 			func(home string, base int, v manager.Variant, args []string) (manager.Placed, error) {
 				at, err := manager.WriteRules(home, args[0], base, v)
 				return manager.Placed{Base: at}, err
@@ -131,7 +131,7 @@ func newRulesetPlacing(use, short string, args cobra.PositionalArgs, place func(
 
 func newRulesetList(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "Print the list of declared jobs for Wazuh", Args: cobra.NoArgs,
+		Use: "list", Short: "Print the list of allowlisted jobs for Wazuh", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg, err := opts.Load()
 			if err != nil {

@@ -36,14 +36,14 @@ var pageHead = regexp.MustCompile(`^<!DOCTYPE html>`)
 func newScan(opts *cli.Options) *cobra.Command {
 	var flags scanOptions
 	command := &cobra.Command{
-		Use: "scan FILE...", Short: "Find what deserves a look in audit logs, without Wazuh or Vault", Args: cobra.MinimumNArgs(1),
+		Use: "scan FILE...", Short: "Scan audit logs for incidents, without Wazuh or Vault", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runScan(cmd, opts, flags, args) },
 	}
 	command.Flags().StringVar(&flags.decisions, "decisions", "", "write a line of JSON for each decision of notify or higher into a `file`; - is stdout")
-	command.Flags().StringVar(&flags.html, "html", "", "write the report into a `file`, too, as one page with charts")
+	command.Flags().StringVar(&flags.html, "html", "", "also write the report to an HTML `file` with charts")
 	command.Flags().BoolVar(&flags.asJSON, "json", false, "print the report as JSON")
-	command.Flags().BoolVar(&flags.propose, "propose", false, "print a block of declarations in place of the report")
-	command.Flags().BoolVar(&flags.learn, "learn", false, "hand the baselines to the running daemon; this reads its configuration")
+	command.Flags().BoolVar(&flags.propose, "propose", false, "print a proposed allowlist instead of the report")
+	command.Flags().BoolVar(&flags.learn, "learn", false, "send the baselines to the running daemon; this reads its configuration")
 	command.Flags().StringVar(&flags.cluster, "cluster", "", "`name` of the cluster that --learn is for, if there are several")
 	command.MarkFlagsMutuallyExclusive("propose", "json")
 	return command
@@ -105,7 +105,7 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 		return err
 	}
 	if result.Unread != nil { // the daemon would keep a baseline with a hole
-		return cli.Failed(fmt.Errorf("nothing is handed over, because a file was not read to its end: %w", result.Unread))
+		return cli.Failed(fmt.Errorf("no baselines were sent, because a file was not read completely: %w", result.Unread))
 	}
 	said, err := teach(ctx, api.Find(opts.Config, ""), flags.cluster, result.Memory)
 	if err == nil {

@@ -33,7 +33,8 @@ func newServe(opts *cli.Options) *cobra.Command {
 			return cli.Failed(daemon.Serve(cmd.Context(), reload, o))
 		},
 	}
-	command.Flags().DurationVar(&since, "since", 0, "at the very first start, or after the store was lost, begin with alerts this old, such as 24h; they never lead to a response")
+	command.Flags().DurationVar(&since, "since", 0, "on the first start, or after the store was lost, begin with alerts this "+
+		"old, such as 24h; they never cause a response")
 	return command
 }
 

@@ -15,11 +15,11 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	s := setup.Setup{Answers: setup.Default()}
 	var answers string
 	var undo bool
-	command := &cobra.Command{Use: "setup", Short: "Prepare this Wazuh manager for custom-vault, or undo that", Args: cobra.NoArgs}
+	command := &cobra.Command{Use: "setup", Short: "Set up custom-vault on this Wazuh manager, or undo the setup", Args: cobra.NoArgs}
 	flags := command.Flags()
 	flags.StringVar(&s.Home, "home", s.Home, "`folder` of the Wazuh manager")
-	flags.BoolVar(&s.Yes, "yes", false, "carry out the plan, and ask nothing")
-	flags.BoolVar(&s.Diff, "diff", false, "show each changed line and each request in the plan")
+	flags.BoolVar(&s.Yes, "yes", false, "apply the changes without asking")
+	flags.BoolVar(&s.Diff, "diff", false, "show every changed line and every request")
 	flags.BoolVar(&s.Restart, "restart", false, "restart the manager and start the daemon at the end")
 	flags.StringArrayVar(&s.Nodes, "node", nil, "`address` of a Vault node, or AGENT=ADDRESS; may be repeated; otherwise VAULT_ADDR")
 	flags.StringVar(&s.VaultCA, "vault-ca", "", "PEM `file` with the CA of the Vault nodes; otherwise VAULT_CACERT")
@@ -28,15 +28,16 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags.StringVar(&s.AuditLog, "audit-log", s.AuditLog, "`file` on the Vault nodes, to which the audit device writes")
 	flags.StringVar(&s.Group, "group", s.Group, "`group` whose agent.conf names Vault's logs; otherwise a group of each node's agent")
 	flags.StringArrayVar(&s.ServerLogs, "server-log", s.ServerLogs, "`file` with Vault's server log, or journald; may be repeated")
-	flags.StringVar(&s.VaultUnit, "vault-unit", "", "systemd `unit` that vault-seal may restart if Vault refuses to seal")
+	flags.StringVar(&s.VaultUnit, "vault-unit", "", "systemd `unit` that vault-seal may restart if Vault denies the seal")
 	flags.BoolVar(&s.AppRole, "approle", false, "let the daemon log in by AppRole, not with a token")
 	flags.BoolVar(&s.Responder, "responder", false, "also create the token that revokes tokens and disables entities; arms nothing")
-	flags.BoolVar(&s.Direct, "direct", false, "let the nodes also take orders without Wazuh, at port 8210")
-	flags.StringVar(&s.DirectCert, "direct-cert", "", "`file` on the nodes with the certificate for that; otherwise /opt/vault/tls/tls.crt")
+	flags.BoolVar(&s.Direct, "direct", false, "let the nodes also accept commands without Wazuh, on port 8210")
+	flags.StringVar(&s.DirectCert, "direct-cert", "", "certificate `file` on the nodes for --direct; otherwise "+
+		"/opt/vault/tls/tls.crt")
 	flags.StringVar(&s.DirectKey, "direct-key", "", "`file` on the nodes with its key; otherwise /opt/vault/tls/tls.key")
 	flags.StringVar(&s.APIAddress, "api-address", "", "`address` of the Wazuh API, if it does not listen on localhost")
 	flags.StringVar(&s.APICA, "api-ca", "", "PEM `file` with its certificate or CA, if it runs on another manager")
-	flags.StringVar(&s.APIUser, "api-user", s.APIUser, "`name` of an administrator of the Wazuh API, who makes the daemon's user there")
+	flags.StringVar(&s.APIUser, "api-user", s.APIUser, "`name` of a Wazuh API administrator, used to create the daemon's user")
 	flags.StringVar(&s.APIPassword, "api-password-file", "", "`file` with that administrator's password")
 	flags.StringVar(&s.Deploy, "deploy", "", "write files for containers into the folder of --print; the `target` is docker, docker-cluster or kubernetes")
 	flags.StringVar(&s.Image, "image", "", "with --deploy: `name` of the image in your registry; otherwise custom-vault:VERSION")
@@ -46,15 +47,16 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags.BoolVar(&s.ScaleToZero, "scale-to-zero", false, "let a seal scale that StatefulSet to zero, and write the role for it")
 	flags.StringVar(&s.StoreURL, "store-url", "", "with --deploy: `address` of your own PostgreSQL, in place of the one in the files")
 	flags.StringVar(&s.StoreCA, "store-ca", "", "PEM `file` with its CA")
-	flags.StringVar(&s.Dashboard, "dashboard", "", "`address` of Wazuh's dashboard: import the ready-made views there, and do nothing else")
+	flags.StringVar(&s.Dashboard, "dashboard", "", "`address` of Wazuh's dashboard: only import the dashboards there")
 	flags.StringVar(&s.DashboardCA, "dashboard-ca", "", "PEM `file` with its CA; otherwise those of the operating system")
 	flags.StringVar(&s.DashboardUser, "dashboard-user", s.DashboardUser, "`name` of a user who may write saved objects")
 	flags.StringVar(&s.DashboardPassword, "dashboard-password-file", "", "`file` with that user's password")
 	flags.StringVar(&s.DashboardTenant, "dashboard-tenant", "", "`name` of the tenant, if not the user's default one")
-	flags.StringVar(&answers, "answers", "", "YAML `file` with values for these flags; a flag that is given counts more")
-	flags.StringVar(&s.Backups, "backups", setup.DefaultBackups, "`folder` for copies of how everything was before")
-	flags.StringVar(&s.Print, "print", "", "`folder` for the new files of each host; change nothing here, nor in Vault, nor at the Wazuh API")
-	flags.BoolVar(&undo, "undo", false, "put everything back as it was before the first enrich setup")
+	flags.StringVar(&answers, "answers", "", "YAML `file` with values for these flags; flags on the command line take precedence")
+	flags.StringVar(&s.Backups, "backups", setup.DefaultBackups, "`folder` for backups of the changed files")
+	flags.StringVar(&s.Print, "print", "", "`folder` to write each host's files to, without changing this host, Vault "+
+		"or the Wazuh API")
+	flags.BoolVar(&undo, "undo", false, "restore the state from before the first enrich setup")
 	command.RunE = func(cmd *cobra.Command, _ []string) error {
 		cmd.Flags().Visit(func(flag *pflag.Flag) { s.Flags = append(s.Flags, flag.Name) })
 		if answers != "" {

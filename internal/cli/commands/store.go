@@ -34,7 +34,8 @@ func newStoreMove(opts *cli.Options) *cobra.Command {
 				return err
 			}
 			moved, err := engines.Move(cmd.Context(), cfg.Store)
-			return sayDone(cmd, err, "%d rows are in %s. Start the daemon, and delete the database of before when you no longer need it: %s",
+			return sayDone(cmd, err, "%d rows are in %s. Start the daemon, and delete the previous database when you no "+
+				"longer need it: %s",
 				moved.Rows, cfg.Store.URL, moved.Aside)
 		},
 	}
@@ -62,7 +63,7 @@ func newStoreBackup(opts *cli.Options) *cobra.Command {
 
 func newStoreRestore(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "restore FILE", Short: "Put a backup in place of the database, while the daemon runs", Args: cobra.ExactArgs(1),
+		Use: "restore FILE", Short: "Restore the database from a backup, while the daemon runs", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			backup, err := os.Open(args[0]) // before root's rights are given up
 			if err != nil {
@@ -74,14 +75,14 @@ func newStoreRestore(opts *cli.Options) *cobra.Command {
 				return err
 			}
 			return sayDone(cmd, sqlite.Restore(cmd.Context(), cfg.Store.Dir, backup),
-				"the backup is the store now. Delete the database of before when you no longer need it: %s/replaced.*", cfg.Store.Dir)
+				"the backup is restored. Delete the previous database when you no longer need it: %s/replaced.*", cfg.Store.Dir)
 		},
 	}
 }
 
 func newStoreVerify(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "verify", Short: "Read every page of the database, however long it takes", Args: cobra.NoArgs,
+		Use: "verify", Short: "Check every page of the database, without a time limit", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg, err := inSQLite(opts.Load())
 			if err != nil {
@@ -89,7 +90,7 @@ func newStoreVerify(opts *cli.Options) *cobra.Command {
 			}
 			err = sqlite.Verify(cmd.Context(), cfg.Store.Dir)
 			if sqlite.Damaged(err) {
-				err = fmt.Errorf("%w; put a backup back: enrich store restore FILE", err)
+				err = fmt.Errorf("%w; restore a backup: enrich store restore FILE", err)
 			}
 			return sayDone(cmd, err, "no page of the database is damaged")
 		},

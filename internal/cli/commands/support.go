@@ -9,7 +9,7 @@ import (
 
 func newSupport(opts *cli.Options) *cobra.Command {
 	return &cobra.Command{
-		Use: "support", Short: "Print a report for whoever helps you, without secrets", Args: cobra.NoArgs,
+		Use: "support", Short: "Print diagnostics for a bug report, without secrets", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return cli.Coded(support.Write(cmd.Context(), cmd.OutOrStdout(), opts.Config, opts.Version))
 		},

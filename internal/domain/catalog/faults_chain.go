@@ -6,23 +6,23 @@ import "time"
 var (
 	SilentLog = alarmChain.fault(Fault{
 		Code: "audit-log-silent", Severity: Error,
-		What: "the record of a test request to Vault did not come back through the audit log, the agent and alerts.json",
-		Why:  "nobody sees what is done in Vault, and an attacker may have done this",
-		Do: "mend the link that the message names; after a log rotation, reload Vault and restart the agent on the active node; " +
-			"/var/ossec/logs/ossec.log there says which files the agent reads",
+		What: "the record of a test request to Vault did not arrive through the audit log, the agent and alerts.json",
+		Why:  "activity in Vault is not monitored, possibly because of an attacker",
+		Do: "fix the step that the message names; after a log rotation, reload Vault and restart the agent on the active node; " +
+			"its /var/ossec/logs/ossec.log lists the files that the agent reads",
 		Run: "ssh root@{node} 'systemctl reload vault; systemctl restart wazuh-agent'",
 	})
 	EventsSilent = alarmChain.fault(Fault{
 		Code: "events-silent", Severity: Error,
 		What: "a test event of custom-vault did not appear in alerts.json",
-		Why:  "analysts do not see what custom-vault finds",
-		Do:   "remove local decoders and rules that take lines of JSON before those of custom-vault, then restart the manager",
+		Why:  "analysts do not see custom-vault's events",
+		Do:   "remove local decoders and rules that match JSON lines before custom-vault's, then restart the manager",
 		Run:  restartManager,
 	})
 	HoneySilent = alarmChain.fault(Fault{
 		Code: "honey-path-silent", Severity: Error,
-		What: "a test request for a honey path raised no alert",
-		Why:  "nobody notices an attacker who reads this secret",
+		What: "a test request for a decoy raised no alert",
+		Why:  "an attacker could read this decoy unnoticed",
 		Do: "look for a local rule of level 0 about the path, for a filter of the audit device, and for <ignore> in the agent's " +
 			"<localfile>; the command lists the local rules",
 		Run: "grep -n -A4 'level=\"[012]\"' --exclude='vault_rules*' {home}/etc/rules/*.xml",
@@ -43,9 +43,9 @@ var (
 	})
 	AnalysisdAway = alarmChain.fault(Fault{
 		Code: "analysisd-away", Severity: Error,
-		What: "wazuh-analysisd does not take the daemon's events",
+		What: "wazuh-analysisd is not accepting the daemon's events",
 		Why:  "analysts do not see them yet; they wait in the store",
-		Do:   "start wazuh-analysisd; if it runs, find out what floods it",
+		Do:   "start wazuh-analysisd; if it is running, find out what is flooding it",
 		Run:  restartManager,
 	})
 	EventsUnseen = alarmChain.fault(Fault{
@@ -58,16 +58,16 @@ var (
 	NotifyLost = alarmChain.fault(Fault{
 		Code: "notify-lost", Severity: Error, OwnEvent: true,
 		What: "events of the last 24 hours could not be delivered to a destination in notify, and are not sent again",
-		Why:  "the people or the system behind it do not know of them",
-		Do: "read these events in Wazuh (search for data.integration: custom-vault); mend the destination, and try it: enrich " +
+		Why:  "its recipients were not notified of them",
+		Do: "read these events in Wazuh (search for data.integration: custom-vault); fix the destination, and test it: enrich " +
 			"notify test NAME",
 		Run: "enrich notify list",
 	})
 	NotifyAway = alarmChain.fault(Fault{
 		Code: "notify-away", Severity: Error, After: time.Minute, OwnEvent: true,
-		What: "a destination in notify takes no messages",
-		Why:  "the people or the system behind it learn of events late, and after 24 hours not at all",
-		Do:   "the text says why: mend that; the daemon reads files with addresses, tokens and keys again by itself, and sends what waits",
+		What: "a destination in notify is not accepting messages",
+		Why:  "its recipients are notified late, and messages are dropped after 24 hours",
+		Do:   "fix the cause in the message; the daemon rereads address, token and key files, and sends the queued messages",
 		Run:  "enrich notify list",
 	})
 	RuleIDsTaken = alarmChain.fault(Fault{
@@ -81,30 +81,30 @@ var (
 	RecordsAhead = alarmChain.fault(Fault{
 		Code: "records-ahead", Severity: Error,
 		What: "within the last hour audit records were dated in the future, and the clocks of Vault's nodes do not explain it",
-		Why:  "these records are not counted, and lead to no response",
-		Do: "set the clocks of the Vault node and of this machine right (timedatectl, chronyc tracking); if both are right, " +
-			"somebody writes false records into the log",
+		Why:  "these records are not counted, and cause no response",
+		Do: "synchronise the clocks of the Vault node and this machine (timedatectl, chronyc tracking); if both are correct, the " +
+			"records are forged",
 		Run: setClock,
 	})
 	NoSources = alarmChain.fault(Fault{
 		Code: "no-sources", Severity: Error, OwnEvent: true,
 		What: "a cluster has no sources in the configuration",
-		Why:  "the daemon cannot tell Vault's own lines from imitations, so it never seals this cluster",
+		Why:  "the daemon cannot tell Vault's lines from forged ones, so it never seals this cluster",
 		Do:   "run enrich config check: it prints the block to add to the cluster",
 		Run:  "enrich config check",
 	})
 	AlertsLost = alarmChain.fault(Fault{
 		Code: "alerts-lost", Severity: Warning, OwnEvent: true,
 		What: "within the last 24 hours alerts were lost before the daemon could read them",
-		Why:  "an attack in them was not seen",
-		Do: "search Wazuh for data.custom_vault.event: gap, which names the file and the reason; then read the alerts of that time " +
-			"yourself",
+		Why:  "an attack in those alerts would have been missed",
+		Do: "search Wazuh for data.custom_vault.event: gap, which names the file and the reason; then review that period's " +
+			"alerts manually",
 		Run: "journalctl -u custom-vault --since -24h",
 	})
 	NotUnderstood = alarmChain.fault(Fault{
 		Code: "log-not-understood", Severity: Warning,
-		What: "within the last 24 hours custom-vault could not understand some lines of a cluster's logs",
-		Why:  "nobody watches what they report",
+		What: "within the last 24 hours some lines of a cluster's logs could not be parsed",
+		Why:  "the activity in those lines is not monitored",
 		Do: "search Wazuh for rule.groups: vault_unread, which shows the lines; compare the agent's settings with " +
 			"/usr/share/custom-vault/ossec.conf/agent.xml",
 		Run: "grep vault_unread {home}/logs/alerts/alerts.json | tail -n 3",
@@ -119,16 +119,16 @@ var (
 	})
 	JournalForeign = alarmChain.fault(Fault{
 		Code: "journal-foreign", Severity: Warning,
-		What: "files of others are in the folder queue/custom-vault/journal below wazuh.home",
+		What: "the folder queue/custom-vault/journal below wazuh.home contains unexpected files",
 		Why:  "such a file can keep integratord's program custom-vault from writing alerts there",
-		Do: "remove the files; if a file is named after an hour that is yet to come, set the clock right instead, and the daemon " +
+		Do: "remove the files; if a file is named after a future hour, correct the clock instead, and the daemon " +
 			"reads and deletes it",
 		Run: "ls -la {home}/queue/custom-vault/journal",
 	})
 	SourceBehind = alarmChain.fault(Fault{
 		Code: "source-behind", Severity: Warning, After: time.Minute,
-		What: "the daemon is behind: many alerts are not read yet",
-		Why:  "events and responses come late",
+		What: "the daemon has a large backlog of unread alerts",
+		Why:  "events and responses are delayed",
 		Do:   "if a flood of alerts has just ended, wait; otherwise check the disk, and whether Vault answers slowly",
 		Run:  "journalctl -u custom-vault -n 50",
 	})
@@ -142,10 +142,10 @@ var (
 	})
 	ForeignSource = alarmChain.fault(Fault{
 		Code: "foreign-source", Severity: Info,
-		What: "within the last 24 hours lines that look like Vault's came from a place that is not in clusters[].sources",
-		Why:  "somebody may imitate Vault; these lines are not counted, and lead to no response",
-		Do: "search Wazuh for data.custom_vault.event: foreign-source, which names agent and place; if Vault writes there, add the " +
-			"place to clusters[].sources; if not, find out who does",
+		What: "within the last 24 hours Vault-like lines came from a log that is not in clusters[].sources",
+		Why:  "the lines may be forged; they are not counted, and cause no response",
+		Do: "search Wazuh for data.custom_vault.event: foreign-source, which names the agent and the log; if Vault writes that " +
+			"log, add it to clusters[].sources; otherwise find out what does",
 		Run: "grep foreign-source {home}/logs/alerts/alerts.json | tail -n 1",
 	})
 )

@@ -6,24 +6,24 @@ import "time"
 var (
 	DirectAway = orders.fault(Fault{
 		Code: "direct-away", Severity: Error, After: 2 * time.Minute,
-		What: "the manager does not reach the vault-seal service of a Vault node",
-		Why:  "no order reaches this node without Wazuh",
+		What: "the manager cannot reach the vault-seal service of a Vault node",
+		Why:  "commands can reach this node only through Wazuh",
 		Do: "start the service on that node, or look at the container vault-seal of its pod; if it runs, compare serve.listen in " +
 			"its vault-seal.yml with clusters[].nodes[].direct, and open that port for the managers",
 		Run: "ssh root@{node} systemctl enable --now vault-seal.service",
 	})
 	DirectRefuses = orders.fault(Fault{
 		Code: "direct-refuses", Severity: Error,
-		What: "the vault-seal service of a Vault node would not obey this manager",
-		Why:  "no order reaches this node without Wazuh",
+		What: "the vault-seal service of a Vault node would reject this manager's commands",
+		Why:  "commands can reach this node only through Wazuh",
 		Do: "give the node this manager's order.pub, a certificate that the cluster's ca_file verifies for its name, and the names " +
 			"that node and cluster have here; if its host is halted, remove the halt file there",
 		Run: "ssh root@{node} /var/ossec/active-response/bin/vault-seal check",
 	})
 	ScaleImpossible = orders.fault(Fault{
 		Code: "scale-impossible", Severity: Error, After: 2 * time.Minute,
-		What: "custom-vault may scale Vault's StatefulSet to zero, and could not do or prove that",
-		Why:  "a node that Vault refuses to seal stays open, and with auto-unseal a restart undoes a seal",
+		What: "custom-vault is configured to scale Vault's StatefulSet to zero, but could not do or verify that",
+		Why:  "a node that Vault cannot seal stays unsealed, and with auto-unseal a restart undoes a seal",
 		Do: "apply scale-role.yaml with the names of your StatefulSet, its pods and the daemon's service account; set whenScaled " +
 			"of its persistentVolumeClaimRetentionPolicy to Retain; list each pod in clusters[].nodes",
 		Run: "kubectl --namespace {namespace} describe role/custom-vault-scale rolebinding/custom-vault-scale",
@@ -39,7 +39,7 @@ var (
 		Code: "scale-undone", Severity: Warning,
 		What: "a controller manages Vault's StatefulSet, which custom-vault may scale to zero",
 		Why:  "it can set the replicas back, and with auto-unseal that undoes the seal",
-		Do: "let the controller ignore spec.replicas of this StatefulSet; custom-vault cannot see that, so then say it with the " +
+		Do: "make the controller ignore spec.replicas of this StatefulSet; custom-vault cannot detect that, so then add the " +
 			"annotation custom-vault/replicas-ignored",
 		Run: "kubectl --namespace {namespace} annotate statefulset {statefulset} custom-vault/replicas-ignored=true",
 	})

@@ -5,22 +5,22 @@ var (
 	SetupUnfinished = files.fault(Fault{
 		Code: "setup-unfinished", Severity: Error,
 		What: "enrich setup was interrupted, or is still running",
-		Why:  "a part of the installation is missing, or is not in effect yet",
-		Do:   "run the same command again, with the same answers: it does the rest",
+		Why:  "the installation is incomplete, or not in effect yet",
+		Do:   "run the same command again with the same answers to finish it",
 		Run:  "enrich setup",
 	})
 	ConfigMissing = files.fault(Fault{
 		Code: "configuration-missing", Severity: Error,
 		What: "the daemon has no configuration file",
 		Why:  "it does not start",
-		Do:   "put it back from your backup, or let enrich setup write a new one: /usr/share/doc/custom-vault/quickstart.md",
+		Do:   "restore it from a backup, or let enrich setup write a new one: /usr/share/doc/custom-vault/quickstart.md",
 		Run:  "enrich setup",
 	})
 	FolderMissing = files.fault(Fault{
 		Code: "folder-missing", Severity: Error,
 		What: "a folder that custom-vault needs is missing",
 		Why:  "the daemon does not start without it",
-		Do:   "make the folder, with the owner and mode that it must have",
+		Do:   "create the folder with the required owner and mode",
 		Run:  "install -d -o {user} -g {group} -m {mode} {file}",
 	})
 	MountWrong = files.fault(Fault{
@@ -32,7 +32,7 @@ var (
 	})
 	InTheWay = files.fault(Fault{
 		Code: "file-in-the-way", Severity: Error,
-		What: "a file stands where a folder belongs, or a folder where a file belongs",
+		What: "a path is a file instead of a folder, or a folder instead of a file",
 		Why:  "custom-vault cannot use the path; Docker makes such a folder when it mounts a missing file",
 		Do:   "move it aside, and run enrich check again",
 		Run:  "mv -T {file} {file}.aside",
@@ -46,9 +46,9 @@ var (
 	})
 	FileExposed = files.fault(Fault{
 		Code: "file-exposed", Severity: Error,
-		What: "somebody else can change a file that decides what the daemon does",
-		Why:  "whoever changes it can arm a seal, or have the daemon believe a false Vault",
-		Do:   "find out who has changed the file, then take the right away from others",
+		What: "other users can modify a file that controls the daemon",
+		Why:  "they could arm a seal, or point the daemon at a fake Vault",
+		Do:   "check who changed the file, then remove write access for other users",
 		Run:  "chown root {file} && chmod go-w {file}",
 	})
 	SecretMissing = files.fault(Fault{
@@ -62,30 +62,30 @@ var (
 	SecretAccess = files.fault(Fault{
 		Code: "secret-access", Severity: Error,
 		What: "a file with a secret has the wrong owner or mode",
-		Why:  "the daemon cannot read it, or refuses it because others can",
-		Do:   "give the file to the daemon alone; if others could read it, make a new secret",
+		Why:  "the daemon cannot read it, or rejects it because other users can",
+		Do:   "restrict the file to the daemon's user; if others could read it, rotate the secret",
 		Run:  "chown {user}:{group} {file} && chmod 0400 {file}",
 	})
 	SecretUnusable = files.fault(Fault{
 		Code: "secret-unusable", Severity: Error,
-		What: "a file for a secret holds something else",
+		What: "a secret file has invalid content",
 		Why:  "the daemon does not start, or cannot log in there",
 		Do:   "write the secret into the file: run the command, paste the secret as one line, and press Ctrl-D",
 		Run:  "install -o {user} -g {group} -m 0400 /dev/stdin {file}",
 	})
 	OrderKeyLost = files.fault(Fault{
 		Code: "order-key-lost", Severity: Error,
-		What: "the key that signs orders is missing, damaged, or not the one in order.pub",
-		Why:  "a Vault node refuses an order that another key has signed, and reports or refuses an unsigned one",
-		Do: "paste the key from your backup; without one, remove order.key and order.pub, run enrich keys init, and copy order.pub " +
-			"to each Vault node",
+		What: "the key that signs commands is missing, damaged, or does not match order.pub",
+		Why:  "Vault nodes reject commands signed with another key, and report or reject unsigned ones",
+		Do: "restore the key from a backup; without one, remove order.key and order.pub, run enrich keys init, and copy " +
+			"order.pub to each Vault node",
 		Run: "install -o {user} -g {group} -m 0400 /dev/stdin {key}",
 	})
 	CAUnusable = files.fault(Fault{
 		Code: "ca-file-unusable", Severity: Error,
-		What: "a file with the certificate of an authority is missing, or holds none",
-		Why:  "the daemon cannot tell the real server from a false one, so it does not start",
-		Do:   "copy the authority's certificate to this machine as ca.pem, and put it into its place",
+		What: "a CA file is missing, or contains no certificate",
+		Why:  "the daemon cannot authenticate the server, so it does not start",
+		Do:   "copy the CA certificate to this machine as ca.pem, and install it",
 		Run:  "install -o root -g {group} -m 0644 ca.pem {file}",
 	})
 	StoreUnusable = files.fault(Fault{
@@ -99,29 +99,30 @@ var (
 		Code: "database-unusable", Severity: Error,
 		What: "the PostgreSQL database at store.url cannot be used",
 		Why:  "the daemon does not start, or decides nothing; alerts wait in Wazuh's files",
-		Do:   "do what the error says, and check again",
+		Do:   "fix the cause in the error, and check again",
 		Run:  "enrich check",
 	})
 	StoreDamaged = files.fault(Fault{
 		Code: "store-damaged", Severity: Error,
 		What: "the daemon's database is damaged",
 		Why:  "the daemon does not start, or stops deciding when it meets the damage",
-		Do: "put back the newest file of enrich store backup; the daemon may run. Without one, save what enrich ledger show --json still " +
-			"prints, stop the daemon and move state.db* out of store.dir: it then starts without its incidents and its ledger",
+		Do: "restore the newest file from enrich store backup; the daemon can keep running. Without a backup, save what enrich " +
+			"ledger show --json still prints, stop the daemon and move state.db* out of store.dir: it then starts without its " +
+			"incidents and its ledger",
 		Run: "enrich store restore BACKUP",
 	})
 	StoreGone = files.fault(Fault{
 		Code: "store-removed", Severity: Error,
-		What: "somebody has removed the database of the running daemon",
+		What: "the database of the running daemon was deleted",
 		Why:  "the daemon handles no alert",
-		Do:   "put a backup back; without one, the daemon starts without its incidents and its ledger",
+		Do:   "restore a backup; without one, the daemon starts without its incidents and its ledger",
 		Run:  "systemctl restart custom-vault",
 	})
 	DiskFull = files.fault(Fault{
 		Code: "disk-full", Severity: Error,
 		What: "a disk that custom-vault or Wazuh writes to is full",
 		Why:  "alerts wait or are lost, and nothing is sealed meanwhile",
-		Do:   "make room; this command shows what takes most of it",
+		Do:   "free up space; this command shows what uses the most",
 		Run:  "du -xh --max-depth=3 {file} | sort -h | tail",
 	})
 	NotInGroup = files.fault(Fault{
@@ -141,36 +142,36 @@ var (
 	ProgramAccess = files.fault(Fault{
 		Code: "program-access", Severity: Error,
 		What: "the program enrich has a wrong owner or mode",
-		Why:  "the daemon's user cannot start it, or somebody else can change what root runs",
-		Do:   "give the program its owner and mode back; if others could change it, install the package again",
+		Why:  "the daemon's user cannot start it, or another user can change what root runs",
+		Do:   "restore the program's owner and mode; if others could modify it, reinstall the package",
 		Run:  "chown root:root {file} && chmod 0755 {file} && systemctl start custom-vault",
 	})
 	DaemonDown = files.fault(Fault{
 		Code: "daemon-down", Severity: Error,
 		What: "the daemon does not run",
-		Why:  "nobody finds out who is behind an alert, and nothing is sealed; alerts wait in their files",
-		Do:   "start it; if it ends again, its log says why: journalctl -u custom-vault",
+		Why:  "alerts are not analysed, and no response is carried out; alerts wait in their files",
+		Do:   "start it; if it exits again, see its log: journalctl -u custom-vault",
 		Run:  "systemctl restart custom-vault",
 	})
 	NoCluster = files.fault(Fault{
 		Code: "no-cluster", Severity: Warning,
 		What: "the configuration names no Vault cluster",
 		Why:  "custom-vault cannot ask Vault who acted, and cannot respond",
-		Do:   "put the configuration back from your backup, or connect Vault",
+		Do:   "restore the configuration from a backup, or connect Vault",
 		Run:  "enrich setup",
 	})
 	NoAuditSource = files.fault(Fault{
 		Code: "no-audit-source", Severity: Warning,
 		What: "no source of a cluster is an audit log",
-		Why:  "requests to this Vault do not count, and nothing tests its alarm chain",
+		Why:  "requests to this Vault are not counted, and its alert pipeline is not tested",
 		Do:   "add a source with kind: audit for each node",
 		Run:  editConfig,
 	})
 	DaemonOld = files.fault(Fault{
 		Code: "daemon-old", Severity: Warning,
-		What: "the daemon that runs is of another release than the one that is installed",
-		Why:  "what the new release mends is not mended yet, and rules and daemon may not fit each other",
-		Do:   "restart the daemon, which loses nothing, and then the manager",
+		What: "the running daemon is not the installed release",
+		Why:  "the new release's fixes are not in effect, and the rules may not match the daemon",
+		Do:   "restart the daemon, which loses no data, and then the manager",
 		Run:  "systemctl restart custom-vault",
 	})
 	ConfigNotLoaded = files.fault(Fault{
@@ -182,30 +183,30 @@ var (
 	})
 	FileWritable = files.fault(Fault{
 		Code: "file-world-writable", Severity: Warning,
-		What: "everybody may change a file or folder on which alerts depend",
-		Why:  "whoever can reach it can forge alerts, or switch them off",
-		Do:   "find out who changed the mode, then take the right away",
+		What: "a file or folder that alerts depend on is world-writable",
+		Why:  "any user with access to it can forge or suppress alerts",
+		Do:   "check who changed the mode, then remove write access for other users",
 		Run:  "chmod o-w {file}",
 	})
 	DaemonNotAtBoot = files.fault(Fault{
 		Code: "daemon-not-at-boot", Severity: Warning,
-		What: "the daemon does not start with this machine",
-		Why:  "after the next reboot nobody guards Vault",
+		What: "the daemon does not start at boot",
+		Why:  "Vault is not monitored after the next reboot",
 		Do:   "enable the unit",
 		Run:  "systemctl enable custom-vault",
 	})
 	NodeKeyOld = files.fault(Fault{
 		Code: "node-key-old", Severity: Note,
-		What: "the files that enrich setup made for a node lack the key that signs orders now",
-		Why:  "a node with these files refuses each order",
-		Do:   "copy the present order.pub there, and to the node",
+		What: "the files that enrich setup wrote for a node lack the current signing key",
+		Why:  "a node with these files rejects every command",
+		Do:   "copy the current order.pub there, and to the node",
 		Run:  "cp {public} {file} && scp {file} root@{node}:/etc/vault-seal/",
 	})
 	DiskFilling = files.fault(Fault{
 		Code: "disk-filling", Severity: Warning,
 		What: "a disk that custom-vault or Wazuh writes to is almost full",
 		Why:  "when it is full, alerts wait or are lost",
-		Do:   "make room; this command shows what takes most of it",
+		Do:   "free up space; this command shows what uses the most",
 		Run:  "du -xh --max-depth=3 {file} | sort -h | tail",
 	})
 )

@@ -6,17 +6,17 @@ import "time"
 var (
 	Intruder = lookups.fault(Fault{
 		Code: "intruder", Severity: Error, OwnEvent: true,
-		What: "within the last 24 hours somebody else used a Vault token that belongs to custom-vault",
-		Why:  "whoever has the token can find out who owns which token, or seal Vault",
-		Do: "search Wazuh for data.custom_vault.event: intruder, which names the token; revoke the token; write a new one into its " +
-			"file, which the daemon reads by itself; find out who could read the old one",
+		What: "within the last 24 hours a Vault token that belongs to custom-vault was used by another client",
+		Why:  "its holder can look up the owner of any token, or seal Vault",
+		Do: "search Wazuh for data.custom_vault.event: intruder, which names the token; revoke it; write a new one to its file, " +
+			"which the daemon rereads; find out who could read the old one",
 		Run: newToken,
 		Or:  newSecretID,
 	})
 	TokenInvalid = lookups.fault(Fault{
 		Code: "vault-token-invalid", Severity: Error, After: 10 * time.Second,
 		What: "Vault does not accept the daemon's token, or there is none",
-		Why:  "only the audit log names actors, and nobody confirms them",
+		Why:  "actors are identified from the audit log only, without confirmation",
 		Do: "write a new token into the file that token_file names, or a new secret id into that of approle.secret_id_file; the " +
 			"daemon reads it by itself",
 		Run: newToken,
@@ -25,47 +25,47 @@ var (
 	VaultUnreachable = lookups.fault(Fault{
 		Code: "vault-unreachable", Severity: Error, After: 10 * time.Second,
 		What: "no node of the cluster answers: it is down, sealed or not trusted",
-		Why:  "only the audit log names actors, and nobody confirms them",
+		Why:  "actors are identified from the audit log only, without confirmation",
 		Do:   "if it is sealed, find out who sealed it and why before you unseal it; otherwise check the nodes, the network and ca_file",
 		Run:  "vault status -address={address}",
 	})
 	OwnUnknown = lookups.fault(Fault{
 		Code: "own-token-unknown", Severity: Error, After: 15 * time.Second,
-		What: "Vault has not said yet how the daemon's own token appears in its audit log",
-		Why:  "the cluster is not sealed, though the seal is armed: the daemon could take its own requests for an attacker's",
+		What: "the daemon has not yet learned how its own token appears in the audit log",
+		Why:  "an armed seal is held back, because the daemon could mistake its own requests for an attacker's",
 		Do: "let the daemon reach Vault once; if it does reach Vault, its policy lacks auth/token/lookup-self or sys/audit-hash: " +
 			"compare it with /usr/share/custom-vault/vault-policies/wazuh-lookup.hcl",
 		Run: writePolicy,
 	})
 	TokenUnfit = lookups.fault(Fault{
 		Code: "vault-token-unfit", Severity: Warning,
-		What: "the daemon's Vault token, or the AppRole role that makes it, ends too soon or after a few requests",
-		Why:  "the daemon loses its access to Vault again and again",
-		Do: "make a periodic token; for an AppRole, change the setting that the message names, and reload the daemon: systemctl " +
-			"reload custom-vault",
+		What: "the daemon's Vault token, or its AppRole role, has too short a TTL or too few uses",
+		Why:  "the daemon repeatedly loses its access to Vault",
+		Do: "create a periodic token; for an AppRole, change the setting that the message names, and reload the daemon: " +
+			"systemctl reload custom-vault",
 		Run: newToken,
 		Or:  "systemctl reload custom-vault",
 	})
 	TokenExpiring = lookups.fault(Fault{
 		Code: "vault-token-expiring", Severity: Warning,
-		What: "the daemon's Vault token ends soon, and is not being renewed",
-		Why:  "from then on only the audit log names actors",
-		Do:   "write a new token into the file that token_file names, best a periodic one",
+		What: "the daemon's Vault token expires soon, and is not being renewed",
+		Why:  "after that, actors are identified from the audit log only",
+		Do:   "write a new token, preferably a periodic one, to the file in token_file",
 		Run:  newToken,
 		Or:   newSecretID,
 	})
 	TokenProblem = lookups.fault(Fault{
 		Code: "vault-token-problem", Severity: Warning, After: 10 * time.Second,
-		What: "something is wrong with the daemon's Vault token",
+		What: "the daemon's Vault token has a problem",
 		Why:  "some actors may not be confirmed",
-		Do:   "do what the message says; the right policy is /usr/share/custom-vault/vault-policies/wazuh-lookup.hcl",
+		Do:   "follow the message; the correct policy is /usr/share/custom-vault/vault-policies/wazuh-lookup.hcl",
 		Run:  writePolicy,
 	})
 	VaultClock = lookups.fault(Fault{
 		Code: "vault-clock", Severity: Warning, After: 10 * time.Second,
 		What: "the clocks of a Vault node and of this machine differ by more than a minute",
-		Why:  "times in alerts mislead people and Wazuh's rules; the daemon itself corrects the difference",
-		Do:   "set both clocks right: timedatectl, chronyc tracking",
+		Why:  "times in alerts mislead analysts and Wazuh's rules; the daemon itself corrects for the difference",
+		Do:   "synchronise both clocks: timedatectl, chronyc tracking",
 		Run:  setClock,
 	})
 	VaultNodeAway = lookups.fault(Fault{
@@ -77,22 +77,23 @@ var (
 	})
 	DeclaredUnknown = lookups.fault(Fault{
 		Code: "declared-unknown", Severity: Warning,
-		What: "a name in the section declared fits no identity that Vault knows",
-		Why: "the declaration has no effect. For a name in protected, automatic responses are held back against each identity that " +
-			"could be meant",
-		Do:  "correct the name; enrich lookup NAME shows whom a name fits. Vault knows a user of LDAP or OIDC only after a first login",
+		What: "a name in the allowlist (declared) matches no identity in Vault",
+		Why: "the entry has no effect. For a name in protected, automatic responses are held back for every identity " +
+			"that it could mean",
+		Do: "correct the name; enrich lookup NAME shows what it matches. Vault knows an LDAP or OIDC user only after " +
+			"the first login",
 		Run: editConfig,
 	})
 	DeclaredAmbiguous = lookups.fault(Fault{
 		Code: "declared-ambiguous", Severity: Warning,
-		What: "a name in the section declared fits several identities",
-		Why:  "the declaration holds for all of them",
+		What: "a name in the allowlist (declared) matches several identities",
+		Why:  "the entry applies to all of them",
 		Do:   "write one of the forms that the message lists",
 		Run:  editConfig,
 	})
 	ProtectedNameReused = lookups.fault(Fault{
 		Code: "protected-name-reused", Severity: Warning,
-		What: "a name in declared.protected fits an identity that it is not pinned to",
+		What: "a name in declared.protected matches an identity that it is not pinned to",
 		Why:  "an attacker may be imitating a protected account. If you created the account again yourself, it is not protected now",
 		Do: "find out who created the new role, user or entity. If it is legitimate, run enrich protected pin NAME; " +
 			"otherwise revoke and delete it",
@@ -100,15 +101,16 @@ var (
 	})
 	DeclaredUnchecked = lookups.fault(Fault{
 		Code: "declared-unchecked", Severity: Info,
-		What: "the daemon's token may not ask Vault whom the declared names fit",
-		Why:  "a mistyped name goes unnoticed, protected names are not pinned, and the role of an AWS IAM login fits nobody",
-		Do:   "write the present policy wazuh-lookup into Vault",
+		What: "the daemon's token lacks permission to resolve the names in the allowlist",
+		Why:  "a mistyped name goes unnoticed, protected names are not pinned, and the role of an AWS IAM login matches no identity",
+		Do:   "write the current wazuh-lookup policy to Vault",
 		Run:  writePolicy,
 	})
 	RecordsLost = lookups.fault(Fault{
 		Code: "audit-records-lost", Severity: Warning, Recurs: true,
 		What: "within the last 24 hours an agent lost lines of Vault's audit log",
-		Why:  "an attack in them was not seen. Counts, lists of what to rotate and certificates of that time are marked as incomplete",
+		Why: "an attack in those lines would have been missed. That period's counts, rotation lists and certificates are " +
+			"marked as incomplete",
 		Do: "read Vault's own audit file for that time; run enrich check, which looks at the agent's settings; limit the rate of " +
 			"requests with a quota in Vault. A local rule that drops audit records has the same effect",
 		Run: "ssh root@{node} grep -E 'queue is full|buffer is full' /var/ossec/logs/ossec.log",

@@ -77,24 +77,24 @@ var (
 	ManagerDaemonDown = manager.fault(Fault{
 		Code: "manager-daemon-down", Severity: Error, After: time.Minute,
 		What: "a daemon of the Wazuh manager does not run",
-		Why:  "alerts stop, or the Wazuh API lets nobody in",
+		Why:  "alerts stop, or logins to the Wazuh API fail",
 		Do:   "restart the manager; its log says why the daemon ended: /var/ossec/logs/ossec.log",
 		Run:  restartManager,
 	})
 	CommandUnknown = manager.fault(Fault{
 		Code: "command-not-registered", Severity: Error,
 		What: "the manager does not know the command that wazuh.api.command names, or the command runs another program than vault-seal",
-		Why:  "no agent can be told to seal",
+		Why:  "no seal command can be sent to an agent",
 		Do: "add the <command> and <active-response> blocks of /usr/share/custom-vault/ossec.conf/manager.xml, or write " +
 			"!vault-seal into wazuh.api.command, which needs neither; this command does the latter",
 		Run: "sed -i 's|\\<command: *[^ ,}]*|command: \"!vault-seal\"|' {config} && systemctl reload custom-vault",
 	})
 	SecretsInAlerts = manager.fault(Fault{
 		Code: "secrets-in-alerts", Severity: Error,
-		What: "the audit log has tokens and secrets in clear",
-		Why:  "whoever can read alerts can use them: the audit device has log_raw=true",
-		Do: "enable the audit device again without log_raw; then revoke the tokens, replace the secrets, and delete the alerts " +
-			"that hold them",
+		What: "the audit log contains tokens and secrets in plaintext",
+		Why:  "anyone who can read alerts can use them: the audit device has log_raw=true",
+		Do: "enable the audit device again without log_raw; then revoke the tokens, rotate the secrets, and delete the alerts " +
+			"that contain them",
 		Run: replaceDevice,
 		Or:  "vault audit list -detailed",
 	})
@@ -122,16 +122,16 @@ var (
 	})
 	HookDifferent = manager.fault(Fault{
 		Code: "hook-different", Severity: Warning,
-		What: "another program stands in the place of integratord's program custom-vault",
+		What: "integratord's program custom-vault was replaced with another program",
 		Why:  "there is no second copy of alerts, and the other program gets each alert about Vault",
-		Do:   "find out who replaced the program, then copy ours back",
+		Do:   "find out who replaced the program, then restore the original",
 		Run:  installHook,
 	})
 	HookRefused = manager.fault(Fault{
 		Code: "hook-refused", Severity: Warning,
 		What: "integratord's program custom-vault has a wrong owner or mode",
 		Why:  "there is no second copy of alerts; integratord refuses a program that its own user could change, and one that it may not run",
-		Do:   "give the program its owner and mode back",
+		Do:   "restore the program's owner and mode",
 		Run:  "chown root:{group} {file} && chmod 0750 {file}",
 	})
 	HookNotConfigured = manager.fault(Fault{
@@ -154,29 +154,29 @@ var (
 	SiteBusy = manager.fault(Fault{
 		Code: "site-busy", Severity: Note,
 		What: "Vault causes more than a million alerts a day, and Wazuh writes two large ones for each request",
-		Why:  "alerts.json and the indexer take three times the room that they need",
+		Why:  "alerts.json and the indexer use three times the necessary space",
 		Do:   "install the rules with the profile for busy sites; /usr/share/doc/custom-vault/sizing.md says what it leaves out",
 		Run:  busyProfile,
 	})
 	HookNearLimit = manager.fault(Fault{
 		Code: "hook-near-limit", Severity: Warning,
-		What: "there are nearly as many alerts about Vault as integratord can hand over",
+		What: "the rate of Vault alerts is near integratord's limit",
 		Why:  "the second copy of alerts will lag, and so will the manager's other integrations; no decision waits for it",
 		Do:   "the profile for busy sites halves the alerts; if you have it, read /usr/share/doc/custom-vault/sizing.md",
 		Run:  busyProfile,
 	})
 	AgentNearLimit = manager.fault(Fault{
 		Code: "agent-near-limit", Severity: Warning,
-		What: "an agent sends nearly as many lines as Wazuh lets it",
+		What: "an agent is near Wazuh's limit of lines per second",
 		Why:  "above 1,000 a second its queue fills up, and then it drops audit records",
-		Do:   "find the clients that ask most, and give them a cache or a rate limit; read /usr/share/doc/custom-vault/sizing.md",
+		Do:   "find the busiest clients, and give them a cache or a rate limit; see /usr/share/doc/custom-vault/sizing.md",
 		Run:  "enrich scan {home}/logs/alerts/alerts.json",
 	})
 	HookOptions = manager.fault(Fault{
 		Code: "hook-options", Severity: Warning,
 		What: "the <integration> block for custom-vault has an option that the program does not use",
 		Why:  "the option has no effect, and other users of this machine can read its value",
-		Do:   "remove the element; if it holds a secret, replace the secret",
+		Do:   "remove the element; if it contains a secret, rotate the secret",
 		Run:  dropElement,
 		Or:   edit,
 	})
@@ -206,7 +206,7 @@ var (
 	})
 	AnalysisdDrops = manager.fault(Fault{
 		Code: "analysisd-drops", Severity: Warning,
-		What: "wazuh-analysisd has more to do than it can, and drops events",
+		What: "wazuh-analysisd is overloaded, and drops events",
 		Why:  "alerts about Vault can be among them",
 		Do:   "find out what floods the manager; this command shows the counters",
 		Run:  "grep -E 'received|dropped|usage' {home}/var/run/wazuh-analysisd.state",
@@ -214,14 +214,14 @@ var (
 	AlertsOld = manager.fault(Fault{
 		Code: "alerts-old", Severity: Warning,
 		What: "nothing was written to alerts.json for a day",
-		Why:  "a manager that runs writes alerts every day; perhaps this is not its file, or it gets no events",
-		Do:   "see whether the manager runs, and what it says",
+		Why:  "a running manager writes alerts every day, so this may be the wrong file, or the manager gets no events",
+		Do:   "check that the manager is running, and read its log",
 		Run:  "{home}/bin/wazuh-control status; tail {home}/logs/ossec.log",
 	})
 	SealByRule = manager.fault(Fault{
 		Code: "seal-by-rule", Severity: Warning,
 		What: "ossec.conf lets Wazuh seal Vault by itself",
-		Why:  "whoever can write a line into a log can have Vault sealed, and no guard of custom-vault holds it back",
+		Why:  "anyone who can write a line to a log can seal Vault, bypassing custom-vault's guards",
 		Do:   "remove level, rules_id and rules_group from the <active-response> block of vault-seal",
 		Run:  dropElement,
 		Or:   edit,
@@ -243,8 +243,8 @@ var (
 	})
 	WazuhKnownBugs = manager.fault(Fault{
 		Code: "wazuh-known-bugs", Severity: Note,
-		What: "this release of Wazuh has faults that concern custom-vault",
-		Why:  "the message says which, and which release mends them",
+		What: "this release of Wazuh has bugs that affect custom-vault",
+		Why:  "the message names them, and the release that fixes them",
 		Do:   "upgrade the manager when you can",
 		Run:  "apt-get install --only-upgrade wazuh-manager",
 	})
@@ -260,13 +260,13 @@ var (
 		Code: "archives-on", Severity: Note,
 		What: "the manager keeps every event in its archives, and not only alerts",
 		Why:  "each request to Vault is stored once more, and the archives are never deleted",
-		Do:   "if nobody needs them, switch logall and logall_json off",
+		Do:   "if you do not need the archives, disable logall and logall_json",
 		Run:  "sed -i 's|<\\(logall[_json]*\\)>yes<|<\\1>no<|' {file} && systemctl restart wazuh-manager",
 	})
 	ListsWhole = manager.fault(Fault{
 		Code: "lists-not-elided", Severity: Note,
-		What: "the audit log has lists in full length",
-		Why:  "the agent cuts long records, so that nobody can read them",
+		What: "the audit log includes list responses in full",
+		Why:  "the agent truncates long records, which makes them unreadable",
 		Do:   "enable the audit device again with elide_list_responses=true",
 		Run:  replaceDevice,
 		Or:   "vault audit list -detailed",

@@ -19,41 +19,41 @@ var beforeUnsealing = []string{
 var (
 	ResponseIncomplete = responses.fault(Fault{
 		Code: "response-incomplete", Severity: Error, OwnEvent: true,
-		What: "custom-vault had to seal a cluster within the last 24 hours, and not every node has confirmed that it is sealed",
-		Why:  "a node that still serves gives secrets to the attacker",
+		What: "within the last 24 hours a seal was not confirmed by every node",
+		Why:  "an unsealed node still serves secrets to the attacker",
 		Do: "ask each node now: vault status -address=https://NODE:8200; seal each one that is not sealed: vault operator seal " +
 			"-address=https://NODE:8200; if a node refuses, stop Vault on it",
 		Run: "vault status -address={address}",
 	})
 	SealedByUs = responses.fault(Fault{
 		Code: "sealed-by-us", Severity: Error, OwnEvent: true,
-		What:  "custom-vault has sealed a cluster, and nobody has unsealed it since",
+		What:  "custom-vault sealed a cluster, and it is still sealed",
 		Why:   "no application gets a secret from it",
-		Do:    "do not unseal it before the attacker is stopped; this command prints the steps: enrich texts sealed-by-us",
+		Do:    "do not unseal before the attacker is contained; for the steps, run enrich texts sealed-by-us",
 		Run:   "enrich texts sealed-by-us",
 		Steps: beforeUnsealing,
 	})
 	ApprovalWaiting = responses.fault(Fault{
 		Code: "approval-waiting", Severity: Error, OwnEvent: true,
-		What: "custom-vault asks people whether to seal a cluster, and waits for an answer",
-		Why:  "the attacker still has access until somebody approves it",
-		Do:   "see what would happen, and answer: enrich approvals",
+		What: "a response is waiting for approval",
+		Why:  "the attacker keeps access until it is approved",
+		Do:   "review pending approvals: enrich approvals",
 		Run:  "enrich approvals",
 	})
 	IntentsWaiting = responses.fault(Fault{
 		Code: "intents-waiting", Severity: Error,
-		What: "custom-vault decided more than a minute ago to respond, and has not begun",
+		What: "a response has not started more than a minute after the decision",
 		Why:  "the attacker still has access",
-		Do: "if it is urgent, seal the cluster by hand: vault operator seal; the log says why custom-vault waits: journalctl -u " +
-			"custom-vault",
+		Do: "if it is urgent, seal the cluster manually: vault operator seal; the log gives the reason for the delay: journalctl " +
+			"-u custom-vault",
 		Run: "journalctl -u custom-vault -n 50",
 	})
 	EntityOverdue = responses.fault(Fault{
 		Code: "entity-overdue", Severity: Error,
-		What: "custom-vault has disabled an entity for a time that is over, and cannot enable it again",
-		Why:  "a person or an application is locked out for longer than anybody wanted",
-		Do: "do what the message says; to enable the entity by hand, as a Vault administrator: vault write identity/entity/id/ID " +
-			"disabled=false",
+		What: "a disabled entity's time is up, but custom-vault cannot enable it again",
+		Why:  "a user or an application is locked out for longer than intended",
+		Do: "follow the message; to enable the entity manually, as a Vault administrator: vault write " +
+			"identity/entity/id/ID disabled=false",
 		Run: "vault write identity/entity/id/ID disabled=false",
 	})
 	AppRoleLockedOut = responses.fault(Fault{
@@ -74,22 +74,22 @@ var (
 	})
 	ResponderToken = responses.fault(Fault{
 		Code: "responder-token", Severity: Error, After: 10 * time.Second,
-		What: "custom-vault is to revoke tokens or disable entities, and has no Vault token that can",
-		Why:  "a thief keeps his access until a person takes it away",
+		What: "custom-vault is configured to revoke tokens or disable entities, but has no Vault token for that",
+		Why:  "an attacker keeps access until an operator revokes it",
 		Do: "write a token with the policy /usr/share/custom-vault/vault-policies/wazuh-respond.hcl into the file that " +
 			"clusters[].responder_token_file names; the daemon reads it by itself",
 		Run: "vault policy write wazuh-respond /usr/share/custom-vault/vault-policies/wazuh-respond.hcl",
 	})
 	HaltUnknown = responses.fault(Fault{
 		Code: "halt-unknown", Severity: Error,
-		What: "the daemon cannot see whether the halt file exists",
+		What: "the daemon cannot check the halt file",
 		Why:  "nothing is sealed until it can",
 		Do:   "give user custom-vault the right to enter the folder of decide.halt_file",
 		Run:  "namei -l {halt}",
 	})
 	OtherManager = responses.fault(Fault{
 		Code: "other-manager", Severity: Error, OwnEvent: true,
-		What: "within the last 24 hours another manager gave orders to the agents of these Vault nodes",
+		What: "within the last 24 hours another manager sent commands to the agents of these Vault nodes",
 		Why:  "two managers may seal Vault for one alert",
 		Do: "arm one manager only, and name it in decide.armed_node on all of them; if there is only one manager, it has lost its " +
 			"store: enrich texts store-replaced",
@@ -97,17 +97,17 @@ var (
 	})
 	Halted = responses.fault(Fault{
 		Code: "halted", Severity: Warning, OwnEvent: true,
-		What: "somebody has halted all responses: the halt file exists",
-		Why:  "nothing is sealed",
-		Do:   "run enrich resume when you want responses again",
+		What: "responses are halted: the halt file exists",
+		Why:  "no response is carried out",
+		Do:   "run enrich resume to allow responses again",
 		Run:  "enrich resume",
 	})
 	RulesUntried = responses.fault(Fault{
 		Code: "rules-untried", Severity: Warning,
-		What: "responses are armed, and nobody has tried the present rules on the alerts of the past",
-		Why:  "nobody knows how often they would have sealed Vault for nothing",
-		Do: "run sudo enrich replay --report /var/lib/custom-vault/replay.json on the last month's alerts, and read what it shows; " +
-			"the daemon sees by this file that you did",
+		What: "responses are armed, but the current rules have not been replayed against past alerts",
+		Why:  "their rate of false positives is unknown",
+		Do: "run sudo enrich replay --report /var/lib/custom-vault/replay.json on the last month's alerts, and review the " +
+			"result; that file clears this check",
 		Run: "enrich replay --report {store}/replay.json {home}/logs/alerts/*/*/ossec-alerts-*.json*",
 	})
 	RulesNotAccepted = responses.fault(Fault{
@@ -119,7 +119,7 @@ var (
 	})
 	RuleReferenceDead = responses.fault(Fault{
 		Code: "rule-reference-dead", Severity: Warning,
-		What: "a rule of yours looks for a signal that no loaded rule leaves",
+		What: "a custom rule refers to a signal that no loaded rule produces",
 		Why:  "that part of its condition never matches",
 		Do:   "correct the name in the file of rules, and reload the daemon",
 		Run:  "enrich config check",
@@ -128,14 +128,14 @@ var (
 		Code: "not-armed-node", Severity: Info,
 		What: "decide.armed_node names another manager than this one",
 		Why:  "this manager never seals",
-		Do:   "if there is a manager of that name, nothing; otherwise correct the name, or nobody seals",
+		Do:   "if a manager has that name, nothing; otherwise correct the name, or no manager will seal",
 		Run:  "grep -n armed_node {config}",
 	})
 	PlanRunning = responses.fault(Fault{
 		Code: "plan-running", Severity: Info,
-		What: "custom-vault is carrying out a response",
-		Why:  "somebody loses access, and with a seal all applications do",
-		Do:   "wait: within seconds an event says how it ended, or what is in the way",
+		What: "a response is in progress",
+		Why:  "an identity loses access; with a seal, all applications do",
+		Do:   "wait: within seconds an event reports the result, or what blocks it",
 		Run:  "enrich status",
 	})
 )

@@ -17,21 +17,21 @@ var (
 	})
 	RulesIncomplete = ruleset.fault(Fault{
 		Code: "rules-incomplete", Severity: Error,
-		What: "rules of custom-vault were taken out of their file",
+		What: "rules of custom-vault were removed from their file",
 		Why:  "Wazuh raises no alerts for what they find",
-		Do:   "install the file of this release; yours stays beside it, and its name ends in .mine",
+		Do:   "install this release's file; yours is kept beside it with the suffix .mine",
 		Run:  replaceRules,
 	})
 	RulesUnreadable = ruleset.fault(Fault{
 		Code: "rules-unreadable", Severity: Error,
 		What: "Wazuh's user may not read a file of decoders or rules",
 		Why:  "wazuh-analysisd does not start again with it",
-		Do:   "give the file its owner and mode back, and restart the manager",
+		Do:   "restore the file's owner and mode, and restart the manager",
 		Run:  "chown {user}:{group} {file} && chmod 0660 {file} && systemctl restart wazuh-manager",
 	})
 	RulesBroken = ruleset.fault(Fault{
 		Code: "rules-broken", Severity: Error,
-		What: "a file of decoders or rules has a mistake",
+		What: "a file of decoders or rules is invalid",
 		Why:  "wazuh-analysisd does not start again with it",
 		Do:   "correct the line that the message names",
 		Run:  edit,
@@ -39,14 +39,14 @@ var (
 	RuleCannotFire = ruleset.fault(Fault{
 		Code: "rule-cannot-fire", Severity: Error,
 		What: "a rule of custom-vault can never raise an alert",
-		Why:  "nobody sees what the rule finds; the daemon can count only alerts of level 3 and above",
+		Why:  "the rule's matches go unseen; the daemon counts only alerts of level 3 and above",
 		Do:   "undo the change that the message names; to quieten a rule, overwrite it with level 3",
 		Run:  "mv {ours} {ours}.mine && " + installRules,
 		Or:   edit,
 	})
 	RuleBeyondLimits = ruleset.fault(Fault{
 		Code: "rule-beyond-limits", Severity: Error,
-		What: "a rule has an id, a level or a frequency that Wazuh refuses",
+		What: "a rule has an id, a level or a frequency that Wazuh rejects",
 		Why:  "wazuh-analysisd does not start again with it",
 		Do:   "give the rule an id of at most six digits, a level from 0 to 16, and a frequency from 2 to 9999",
 		Run:  edit,
@@ -60,9 +60,9 @@ var (
 	})
 	DecodersChanged = ruleset.fault(Fault{
 		Code: "decoders-changed", Severity: Error,
-		What: "somebody has changed the decoders of custom-vault, and the audit log does not arrive",
-		Why:  "a line that no decoder takes raises no alert",
-		Do:   "put the decoders of this release back; the command keeps yours beside them",
+		What: "custom-vault's decoders were modified, and the audit log does not arrive",
+		Why:  "a line that matches no decoder raises no alert",
+		Do:   "restore this release's decoders; the command keeps yours beside them",
 		Run:  replaceRules,
 	})
 	ArticleInstalled = ruleset.fault(Fault{
@@ -76,7 +76,7 @@ var (
 		Code: "decoder-in-the-way", Severity: Error,
 		What: "another decoder takes Vault's lines before the one of custom-vault",
 		Why:  "the rules of custom-vault never see these lines",
-		Do:   "remove the decoder, or rename its file so that its name comes behind 0000-vault_decoders.xml",
+		Do:   "remove the decoder, or rename its file so that it sorts after 0000-vault_decoders.xml",
 		Run:  "mv {file} {dir}/zz-{name} && systemctl restart wazuh-manager",
 	})
 	JSONDecoderBroken = ruleset.fault(Fault{
@@ -113,28 +113,28 @@ var (
 		Code: "local-rule-too-early", Severity: Warning,
 		What: "a local rule follows or overwrites a rule of custom-vault that Wazuh loads later",
 		Why:  "Wazuh loads files in the order of their names, so the local rule does not do what it should",
-		Do:   "move the rule into a file whose name comes behind vault_rules, such as zz_local_rules.xml; the command renames the whole file",
+		Do:   "move the rule to a file that sorts after vault_rules, such as zz_local_rules.xml; the command renames the whole file",
 		Run:  "mv -n {file} {dir}/zz_{name} && systemctl restart wazuh-manager",
 	})
 	RulesOverwritten = ruleset.fault(Fault{
 		Code: "rules-overwritten", Severity: Note,
 		What: "a rule of this manager overwrites one of custom-vault",
 		Why:  "the alert of that rule has another level or another meaning, also after an upgrade",
-		Do:   "if it is not meant so, remove the rule that has overwrite=\"yes\"",
+		Do:   "if that is not intended, remove the rule that has overwrite=\"yes\"",
 		Run:  edit,
 	})
 	RulesDiffer = ruleset.fault(Fault{
 		Code: "rules-differ", Severity: Note,
 		What: "a file of decoders or rules is not the one of this release",
-		Why:  "somebody has changed it, which an upgrade respects; or an upgrade was not finished",
-		Do:   "if nobody has changed it on purpose, install the file of this release; yours stays beside it, and its name ends in .mine",
+		Why:  "either it was modified, and upgrades keep modified files, or an upgrade did not finish",
+		Do:   "unless it was modified on purpose, install this release's file; yours is kept beside it with the suffix .mine",
 		Run:  replaceRules,
 	})
 	RulesNewBeside = ruleset.fault(Fault{
 		Code: "rules-new-beside", Severity: Warning,
 		What: "an upgrade has left a new file of rules beside one that you have changed",
-		Why:  "what the new rules find is not found until you take them over",
-		Do:   "compare the two, take your changes over, and put the new file into the place of the old one",
+		Why:  "the new rules are not in effect until you merge them",
+		Do:   "merge your changes into the new file, and replace the old one with it",
 		Run:  "mv {file} {old} && systemctl restart wazuh-manager",
 	})
 	RuleIDsElsewhere = ruleset.fault(Fault{
@@ -146,8 +146,8 @@ var (
 	})
 	JobsListOld = ruleset.fault(Fault{
 		Code: "jobs-list-old", Severity: Warning,
-		What: "Wazuh has another list of declared jobs than the daemon",
-		Why:  "Wazuh raises alerts for jobs that are declared, or none for others",
+		What: "Wazuh's list of allowlisted jobs differs from the daemon's",
+		Why:  "Wazuh raises alerts for allowlisted jobs, or none for other jobs",
 		Do:   "write the list again, and restart the manager",
 		Run:  "enrich ruleset list > {file} && systemctl restart wazuh-manager",
 	})

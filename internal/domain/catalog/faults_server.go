@@ -6,14 +6,14 @@ const showCertificates = "openssl s_client -connect {host} -servername {name} -s
 var (
 	AddressUnknown = servers.fault(Fault{
 		Code: "address-unknown", Severity: Error,
-		What: "the name of a server is not known",
+		What: "a server's name does not resolve",
 		Why:  "the daemon cannot reach it",
 		Do:   "correct the address in the configuration, or the name server",
 		Run:  "getent hosts {name}",
 	})
 	AddressRefused = servers.fault(Fault{
 		Code: "address-refused", Severity: Error,
-		What: "nobody listens at the address of a server",
+		What: "a server's address refuses connections",
 		Why:  "the daemon cannot reach it",
 		Do:   "start the server, or correct the address in the configuration; this command tries the address",
 		Run:  "timeout 10 " + showCertificates,
@@ -28,7 +28,7 @@ var (
 	TLSMissing = servers.fault(Fault{
 		Code: "tls-missing", Severity: Error,
 		What: "a server does not speak TLS",
-		Why:  "the daemon sends no secret in clear, so it does not talk to this server",
+		Why:  "the daemon never sends secrets unencrypted, so it does not connect",
 		Do:   "switch TLS on there, or correct the port in the configuration; this command shows what the server says",
 		Run:  showCertificates,
 	})
@@ -42,15 +42,15 @@ var (
 	})
 	TLSUntrusted = servers.fault(Fault{
 		Code: "tls-untrusted", Severity: Error,
-		What: "the certificate of a server is not from the authority in ca_file",
-		Why:  "it may be a false server, so the daemon does not talk to it",
+		What: "a server's certificate is not signed by the CA in ca_file",
+		Why:  "the server may be an impostor, so the daemon does not connect",
 		Do:   "compare the certificate with the one on the server itself; if it is right, put the certificate of its authority into ca_file",
 		Run:  showCertificates,
 	})
 	TLSName = servers.fault(Fault{
 		Code: "tls-name", Severity: Error,
 		What: "the certificate of a server is for another name",
-		Why:  "it may be a false server, so the daemon does not talk to it",
+		Why:  "the server may be an impostor, so the daemon does not connect",
 		Do: "use an address that the certificate names, or write the certificate's name into server_name; this command shows the " +
 			"certificate",
 		Run: showCertificates,
@@ -64,16 +64,16 @@ var (
 	})
 	TLSExpiring = servers.fault(Fault{
 		Code: "tls-expiring", Severity: Warning,
-		What: "the certificate of a server ends soon, and was not renewed",
-		Why:  "then the daemon does not talk to this server any more",
+		What: "a server's certificate expires soon",
+		Why:  "after that, the daemon no longer connects to this server",
 		Do:   "renew the certificate on the server",
 		Run:  showCertificates + " | openssl x509 -noout -dates",
 	})
 	APIClock = servers.fault(Fault{
 		Code: "wazuh-api-clock", Severity: Warning,
 		What: "the clocks of the Wazuh API and of this machine differ by more than a minute",
-		Why:  "agents may refuse the daemon's orders, which are good for a minute",
-		Do:   "set both clocks right",
+		Why:  "agents may reject the daemon's commands, which expire after a minute",
+		Do:   "synchronise both clocks",
 		Run:  setClock,
 	})
 )

@@ -33,22 +33,22 @@ var (
 	NoVaultUnit = site.fault(Fault{
 		Code: "no-vault-unit", Severity: Warning,
 		What: "vault-seal may not restart Vault on a node of a raft cluster",
-		Why:  "Vault refuses to seal the nodes that are left without a quorum, so the cluster is not closed and gets no certificate",
+		Why:  "Vault cannot seal nodes that have lost their quorum, so the seal stays incomplete and gets no certificate",
 		Do:   "name Vault's systemd unit, and copy the files of each node again",
 		Run:  "enrich setup --config {config} --home {home} --vault-unit vault --yes",
 	})
 	TemplateMissing = site.fault(Fault{
 		Code: "index-template-missing", Severity: Warning,
 		What: "the Wazuh indexer does not have the index template custom-vault",
-		Why:  "the keys of request bodies become fields, so anybody can make the indexer refuse alerts",
-		Do:   "install the template; it holds from the next day's index on",
+		Why:  "the keys of request bodies become fields, so any client can make the indexer reject alerts",
+		Do:   "install the template; it applies from the next day's index",
 		Run:  putTemplate + "{url}",
 		Or:   InstallTemplate,
 	})
 	TemplateUnseen = site.fault(Fault{
 		Code: "index-template-unseen", Severity: Note,
 		What: "enrich check has no login for the Wazuh indexer, and cannot look for the index template",
-		Why:  "without the template anybody can make the indexer refuse alerts",
+		Why:  "without the template, any client can make the indexer reject alerts",
 		Do:   "name the indexer, and a file with the password of its administrator",
 		Run:  "enrich check --indexer https://127.0.0.1:9200 --indexer-password-file /root/indexer-password",
 	})

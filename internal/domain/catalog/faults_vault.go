@@ -15,27 +15,27 @@ var (
 	VaultSealed = vaults.fault(Fault{
 		Code: "vault-sealed", Severity: Error,
 		What: "a Vault node is sealed",
-		Why:  "it gives no secrets to anybody, and does not tell who acted",
+		Why:  "it serves no secrets, and cannot identify actors",
 		Do:   "find out who sealed it, and why, before you unseal it",
 		Run:  "vault operator unseal -address={address}",
 	})
 	VaultNotInitialised = vaults.fault(Fault{
 		Code: "vault-not-initialised", Severity: Error,
 		What: "a Vault node is not initialised",
-		Why:  "it has no secrets, and tells nothing; whoever initialises it first owns it",
+		Why:  "it has no secrets and cannot identify actors, and anyone who initialises it first controls it",
 		Do:   "if the node is new, initialise it or let it join its cluster",
 		Run:  "vault status -address={address}",
 	})
 	VaultOtherServer = vaults.fault(Fault{
 		Code: "vault-other-server", Severity: Error,
-		What: "another server than Vault answers at the address of a node",
+		What: "the server at a node's address is not Vault",
 		Why:  "the daemon cannot ask this node",
 		Do:   "correct the address in the configuration; this command shows what answers",
 		Run:  "curl -si --cacert {ca} {address}/v1/sys/seal-status",
 	})
 	VaultNoLeader = vaults.fault(Fault{
 		Code: "vault-no-leader", Severity: Error,
-		What: "a Vault cluster has no node that leads it",
+		What: "a Vault cluster has no active node",
 		Why:  "none of its nodes serves requests",
 		Do:   "look at each node, and unseal the ones that are sealed",
 		Run:  "vault status -address={address}",
@@ -43,13 +43,13 @@ var (
 	VaultMixed = vaults.fault(Fault{
 		Code: "vault-clusters-mixed", Severity: Error,
 		What: "nodes that the configuration gives to one cluster belong to different ones",
-		Why:  "a seal would leave a part of the cluster open, and seal another one",
+		Why:  "a seal would leave part of this cluster unsealed, and seal another cluster",
 		Do:   "correct the addresses in clusters[].nodes; this command shows to which cluster a node belongs",
 		Run:  "vault status -address={address}",
 	})
 	VaultThrottles = vaults.fault(Fault{
 		Code: "vault-throttles", Severity: Error,
-		What: "a rate limit of Vault refuses the daemon's requests",
+		What: "a Vault rate limit rejects the daemon's requests",
 		Why:  "the daemon cannot ask who acted, or renew its token",
 		Do:   "raise the quota that covers auth/token, or remove it",
 		Run:  "vault list sys/quotas/rate-limit",
@@ -57,14 +57,14 @@ var (
 	VaultFailing = vaults.fault(Fault{
 		Code: "vault-failing", Severity: Error, After: 10 * time.Second,
 		What: "Vault is unsealed, and answers requests with an internal error",
-		Why:  "most often no audit device can write: then Vault serves nobody, and refuses to be sealed",
-		Do:   "make room on the disk of the audit log; Vault's own log names other causes",
+		Why:  "the usual cause is that no audit device can write; Vault then serves no requests, and cannot be sealed",
+		Do:   "free up space on the audit log's disk; Vault's server log shows other causes",
 		Run:  "ssh root@{node} 'df -h; journalctl -u vault -n 20'",
 	})
 	AuditDeviceNone = vaults.fault(Fault{
 		Code: "audit-device-none", Severity: Error,
 		What: "Vault has no audit device",
-		Why:  "nobody records what is done in Vault, and an attacker may have done this",
+		Why:  "activity in Vault is not recorded, possibly because of an attacker",
 		Do:   "enable the device, and find out who disabled it",
 		Run:  enableDevice,
 		Or:   "vault audit enable -path=wazuh file file_path=/var/log/vault_audit.log" + deviceOptions,
@@ -79,7 +79,7 @@ var (
 	})
 	AuditElsewhere = vaults.fault(Fault{
 		Code: "audit-device-elsewhere", Severity: Error,
-		What: "the audit device writes to a place that is no source, and the audit log does not arrive",
+		What: "the audit device writes to a file that is not a source, and the audit log does not arrive",
 		Why:  "no agent reads what Vault writes",
 		Do: "enable the device again with the file that the agents read; if Vault runs in a container, the two paths may differ by " +
 			"design, so look at the volume first",
@@ -96,7 +96,7 @@ var (
 	})
 	SourceUnlisted = vaults.fault(Fault{
 		Code: "source-unlisted", Severity: Error,
-		What: "Vault's audit log arrives from a place that is not in clusters[].sources",
+		What: "Vault's audit log arrives from a location that is not in clusters[].sources",
 		Why:  "the daemon ignores these records",
 		Do:   "add the agent and the location that the message names to the cluster's sources, with kind: audit",
 		Run:  editConfig,
@@ -104,7 +104,7 @@ var (
 	AuditExposed = vaults.fault(Fault{
 		Code: "audit-log-exposed", Severity: Warning,
 		What: "the audit device lets every user of the node write its file",
-		Why:  "whoever writes there can forge records that lead to a response",
+		Why:  "any of them can forge records that cause a response",
 		Do:   "enable the device again with mode 0600",
 		Run:  replaceDevice,
 		Or:   "vault audit list -detailed",
@@ -120,7 +120,7 @@ var (
 	AuditDeviceSingle = vaults.fault(Fault{
 		Code: "audit-device-single", Severity: Note,
 		What: "Vault has only one audit device",
-		Why:  "when this device is blocked, Vault serves nobody, and refuses to be sealed",
+		Why:  "if this device is blocked, Vault serves no requests, and cannot be sealed",
 		Do:   "enable a second device with a file on another disk, which no agent reads",
 		Run:  "vault audit enable -path=second file file_path=/opt/vault/audit.log",
 	})
@@ -140,14 +140,14 @@ var (
 	})
 	RekeyOpen = vaults.fault(Fault{
 		Code: "vault-rekey-open", Severity: Note,
-		What: "Vault lets anybody without a token begin or cancel a rekey",
-		Why:  "a stranger can block the key holders (CVE-2026-5807)",
+		What: "Vault lets unauthenticated clients start or cancel a rekey",
+		Why:  "an attacker can block the key holders (CVE-2026-5807)",
 		Do:   "remove enable_unauthenticated_access from Vault's configuration; this command finds it",
 		Run:  "ssh root@{node} grep -rn enable_unauthenticated_access /etc/vault.d",
 	})
 	TokenTooWeak = vaults.fault(Fault{
 		Code: "vault-token-too-weak", Severity: Error,
-		What: "the daemon's Vault token may not do all that the daemon needs",
+		What: "the daemon's Vault token lacks permissions that it needs",
 		Why:  "some actors are named by the audit log only, and the daemon may not recognise its own requests",
 		Do:   "write the policy again; if the token has another policy, make a new token",
 		Run:  writePolicy + " && " + newToken,
@@ -156,7 +156,7 @@ var (
 	SealPolicyWeak = vaults.fault(Fault{
 		Code: "seal-policy-too-weak", Severity: Warning,
 		What: "the policy wazuh-seal is missing, or does not allow a seal",
-		Why:  "Vault refuses the token of vault-seal, and stays open",
+		Why:  "Vault denies vault-seal's token, and stays unsealed",
 		Do:   "write the policy again; the tokens of the nodes stay valid",
 		Run:  writePolicy,
 	})
@@ -170,23 +170,23 @@ var (
 	})
 	TokenTooStrong = vaults.fault(Fault{
 		Code: "vault-token-too-strong", Severity: Warning,
-		What: "the daemon's Vault token may do more than it needs",
-		Why:  "whoever steals it can do the same; and Wazuh's rules do not recognise the daemon's requests",
+		What: "the daemon's Vault token has more permissions than it needs",
+		Why:  "an attacker who steals it gets them too, and Wazuh's rules do not recognise the daemon's requests",
 		Do:   "write the policy again; if the token has further policies, make a new token, and revoke the old one",
 		Run:  writePolicy + " && " + newToken,
 		Or:   writePolicy,
 	})
 	TokenNoOrphan = vaults.fault(Fault{
 		Code: "vault-token-not-orphan", Severity: Warning,
-		What: "the daemon's Vault token ends with the token that made it",
-		Why:  "when that one ends or is revoked, the daemon loses its access to Vault",
-		Do:   "make a token with -orphan",
+		What: "the daemon's Vault token is not an orphan",
+		Why:  "when its parent expires or is revoked, the daemon loses its access to Vault",
+		Do:   "create a token with -orphan",
 		Run:  newToken,
 	})
 	AuditDeviceUnknown = vaults.fault(Fault{
 		Code: "audit-device-unknown", Severity: Warning,
 		What: "Vault does not have an audit device that the configuration names",
-		Why:  "perhaps nobody records what is done in Vault; and the daemon may not recognise its own requests",
+		Why:  "activity in Vault may not be recorded, and the daemon may not recognise its own requests",
 		Do:   "correct the name in audit_devices, or enable the device; this command does the latter",
 		Run:  enableDevice,
 		Or:   "vault audit enable -path=wazuh file file_path=/var/log/vault_audit.log" + deviceOptions,
@@ -208,35 +208,35 @@ var (
 	NodeWithoutAgent = vaults.fault(Fault{
 		Code: "node-without-agent", Severity: Warning,
 		What: "a Vault node has no agent in the configuration, or one that the manager does not know",
-		Why:  "nobody can tell the node to seal itself",
+		Why:  "no seal command can be sent to this node",
 		Do:   "install an agent on the node, and write its id into clusters[].nodes[].agent; this command lists the agents",
 		Run:  "{home}/bin/agent_control -l",
 	})
 	VaultKnownHoles = vaults.fault(Fault{
 		Code: "vault-known-holes", Severity: Note,
-		What: "this version of Vault has known holes",
-		Why:  "custom-vault reports attacks, and cannot close the holes",
-		Do:   "upgrade Vault; /usr/share/doc/custom-vault/check.md lists the holes with their sources",
+		What: "this version of Vault has known vulnerabilities",
+		Why:  "custom-vault reports attacks, but cannot fix the vulnerabilities",
+		Do:   "upgrade Vault; /usr/share/doc/custom-vault/check.md lists the vulnerabilities with their sources",
 		Run:  "vault version",
 	})
 	VaultVersionsMixed = vaults.fault(Fault{
 		Code: "vault-versions-mixed", Severity: Note,
 		What: "the nodes of a Vault cluster have different versions",
-		Why:  "that is right during an upgrade, and only then",
+		Why:  "this is expected only during an upgrade",
 		Do:   "finish the upgrade",
 		Run:  "vault operator members",
 	})
 	OneAddress = vaults.fault(Fault{
 		Code: "nodes-at-one-address", Severity: Note,
 		What: "several Vault nodes have the same address in the configuration",
-		Why:  "behind a load balancer custom-vault cannot see whether each node is sealed, so it never says that the cluster is closed",
+		Why:  "behind a load balancer custom-vault cannot check each node, so it can never confirm a seal",
 		Do:   "give each node its own address",
 		Run:  "vault operator members",
 	})
 	SourceWithoutNode = vaults.fault(Fault{
 		Code: "source-without-node", Severity: Note,
 		What: "logs of Vault come from an agent that is on none of its nodes",
-		Why:  "that is right where the logs are collected centrally; otherwise anybody on that machine can write Vault's log",
+		Why:  "this is expected with central log collection; otherwise any user of that machine can forge Vault's log",
 		Do:   "compare clusters[].sources with clusters[].nodes in the configuration",
 		Run:  "enrich config check",
 	})

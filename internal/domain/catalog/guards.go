@@ -6,8 +6,8 @@ import "custom-vault/internal/domain/escalation"
 func guardTexts(guards []escalation.Guard) (texts []Text) {
 	for _, g := range append(guards,
 		escalation.Guard{
-			Name: escalation.NoResponder, What: "custom-vault has no Vault token with which it could revoke tokens and disable entities",
-			Do: "make one, as docs/install.md shows (clusters[].responder_token_file); " + escalation.ByHand,
+			Name: escalation.NoResponder, What: "custom-vault has no Vault token for revoking tokens and disabling entities",
+			Do: "create one, as docs/install.md shows (clusters[].responder_token_file); " + escalation.ByHand,
 		},
 		escalation.Guard{Name: escalation.NotAsked, What: "no rule asks for this response", Do: "nothing"},
 	) {

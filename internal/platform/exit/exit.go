@@ -22,16 +22,16 @@ const (
 
 // Meanings says what each code means, for the reference.
 var Meanings = map[int]string{
-	Done:         "done, or nothing to do",
-	Failed:       "failed, or a fault was found",
-	Usage:        "the command line or the configuration is wrong",
+	Done:         "success, or nothing to do",
+	Failed:       "the command failed, or a health check found a problem",
+	Usage:        "invalid usage or configuration",
 	Dead:         "the token is revoked or expired",
-	Unknown:      "nobody is known by that name",
-	Unreachable:  "Vault or the Wazuh API cannot be reached",
-	NotPermitted: "our own token or user may not",
-	Held:         "held by a guard, refused, or overtaken",
-	Unproved:     "nothing is known to be wrong, and not all of it is done or proved",
-	Interrupted:  "interrupted, such as by Ctrl-C",
+	Unknown:      "not found",
+	Unreachable:  "Vault, the Wazuh API or the daemon is unreachable",
+	NotPermitted: "permission denied, for you or for custom-vault's token",
+	Held:         "held back by a guard, rejected, or superseded",
+	Unproved:     "no failure, but the result is incomplete or unconfirmed",
+	Interrupted:  "interrupted, for example by Ctrl-C",
 }
 
 // Error is an error with its exit code. An Err of nil says that everything was printed already.
