@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/pem"
 	"errors"
+	"flag"
 	"net"
 	"os"
 	"os/exec"
@@ -21,6 +22,8 @@ import (
 	"custom-vault/test/vaultfake"
 )
 
+var update = flag.Bool("update", false, "rewrite the golden files that the sessions compare with cmp")
+
 func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"enrich": main}) }
 
 // Each script is a session at a manager's shell. Beside testscript's own commands there are:
@@ -34,8 +37,9 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"enrich": mai
 func TestSessions(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir:   "testdata",
-		Setup: setUp,
+		Dir:           "testdata",
+		Setup:         setUp,
+		UpdateScripts: *update,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"here": here, "listen": listen, "received": received, "own": own, "keep": keep, "status": status,
 		},
