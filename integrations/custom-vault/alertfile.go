@@ -30,7 +30,7 @@ func readAlert(name string, user int) ([]byte, error) {
 		return nil, refused(name, "is not a regular file", "it must be the file that wazuh-integratord wrote")
 	case st.Uid != 0 && int64(st.Uid) != int64(user):
 		return nil, refused(name, "belongs to uid "+strconv.FormatUint(uint64(st.Uid), 10)+", neither root nor this process's user",
-			"somebody may be forging alerts: see who that is")
+			"alerts may be forged: find out who that is")
 	case st.Size > maxLine+1:
 		return nil, refused(name, "has "+strconv.FormatInt(st.Size, 10)+" bytes, more than 1 MiB", "read that alert in alerts.json")
 	}

@@ -50,7 +50,7 @@ func confirm(command *cobra.Command, preview view.Preview, question string) erro
 	fmt.Fprint(stderr, question)
 	answer, _ := bufio.NewReader(command.InOrStdin()).ReadString('\n') // the end of the input is a no
 	if !slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(answer))) {
-		return fmt.Errorf("%w: nobody has said yes (scripts use --yes)", service.ErrHeld)
+		return fmt.Errorf("%w: it was not confirmed (scripts use --yes)", service.ErrHeld)
 	}
 	return nil
 }

@@ -14,26 +14,26 @@ import (
 
 // Access says who may do what with enrich while the daemon runs, and how a person is asked.
 type Access struct {
-	People        []Person      `yaml:"people" doc:"Who may do what with enrich while the daemon runs. Root may do everything, and everybody else only what stands here. Whoever is named may also see enrich status and enrich approvals."`
-	ApproveWithin time.Duration `yaml:"approve_within" doc:"How long a response waits for an approval (decide.seal: approve). Then the answer is no."`
-	Approvers     Approvers     `yaml:"approvers" doc:"How many people have to approve a response."`
+	People        []Person      `yaml:"people" doc:"Who may run which enrich commands while the daemon is running. Root may run all; other users only those granted here. Every listed user may also run enrich status and enrich approvals."`
+	ApproveWithin time.Duration `yaml:"approve_within" doc:"How long an approval stays pending (decide.seal: approve) before it expires."`
+	Approvers     Approvers     `yaml:"approvers" doc:"How many approvals a response needs."`
 }
 
 // Person is a user or a group with what they may do.
 type Person struct {
-	User    string         `yaml:"user" doc:"Name of a unix user, or his number where he is not in /etc/passwd, as with LDAP."`
-	Group   string         `yaml:"group" doc:"Or the name or number of a unix group: everybody whose login has it."`
-	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill, and invite, which is for enrich console and can become anybody there."`
-	Approve string         `yaml:"approve" doc:"The highest response that they may approve or deny: revoke, disable or seal. Empty: none."`
+	User    string         `yaml:"user" doc:"Name of a Unix user, or the numeric ID of one that is not in /etc/passwd, as with LDAP."`
+	Group   string         `yaml:"group" doc:"Or the name or ID of a Unix group: every user whose login session has it."`
+	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill and invite. invite is for enrich console, and lets its holder become any console user."`
+	Approve string         `yaml:"approve" doc:"The highest response that they may approve or reject: revoke, disable or seal. Empty: none."`
 }
 
 // Approvers is how many people have to say yes.
 type Approvers struct {
-	Seal    int `yaml:"seal" doc:"To a seal."`
-	Revoke  int `yaml:"revoke" doc:"To revoking a token."`
-	Disable int `yaml:"disable" doc:"To disabling an entity."`
+	Seal    int `yaml:"seal" doc:"Approvals needed for a seal."`
+	Revoke  int `yaml:"revoke" doc:"Approvals needed to revoke a token."`
+	Disable int `yaml:"disable" doc:"Approvals needed to disable an entity."`
 
-	Manual bool `yaml:"manual" doc:"true: a manual response needs as many people, who each give the same order within approve_within."`
+	Manual bool `yaml:"manual" doc:"true: a manual response needs as many operators, who each run the same command within approve_within."`
 }
 
 // Of is how many have to approve an act.
@@ -102,7 +102,7 @@ func (cfg *Config) Permissions() (access.Table, []Problem) {
 		}
 		id, err := idOf(name)
 		if err == nil && id == access.Nobody && !grant.Group {
-			err = fmt.Errorf("%q stands for everybody whom the kernel cannot name, so nobody is let in by it", person.User)
+			err = fmt.Errorf("%q is the ID for users that the kernel cannot map, so it grants no access", person.User)
 		}
 		if err != nil {
 			found = append(found, Problem{Path: fmt.Sprintf("$.access.people[%d].%s", i, key), Text: err.Error()})
@@ -163,7 +163,7 @@ func numberOf(name, kind, file string, lookup func(string) (string, error)) (uin
 	}
 	id, err := strconv.ParseUint(text, 10, 32)
 	if err != nil {
-		return 0, fmt.Errorf("%s %q has the number %q in %s, which is none", kind, name, text, file)
+		return 0, fmt.Errorf("%s %q has the ID %q in %s, which is not a number", kind, name, text, file)
 	}
 	return uint32(id), nil
 }

@@ -61,7 +61,7 @@ func (d Decide) ModesText() string {
 }
 
 var stateTexts = map[string]string{
-	"off": "off (observe_only)", "armed": "ARMED", "approve": "done when people approve it", "observe": "observed only",
+	"off": "off (observe_only)", "armed": "ARMED", "approve": "subject to approval", "observe": "observed only",
 }
 
 // MaySeal reports whether a decision to seal can lead to a seal.

@@ -126,7 +126,7 @@ func (k Kubernetes) check(c *checker, cluster string, nodes []Node) {
 // checkReachable refuses an armed seal that could reach nobody.
 func (cfg *Config) checkReachable(c *checker) {
 	if !cfg.CanSeal() && !c.unread("$.wazuh.api.addresses") {
-		c.fail("$.decide.seal", "sealing is armed, but wazuh.api.addresses is empty: there is no way to tell an agent")
+		c.fail("$.decide.seal", "sealing is armed, but wazuh.api.addresses is empty, so no command can be sent to an agent")
 	}
 	for i, cluster := range cfg.Clusters {
 		at := fmt.Sprintf("$.clusters[%d].nodes", i)
@@ -134,9 +134,10 @@ func (cfg *Config) checkReachable(c *checker) {
 		case c.unread(at), cluster.sealsWithoutWazuh():
 		case slices.ContainsFunc(cluster.Nodes, func(n Node) bool { return cfg.OrderedAgent(n) != "" }):
 		case cfg.HasAPI() || !cfg.CanSeal():
-			c.fail(at, "sealing is armed, but no node of cluster %q has an agent: nobody could be told", cluster.Name)
+			c.fail(at, "sealing is armed, but no node of cluster %q has an agent to receive the command", cluster.Name)
 		default:
-			c.fail(at, "sealing is armed, but there is no wazuh.api, and no node of cluster %q has direct: nobody could be told", cluster.Name)
+			c.fail(at, "sealing is armed, but there is no wazuh.api, and no node of cluster %q has direct, so no "+
+				"command can be sent", cluster.Name)
 		}
 	}
 }

@@ -188,7 +188,8 @@ func checkClusters(c *checker, clusters []Cluster) {
 		if cluster.Responder != "" {
 			c.absolute(at+".responder_token_file", cluster.Responder)
 			if !cluster.HasToken() {
-				c.fail(at+".responder_token_file", "token_file is missing: custom-vault revokes nobody without having looked whose token it is")
+				c.fail(at+".responder_token_file", "token_file is missing: custom-vault must look up a token's owner "+
+					"before revoking it")
 			}
 			if i > 0 && slices.ContainsFunc(clusters[:i], func(other Cluster) bool { return other.Responder == cluster.Responder }) {
 				c.fail(at+".responder_token_file", "another cluster has the same file: each Vault has tokens of its own")

@@ -18,13 +18,13 @@ import (
 type Config struct {
 	Wazuh    Wazuh             `yaml:"wazuh" doc:"The Wazuh manager on this machine."`
 	Clusters []Cluster         `yaml:"clusters" doc:"The Vault clusters that this manager watches. A log line belongs to the cluster whose sources list the place that it came from."`
-	Lookup   Lookup            `yaml:"lookup" doc:"How Vault is asked who an accessor belongs to."`
-	Declared declared.Declared `yaml:"declared" doc:"What is normal in your installation, so that rules can tell an attack from it."`
+	Lookup   Lookup            `yaml:"lookup" doc:"How accessors are looked up in Vault."`
+	Declared declared.Declared `yaml:"declared" doc:"The allowlist: known networks, jobs and other expected activity, so that rules can tell it from an attack."`
 	Decide   Decide            `yaml:"decide" doc:"What custom-vault does about an alert. By default it seals nothing."`
 	Publish  Publish           `yaml:"publish" doc:"Which alerts come back to Wazuh as enriched events."`
-	Notify   []Notify          `yaml:"notify" doc:"Who else is told of events: people by chat, pager or mail, and other systems."`
+	Notify   []Notify          `yaml:"notify" doc:"Notification destinations besides Wazuh: chat, pager, mail and other systems."`
 	Store    Store             `yaml:"store" doc:"The daemon's own state."`
-	Metrics  Metrics           `yaml:"metrics" doc:"The daemon's numbers, for Prometheus."`
+	Metrics  Metrics           `yaml:"metrics" doc:"Prometheus metrics."`
 	Control  Control           `yaml:"control" doc:"How commands reach the daemon."`
 	Access   Access            `yaml:"access" doc:"Who may do what with the running daemon, and how people approve responses."`
 	Console  Console           `yaml:"console" doc:"The web console and its JSON API (docs/console.md). Off by default."`
@@ -39,7 +39,7 @@ type Config struct {
 type Wazuh struct {
 	Home      string   `yaml:"home" doc:"Home of the Wazuh manager; alerts.json, the journal and the queue socket are found below it."`
 	Version   string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones."`
-	API       WazuhAPI `yaml:"api" doc:"The Wazuh server API, through which agents are told to seal. Without addresses, orders reach only nodes with direct."`
+	API       WazuhAPI `yaml:"api" doc:"The Wazuh server API, which carries seal commands to the agents. Without addresses, commands reach only nodes with direct."`
 	Sidecar   bool     `yaml:"sidecar" doc:"true: the daemon runs in a container beside the manager's, and sees only its logs and its queue. It needs no hook, makes store.dir itself, and logs to stderr alone. enrich check skips what a container cannot have."`
 	Dashboard string   `yaml:"dashboard" doc:"Address of Wazuh's dashboard, such as https://wazuh.example.com. Messages link to an incident's events there, unless there is a console.url."`
 	Journal   string   `yaml:"-"` // in place of the folder below Home, where a sidecar may not write
@@ -52,12 +52,12 @@ type WazuhAPI struct {
 	ServerName   string        `yaml:"server_name" doc:"Name to check the certificate for, where it is not the one in the address. Wazuh's own certificate is for localhost only."`
 	User         string        `yaml:"user" doc:"API user whose role allows active-response:command and agent:read on the Vault agents, and nothing else."`
 	PasswordFile string        `yaml:"password_file" doc:"File with the password, mode 0400 or 0600."`
-	OrderKeyFile string        `yaml:"order_key_file" doc:"File with the key that signs orders, mode 0400 or 0600: enrich keys init makes it. Without this file orders to agents are not signed, and direct ones cannot be sent. It counts without addresses, too."`
+	OrderKeyFile string        `yaml:"order_key_file" doc:"File with the key that signs commands, mode 0400 or 0600; enrich keys init creates it. Without it, commands to agents are unsigned, and direct commands cannot be sent. It applies even without addresses."`
 	Timeout      time.Duration `yaml:"timeout" doc:"Deadline of one call. The API gives up on its own work after 10 s."`
-	CheckEvery   time.Duration `yaml:"check_every" doc:"How often the daemon looks whether the API and the agents could carry out a seal, while sealing is armed."`
+	CheckEvery   time.Duration `yaml:"check_every" doc:"How often the daemon checks that the API and the agents could carry out a seal, while sealing is armed."`
 	MeasureEvery time.Duration `yaml:"measure_every" doc:"How often the daemon asks the agents for their line counts. 0 switches it off."`
 	Command      string        `yaml:"command" doc:"Active response to run on the agents: !vault-seal needs no registration on the manager; vault-seal0 needs the <command> and <active-response> blocks."`
-	DrillCommand string        `yaml:"drill_command" doc:"Active response for drills and roll calls. The default cannot seal, whichever vault-seal a node has. Set !vault-seal only while nodes lack vault-seal-drill: one from before December 2026 then seals."`
+	DrillCommand string        `yaml:"drill_command" doc:"Active response for drills and heartbeats. The default cannot seal, with any version of vault-seal. Set !vault-seal only while nodes lack vault-seal-drill: a vault-seal from before December 2026 then seals."`
 }
 
 // Cluster is one Vault cluster: its nodes, and the agents that run on them.
@@ -95,8 +95,8 @@ type Node struct {
 	Name       string        `yaml:"name" doc:"Name of the node, as it appears in plans and reports." required:"true"`
 	Address    string        `yaml:"address" doc:"The node's own API address, such as https://vault-1.example.com:8200." required:"true"`
 	ServerName string        `yaml:"server_name" doc:"Name to check the certificate for, where it is not the one in the address."`
-	Agent      wazuh.AgentID `yaml:"agent" doc:"Id of the Wazuh agent on the node, such as 001. Without it and without direct, the node cannot be told to seal."`
-	Direct     string        `yaml:"direct" doc:"HOST:PORT at which vault-seal serve takes this node's orders without Wazuh, such as vault-1.example.com:8210. Its certificate is checked against the cluster's ca_file, for server_name or else for this host. With agent, each order goes both ways."`
+	Agent      wazuh.AgentID `yaml:"agent" doc:"Id of the Wazuh agent on the node, such as 001. Without it and without direct, the node cannot receive a seal command."`
+	Direct     string        `yaml:"direct" doc:"HOST:PORT where vault-seal serve accepts this node's commands without Wazuh, such as vault-1.example.com:8210. Its certificate is verified against the cluster's ca_file, for server_name or else for this host. If agent is also set, each command uses both transports."`
 }
 
 // AuditDevice is an audit device of the cluster.
@@ -107,12 +107,12 @@ type AuditDevice struct {
 
 // Lookup bounds what identities may cost.
 type Lookup struct {
-	Timeout   time.Duration `yaml:"timeout" doc:"How long an alert waits for Vault's answer. If none has come by then, the audit record says who it was."`
-	Cache     time.Duration `yaml:"cache" doc:"How long an answer is believed before Vault is asked again."`
-	Entries   int           `yaml:"entries" doc:"How many answers are kept."`
-	PerSecond int           `yaml:"per_second" doc:"How many new actors per second and cluster Vault is asked about. The others are asked about a little later. If a rule could seal Vault because of an alert, Vault is asked at once."`
+	Timeout   time.Duration `yaml:"timeout" doc:"How long an alert waits for Vault's lookup. After that, the actor is taken from the audit record."`
+	Cache     time.Duration `yaml:"cache" doc:"How long a lookup result is cached."`
+	Entries   int           `yaml:"entries" doc:"Maximum number of cached results."`
+	PerSecond int           `yaml:"per_second" doc:"Maximum lookups of new actors per second and cluster. Further ones are delayed. An alert that could cause a seal is looked up at once."`
 
-	CanaryEvery time.Duration `yaml:"canary_every" doc:"The longest pause between two tests of the alarm chain. The daemon sends a request to Vault and an event to Wazuh, and waits until both are in alerts.json. 0 switches the test off, also in enrich check."`
+	CanaryEvery time.Duration `yaml:"canary_every" doc:"The longest interval between tests of the alert pipeline. The daemon sends a request to Vault and an event to Wazuh, and waits until both are in alerts.json. 0 disables the test, also in enrich check."`
 }
 
 // Mode says what happens to a decision to act.
@@ -138,26 +138,26 @@ func (r RuleSets) String() string { return strings.Join(r, ", ") }
 
 // Decide chooses rules, and arms them action by action.
 type Decide struct {
-	Rules       RuleSets `yaml:"rules" doc:"One set of rules or a list of them: default, article, or the path of a file of yours (docs/rules.md). A rule of a later one takes the place of one of the same name. article seals for rules 100617 and 100618 as the published article does. Any Vault token can trip these two by ten requests: read docs/threat-model.md before you arm them."`
+	Rules       RuleSets `yaml:"rules" doc:"One rule set or a list: default, article, or the path of your own file (docs/rules.md). A rule replaces one of the same name from an earlier entry. article seals for rules 100617 and 100618, like the published article. Any Vault token can trigger these two with ten requests: read docs/threat-model.md before you arm them."`
 	ObserveOnly bool     `yaml:"observe_only" doc:"true: custom-vault only writes events, whatever else is set here."`
-	Seal        Mode     `yaml:"seal" doc:"armed: custom-vault may seal Vault. observe: it only says in events what it would do. approve: it asks people, and seals when they approve (access)."`
+	Seal        Mode     `yaml:"seal" doc:"armed: custom-vault may seal Vault. observe: events only report what it would do. approve: it seals after approval (see access)."`
 	Revoke      Mode     `yaml:"revoke" doc:"The same for revoking tokens. It takes a Vault token of its own (clusters[].responder_token_file)."`
 	Disable     Mode     `yaml:"disable" doc:"The same for disabling entities, with the same token."`
 	SealsPerDay int      `yaml:"seals_per_day" doc:"How often one cluster may be sealed within 24 hours."`
 
 	SealsPerHour    int           `yaml:"seals_per_hour" doc:"How often within an hour; 0: as often as within a day."`
-	RevokesPerDay   int           `yaml:"revokes_per_day" doc:"Of how many actors of one cluster tokens may be revoked within 24 hours. The tokens that an actor has made count as the same actor."`
+	RevokesPerDay   int           `yaml:"revokes_per_day" doc:"Maximum number of actors per cluster whose tokens may be revoked within 24 hours. Tokens that an actor created count as the same actor."`
 	RevokesPerHour  int           `yaml:"revokes_per_hour" doc:"How many within an hour."`
 	DisablesPerDay  int           `yaml:"disables_per_day" doc:"How many entities of one cluster may be disabled within 24 hours."`
 	DisablesPerHour int           `yaml:"disables_per_hour" doc:"How many within an hour."`
-	WaitAfterChange time.Duration `yaml:"wait_after_change" doc:"How long custom-vault does not respond after the configuration or a file of rules was changed, such as 5m; 0s: it does not wait."`
+	WaitAfterChange time.Duration `yaml:"wait_after_change" doc:"How long responses pause after the configuration or a rule file changes, such as 5m; 0s: no pause."`
 
-	DrilledWithin time.Duration `yaml:"drilled_within" doc:"custom-vault seals a cluster only if enrich drill has succeeded there within this time, such as 30d; 0s: whatever drills have shown."`
+	DrilledWithin time.Duration `yaml:"drilled_within" doc:"custom-vault seals a cluster only if enrich drill has succeeded there within this time, such as 30d; 0s: no drill is required."`
 	DrillEvery    time.Duration `yaml:"drill_every" doc:"How often the daemon repeats drills by itself while sealing is armed, at each cluster where enrich drill has succeeded once with the same agents; 0s: never."`
 
 	StaleAfter time.Duration `yaml:"stale_after" doc:"Alerts older than this, by Wazuh's or by Vault's clock, never lead to a response. Audit records older than this are not counted."`
-	ArmedNode  string        `yaml:"armed_node" doc:"If several managers watch the same clusters: name of the only one that may seal, as alerts show it in cluster.node, or without a Wazuh cluster in manager.name. Empty if there is one manager."`
-	HaltFile   string        `yaml:"halt_file" doc:"While this file exists, custom-vault seals nothing, revokes nothing and disables nobody. enrich halt makes it, and enrich resume removes it."`
+	ArmedNode  string        `yaml:"armed_node" doc:"If more than one manager watches the same clusters: the name of the only one that may seal, as in the alert's cluster.node, or manager.name without a Wazuh cluster. Empty with a single manager."`
+	HaltFile   string        `yaml:"halt_file" doc:"While this file exists, custom-vault does not seal, revoke or disable. enrich halt creates it, and enrich resume removes it."`
 }
 
 // Publish chooses what is worth an event.
@@ -167,7 +167,7 @@ type Publish struct {
 	// SeenWithin is a matter of the manager's load, not of this daemon's.
 	SeenWithin time.Duration `yaml:"seen_within" doc:"How long the daemon waits for an event to appear in alerts.json. Then it sends the event again, with the same id, five times in all."`
 
-	NotificationsPerDay int `yaml:"notifications_per_day" doc:"How many events of level 12 and 13 about alerts may call people on one day (UTC); 0: any number. One actor may take a quarter. Further ones get level 11, and a digest names their incidents. Responses, questions and the first call of each rule always go out (docs/notify.md)."`
+	NotificationsPerDay int `yaml:"notifications_per_day" doc:"Maximum number of alert events at level 12 and 13 that may page per day (UTC); 0: unlimited. One actor may use a quarter. Further events get level 11, and a digest lists their incidents. Responses, approvals and the first page of each rule are always sent (docs/notify.md)."`
 }
 
 // All reports whether each alert gets an event of its own.
@@ -184,13 +184,13 @@ func (p Publish) Budget() int {
 // Store says where the state is, and how much of it there may be.
 type Store struct {
 	Dir          string        `yaml:"dir" doc:"Folder of the daemon, mode 0700, on a local file system."`
-	URL          string        `yaml:"url" doc:"PostgreSQL database in place of SQLite, as postgres://USER@HOST:5432/DATABASE. With several hosts, separated by commas, the one that takes writes is used. Managers with the same one act as one (docs/managers.md). Empty for SQLite in store.dir."`
+	URL          string        `yaml:"url" doc:"PostgreSQL database instead of SQLite, as postgres://USER@HOST:5432/DATABASE. With several comma-separated hosts, the writable one is used. Managers that share a database form a high availability group (docs/managers.md). Empty for SQLite in store.dir."`
 	PasswordFile string        `yaml:"password_file" doc:"File with the password of that user."`
 	CAFile       string        `yaml:"ca_file" doc:"Certificates of the authorities for that database. TLS is always used and verified."`
 	ServerName   string        `yaml:"server_name" doc:"Name or common name in the database's certificate. Empty: the host in store.url."`
 	Manager      string        `yaml:"manager" doc:"Name of this manager among those that share that database. Empty: its node_name in the Wazuh cluster, or else the host's name."`
 	Keep         time.Duration `yaml:"keep" doc:"How long incidents, their evidence, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
-	MaxSize      int           `yaml:"max_size" doc:"Most MiB that the database may use. Above it delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger never go early."`
+	MaxSize      int           `yaml:"max_size" doc:"Maximum size of the database in MiB. Above it, delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger are never deleted early."`
 }
 
 // Continues says why a running daemon cannot go on from one store section to this one; nil: it can.

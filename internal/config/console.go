@@ -19,12 +19,12 @@ import (
 type Console struct {
 	URL      string          `yaml:"url" doc:"The address at which people open the console, such as https://vault-console.example.com. Messages link to it, and passkeys are bound to its host name."`
 	Listen   string          `yaml:"listen" doc:"Address and port at which the daemon serves it, such as 0.0.0.0:8443. Empty: it does not."`
-	CertFile string          `yaml:"cert_file" doc:"PEM file with the certificate for the host of console.url, and its chain. A reload reads it anew."`
+	CertFile string          `yaml:"cert_file" doc:"PEM file with the certificate for the host of console.url, and its chain. It is reread on reload."`
 	KeyFile  string          `yaml:"key_file" doc:"PEM file with its key, mode 0400 or 0600."`
-	Proxies  []string        `yaml:"proxies" doc:"Networks of the reverse proxies in front of it, such as 127.0.0.1/32. Only they are answered then, and their X-Forwarded-For is believed. Without cert_file they must send X-Forwarded-Proto: https."`
+	Proxies  []string        `yaml:"proxies" doc:"Networks of the reverse proxies in front of the console, such as 127.0.0.1/32. If set, only they may connect, and their X-Forwarded-For is trusted. Without cert_file they must send X-Forwarded-Proto: https."`
 	Session  time.Duration   `yaml:"session" doc:"How long a login lasts."`
 	OIDC     OIDC            `yaml:"oidc" doc:"Login at an OpenID Connect provider. Its redirect URI is console.url with /login/callback."`
-	People   []ConsolePerson `yaml:"people" doc:"Who may log in, and do what. Whoever is named may read every page."`
+	People   []ConsolePerson `yaml:"people" doc:"Who may log in, and their permissions. Every listed user may read every page."`
 }
 
 // OIDC is a provider, and this console as its client.
@@ -45,7 +45,7 @@ type ConsolePerson struct {
 	Subject string         `yaml:"subject" doc:"Or one person at the provider, by the claim sub."`
 	User    string         `yaml:"user" doc:"With name or subject: the same person's unix user, by name or number. Only with it can one approval come from the console and another from enrich approve."`
 	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke."`
-	Approve string         `yaml:"approve" doc:"The highest response that they may approve or deny: revoke, disable or seal. Empty: none."`
+	Approve string         `yaml:"approve" doc:"The highest response that they may approve or reject: revoke, disable or seal. Empty: none."`
 }
 
 // Origin is console.url as browsers name it: in lower case, without a slash at its end and without port 443.
@@ -136,7 +136,7 @@ func (p ConsolePerson) check(c *checker, at string, hasProvider bool) {
 	case p.Name != "":
 		c.matches(at+".name", p.Name, accountName, "a name of letters, digits and . _ @ -")
 	case !hasProvider:
-		c.fail(at, "names somebody at a provider, but console.oidc.issuer is empty")
+		c.fail(at, "refers to a user or group at a provider, but console.oidc.issuer is empty")
 	case p.Group != "" && p.User != "":
 		c.fail(at+".user", "is for one person, not for a group")
 	}

@@ -32,7 +32,8 @@ func checkDeclared(c *checker, d *declared.Declared) {
 	}
 	for i, balancer := range d.Balancers {
 		if netip.Prefix(balancer).Bits() < 8 {
-			c.fail(fmt.Sprintf("$.declared.balancers[%d]", i), "it holds half the internet: whoever writes X-Forwarded-For would be believed")
+			c.fail(fmt.Sprintf("$.declared.balancers[%d]", i), "it covers half the internet, so any client's X-Forwarded-For "+
+				"would be trusted")
 		}
 	}
 	known := func(at string, named []string) {

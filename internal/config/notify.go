@@ -18,14 +18,14 @@ import (
 type Notify struct {
 	Name string `yaml:"name" doc:"Name of the destination, as commands, metrics and the log show it." required:"true"`
 	Kind string `yaml:"kind" doc:"One of {kinds}: docs/notify.md describes each." required:"true"`
-	URL  string `yaml:"url" doc:"The address that messages are sent to, such as https://siem.example.com/vault. Use url_file if whoever knows the address may write there. Slack with a channel, PagerDuty, Jira Service Management and Opsgenie have one by default."`
+	URL  string `yaml:"url" doc:"The address that messages are sent to, such as https://siem.example.com/vault. Use url_file if the address itself is a secret. Slack with a channel, PagerDuty, Jira Service Management and Opsgenie have a default."`
 
 	URLFile string `yaml:"url_file" doc:"File with the address, mode 0400 or 0600. It is read again for each message."`
 
 	Own strictyaml.Extra `yaml:"-"` // the keys that its kind adds: see Text and List
 
 	TokenFile    string   `yaml:"token_file" doc:"File with the token, key or password that the destination wants, mode 0400 or 0600."`
-	SignKeyFiles []string `yaml:"sign_key_files" doc:"Files with the keys that sign each request, mode 0400 or 0600. Two while you replace a key: the receiver accepts either signature."`
+	SignKeyFiles []string `yaml:"sign_key_files" doc:"Files with the keys that sign each request, mode 0400 or 0600. List two during a key rotation: the receiver accepts either signature."`
 
 	CAFile          string `yaml:"ca_file" doc:"PEM file of the CA that the receiver's certificate is checked against. Empty: those of the operating system."`
 	ServerName      string `yaml:"server_name" doc:"Name to check the certificate for, where it is not the one in the address."`
@@ -33,7 +33,7 @@ type Notify struct {
 	KeyFile         string `yaml:"key_file" doc:"PEM file of its private key, mode 0400 or 0600."`
 	Proxy           string `yaml:"proxy" doc:"Proxy for this destination, such as http://proxy.example.com:3128. Variables of the environment are not used."`
 
-	Level    int      `yaml:"level" doc:"Least level of an event, as Wazuh's rules give it; 12 if it is 0, and 1 for all. What becomes of an incident is told at any level."`
+	Level    int      `yaml:"level" doc:"Minimum Wazuh level of an event; 0 means 12, and 1 means all. Updates to an incident are sent at any level."`
 	Events   []string `yaml:"events" doc:"Only events with one of these values in custom_vault.event, such as enriched, response or approval. Empty: all."`
 	Clusters []string `yaml:"clusters" doc:"Only events about these Vault clusters, and about none. Empty: all."`
 	Actions  []string `yaml:"actions" doc:"Only events about one of these decisions or responses: record, watch, notify, revoke, disable, seal. Empty: all."`
@@ -41,9 +41,9 @@ type Notify struct {
 	DailyDigest bool `yaml:"daily_digest" doc:"Also send the daily digest of watched activity, at any level. Not for pagers."`
 
 	Timeout   time.Duration `yaml:"timeout" doc:"Deadline of one request; 10s if it is 0."`
-	PerMinute int           `yaml:"per_minute" doc:"Most messages in a minute. 0: as many as the kind of destination bears."`
-	Keep      time.Duration `yaml:"keep" doc:"How long an event waits for a destination that takes none; 24h if it is 0."`
-	Queue     int           `yaml:"queue" doc:"Most events that wait for the destination; 10000 if it is 0. The oldest are given up first."`
+	PerMinute int           `yaml:"per_minute" doc:"Maximum messages per minute. 0: the limit of this kind of destination."`
+	Keep      time.Duration `yaml:"keep" doc:"How long an event stays queued while the destination is failing; 24h if it is 0."`
+	Queue     int           `yaml:"queue" doc:"Maximum number of queued events; 10000 if it is 0. The oldest are dropped first."`
 }
 
 // NotifyLevel is the least level of events for a destination that names none. Wazuh sends mail from the same one on.

@@ -76,7 +76,7 @@ func (cfg *Config) ProposeSources(cluster Cluster, seen []Seen) string {
 	})
 	slices.SortStableFunc(left, func(a, b Seen) int { return cmp.Compare(b.Lines, a.Lines) })
 	if len(left) > 0 {
-		out.WriteString("      # Lines came from these places, too. Take the mark away only where nobody but Vault can write:\n")
+		out.WriteString("      # Lines also came from these logs. Uncomment one only if Vault alone can write to it:\n")
 	}
 	for i, s := range left {
 		if i == maxProposed {

@@ -58,7 +58,7 @@ func (s Source) checkAgent(c *checker, at string, api WazuhAPI) {
 	case s.Agent != "" || s.AgentName != "" && s.AgentGroup != "":
 		c.fail(at, "wants only one of agent, agent_name and agent_group")
 	case s.AgentName != "" && strings.Trim(s.AgentName, "*") == "", s.AgentGroup == "default":
-		c.fail(at, "%s is any agent, so any machine could accuse anybody and have Vault sealed", s.collector())
+		c.fail(at, "%s matches every agent, so any machine could forge records and have Vault sealed", s.collector())
 	case s.AgentName != "":
 		c.matches(at+".agent_name", s.AgentName, agentPattern, "the name of an agent, or a pattern such as vault-*")
 	case len(api.Addresses) == 0:

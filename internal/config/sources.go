@@ -21,8 +21,8 @@ const (
 // Source is a place from which the cluster's lines come. Whoever can write there can name any actor.
 type Source struct {
 	Agent      wazuh.AgentID `yaml:"agent" doc:"Id of the Wazuh agent that collects the lines, such as 001; 000 is the manager itself. A source has one of agent, agent_name and agent_group."`
-	AgentName  string        `yaml:"agent_name" doc:"Name of that agent, for one whose id changes, as in a pod. A * stands for any characters. Whoever may enrol an agent can choose its name."`
-	AgentGroup string        `yaml:"agent_group" doc:"A group of agents. The daemon asks the Wazuh API who is in it. Whoever may enrol an agent can choose its group."`
+	AgentName  string        `yaml:"agent_name" doc:"Name of that agent, if its id changes, as in a pod. A * matches any characters. Anyone who can enrol an agent can choose its name."`
+	AgentGroup string        `yaml:"agent_group" doc:"A group of agents, resolved through the Wazuh API. Anyone who can enrol an agent can choose its group."`
 	Location   string        `yaml:"location" doc:"Where the agent reads them, exactly as alerts say it in their field location: the path of a file, or journald. A * stands for any characters but / and \\." required:"true"`
 	Kind       SourceKind    `yaml:"kind" doc:"audit for the file of an audit device, server for the server's own log. A place that holds both is written twice." required:"true"`
 }
@@ -76,7 +76,8 @@ func (cfg *Config) Doubts() []string {
 	for i, cluster := range cfg.Clusters {
 		for j, source := range cluster.Sources {
 			if place := slices.IndexFunc(sharedLogs, source.at); source.Kind == SourceAudit && place >= 0 {
-				doubts = append(doubts, fmt.Sprintf("clusters[%d].sources[%d]: every local user of %s's host can write to %s, and so accuse anybody and have Vault sealed. Let an audit device of type file write a file of its own",
+				doubts = append(doubts, fmt.Sprintf("clusters[%d].sources[%d]: every local user of %s's host can write to %s, "+
+					"and so forge records and have Vault sealed. Use an audit device of type file with its own file",
 					i, j, source.collector(), sharedLogs[place]))
 			} else if place < 0 && strings.HasPrefix(source.Location, "/") && !strings.Contains(source.Location, "*") && !namesVault.MatchString(source.Location) {
 				doubts = append(doubts, fmt.Sprintf("clusters[%d].sources[%d]: the path %s has neither vault nor openbao nor bao as a word, so lines in it that are not understood raise no alert. Copy the rule with <location> from vault_rules_unread.xml to local_rules.xml, with an id of your own and this path",

@@ -250,7 +250,7 @@ func (d *Daemon) runInstance(ctx context.Context, inst *instance) (next *instanc
 	if err != nil {
 		d.log.WithError(err).Warn("serve: the workers from before the reload ended with an error")
 	}
-	d.log.WithFields(d.about(next.cfg)).Info("serve: the configuration was read anew")
+	d.log.WithFields(d.about(next.cfg)).Info("serve: the configuration was reloaded")
 	return next, nil
 }
 

@@ -23,7 +23,7 @@ func (d *Daemon) tryReload(ctx context.Context, old *instance) (*instance, error
 	}
 	if err != nil {
 		d.reopenLog(old.cfg)
-		d.log.WithError(err).Error("serve: the new configuration is refused; the old one stays in force")
+		d.log.WithError(err).Error("serve: the new configuration is rejected; the old one stays active")
 		d.monitor.reloaded(err)
 		d.logNotify(d.options.Manager.Ready("the configuration was refused; the old one goes on"))
 		return nil, err

@@ -167,7 +167,7 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 		return err
 	}
 	if err := s.memory.RestoreBaselines(baselines); err != nil {
-		log.WithError(err).Error("rules: some baselines cannot be read; the daemon learns them anew")
+		log.WithError(err).Error("rules: some baselines cannot be read; the daemon learns them again")
 	}
 	unread, err := s.memory.RestoreCounts(func(kind string, since time.Time) ([]store.Memory, error) { return s.store.Memories(ctx, kind, since) })
 	if err != nil {

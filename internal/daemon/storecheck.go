@@ -106,7 +106,7 @@ func findingText(finding sqlite.Finding) string {
 	case sqlite.Lost:
 		return "The daemon's store was deleted or moved away: it is empty, and there was one."
 	case sqlite.Copied:
-		return "The daemon's store is an old copy that somebody put back."
+		return "The daemon's store was replaced with an old copy."
 	case sqlite.Unsure:
 		return "The daemon's store may be an old copy: the file " + sqlite.MarkFile + " beside the hook's journal, which would tell, is missing or a copy itself."
 	case sqlite.Known, sqlite.First:

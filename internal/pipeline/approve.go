@@ -44,7 +44,7 @@ func (p *Pipeline) addApproval(j *job, d *Decided, act escalation.Act, snap *sna
 	asked := approval.New(targets[at], trigger, TermsOf(p.cfg, act.Action), snap.now).Under(d.Input.State)
 	message, err := asked.Event("")
 	if err != nil {
-		p.report(report.Failure("keep: a question to people about a response could not be encoded; nobody is asked", err, report.Fields{"alert": d.Alert.ID}))
+		p.report(report.Failure("keep: an approval request could not be encoded, and was not sent", err, report.Fields{"alert": d.Alert.ID}))
 		return
 	}
 	message.Alert = d.Alert.Key
@@ -61,7 +61,8 @@ func (p *Pipeline) radiusOf(j *job, d *Decided, s lineage.Suspicion, act escalat
 	s.Networks = p.cfg.Declared.LineageNetworks()
 	part, err := snap.trace(p.lineageWith(j), s)
 	if err != nil {
-		p.report(report.Failure("keep: the tokens that were made with a token could not be counted; people are asked without that", err,
+		p.report(report.Failure("keep: the tokens created from a token could not be counted; the approval is requested "+
+			"without the count", err,
 			report.Fields{"alert": d.Alert.ID}))
 	}
 	return part.Radius(s.Token)

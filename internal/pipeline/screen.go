@@ -105,8 +105,8 @@ func (p *Pipeline) addOtherManager(j *job, snap *snapshot) {
 	if plan == nil || !p.otherManager.Announce(snap.now) {
 		return
 	}
-	p.report(report.Failure("response: another manager gives orders to the agents of these Vault nodes;"+
-		" name the manager that may seal in decide.armed_node", nil, report.Fields{"plan": plan.ID}))
+	p.report(report.Failure("response: another manager sends commands to the agents of these Vault nodes; name the manager that "+
+		"may seal in decide.armed_node", nil, report.Fields{"plan": plan.ID}))
 	cluster, _ := p.cfg.ClusterOf(plan.Alert.Agent.ID)
 	p.publish(j, event.OtherManager(plan.Alert, plan.ID, cluster.Name), nil)
 }

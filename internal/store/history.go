@@ -58,7 +58,7 @@ func (s *Store) Begin(ctx context.Context, b Beginning) error {
 		return w.events(b.Events, b.At)
 	})
 	if err != nil {
-		return fmt.Errorf("begin the store anew: %w", err)
+		return fmt.Errorf("reinitialise the store: %w", err)
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func (b Backlog) Report(r *catalog.Report) {
 		r.Add(catalog.IntentsWaiting, "", "a response was decided and has not begun for %s (waiting: %d)", r.Age(old), b.Waiting).Since = old
 	}
 	if old := b.OldestAsked; b.Asked > 0 {
-		r.Add(catalog.ApprovalWaiting, "", "people are asked whether to respond, and nobody has answered for %s (waiting: %d)",
+		r.Add(catalog.ApprovalWaiting, "", "an approval has been pending for %s (waiting: %d)",
 			r.Age(old), b.Asked).Since = old
 	}
 	if b.Running > 0 {
@@ -51,10 +51,11 @@ func (e LastEvent) Report(r *catalog.Report) {
 		r.Add(catalog.StoreReplaced, "", "the store was lost or is an old copy (found at %s); no alert from before leads to a response",
 			at).Since = e.At
 	case string(event.KindIntruder):
-		r.Add(catalog.Intruder, e.Cluster, "somebody else used a Vault token that belongs to custom-vault, at cluster %s (found at %s)",
+		r.Add(catalog.Intruder, e.Cluster, "a Vault token that belongs to custom-vault was used by another client, at cluster "+
+			"%s (found at %s)",
 			e.Cluster, at).Since = e.At
 	case string(event.KindOtherManager):
-		r.Add(catalog.OtherManager, e.Cluster, "another manager gave orders to agents of cluster %s (found at %s)", e.Cluster, at).Since = e.At
+		r.Add(catalog.OtherManager, e.Cluster, "another manager sent commands to agents of cluster %s (found at %s)", e.Cluster, at).Since = e.At
 	case string(event.KindForeignSource):
 		r.Add(catalog.ForeignSource, e.Cluster,
 			"lines that look like Vault's came from a place that is not in clusters[].sources, last reported at %s", at).Since = e.At

@@ -35,7 +35,8 @@ func ReportNames(r *catalog.Report, names []declared.Name, clusters map[string]R
 				r.Add(catalog.ProtectedNameReused, cluster+" "+name.Key, "%s: %s is pinned to %s. Cluster %s now also has %s, which is not protected",
 					name.Key, typed, Forms(pinned), cluster, Forms(others))
 			case len(matches) > 1:
-				r.Add(catalog.DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s fits %d identities of cluster %s: %s", name.Key, typed,
+				r.Add(catalog.DeclaredAmbiguous, cluster+" "+name.Key, "%s: %s matches %d identities "+
+					"of cluster %s: %s", name.Key, typed,
 					len(matches), cluster, Forms(matches))
 			case answered && len(matches) == 0:
 				empty++

@@ -80,7 +80,7 @@ func (r Reason) Hint() string {
 	case ReasonTLS:
 		return "check the CA file, and the server name: Wazuh's own certificate names only localhost"
 	case ReasonNoAnswer:
-		return "look at the Vault's seal status before you ask again: the order may have been carried out"
+		return "check Vault's seal status before you retry: the command may have been carried out"
 	case ReasonCancelled:
 		return "the caller gave up; ask again if it is still wanted"
 	case ReasonHeldBack:
@@ -106,9 +106,9 @@ func (r Reason) Hint() string {
 	case ReasonNotReady:
 		return "start the manager's daemons that the answer names"
 	case ReasonTimeout:
-		return "the agent or the manager hangs; look at the Vault's seal status, the order may still arrive"
+		return "the agent or the manager hangs; check Vault's seal status, because the command may still arrive"
 	case ReasonServerError:
-		return "see logs/api.log on the manager; the order may have been carried out"
+		return "see logs/api.log on the manager; the command may have been carried out"
 	case ReasonNodeAway:
 		return "check the Wazuh cluster: the agent's node is not connected"
 	default:
@@ -139,7 +139,7 @@ func (r Reason) agentHint() string {
 	case ReasonNotListed:
 		return "look at the Vault's seal status: the API said neither yes nor no for this agent"
 	case ReasonUnknownCode:
-		return "look up the code in Wazuh's documentation; the order may have been carried out"
+		return "look up the code in Wazuh's documentation; the command may have been carried out"
 	default:
 		return ""
 	}

@@ -128,7 +128,7 @@ func (j *Journal) apply(ctx context.Context, plan Plan, things map[string]Thing,
 func (s Step) unchanged(ctx context.Context) error {
 	now, err := s.Thing.Read(ctx)
 	if err == nil && !now.same(s.Before) {
-		return errors.New("somebody has changed it meanwhile: run this again")
+		return errors.New("it was changed meanwhile: run this again")
 	}
 	return err
 }
@@ -229,7 +229,7 @@ func (j *Journal) restore(ctx context.Context, notes []note, open Opener) []Left
 }
 
 // errForeign says that a thing is neither as it was before, nor as it was made.
-var errForeign = errors.New("somebody else has changed it since, so it stays")
+var errForeign = errors.New("it was changed outside setup since, so it is kept")
 
 // putBack takes back the changes of one thing, as far as nobody else has changed it in between.
 func (j *Journal) putBack(ctx context.Context, history []note, open Opener, write func(Thing, State) error) error {

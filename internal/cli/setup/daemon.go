@@ -111,7 +111,8 @@ func keyFiles(ctx context.Context, key string) (changes []changeset.Change, publ
 		shown.Text, err = orderkey.PublicOf(private.Text)
 	}
 	return []changeset.Change{
-		{Thing: changeset.File(key), Want: changeset.Exactly(private), Hide: hidden, About: "The daemon signs its orders to the agents with this key."},
+		{Thing: changeset.File(key), Want: changeset.Exactly(private), Hide: hidden, About: "The daemon signs its commands to " +
+			"the agents with this key."},
 		{Thing: changeset.File(secrets.path(name)), Want: changeset.Exactly(shown)},
 	}, shown.Text, err
 }
@@ -124,7 +125,8 @@ func (s *Setup) clusterFiles(ctx context.Context, cfg config.Config, m manager.M
 		return nil, err
 	}
 	if key := cfg.Wazuh.API.OrderKeyFile; isWorker(m) && !exists(key) {
-		return nil, fmt.Errorf("all managers of a Wazuh cluster sign their orders with one key: run enrich setup on the master first, and copy %s from there", key)
+		return nil, fmt.Errorf("all managers of a Wazuh cluster sign their commands with one key: run enrich setup on the master "+
+			"first, and copy %s from there", key)
 	}
 	changes, public, err := keyFiles(ctx, cfg.Wazuh.API.OrderKeyFile)
 	if err != nil {
@@ -226,7 +228,7 @@ func withClusters(text []byte, clusters []config.Cluster) []byte {
 			}
 			out.WriteString("}\n")
 		}
-		out.WriteString("    sources: # nobody but Vault may be able to write an audit log\n")
+		out.WriteString("    sources: # only Vault may be able to write an audit log\n")
 		for _, source := range c.Sources {
 			fmt.Fprintf(&out, "      - {agent: %q, location: %q, kind: %s}\n", source.Agent, source.Location, source.Kind)
 		}

@@ -53,7 +53,8 @@ func (s *Setup) deploy() (err error) {
 	if err != nil {
 		return err
 	}
-	s.say("The files are in %s. They hold secrets, so commit none in clear. Nothing else has changed.\n%s", s.Print, s.deploySteps(site))
+	s.say("The files are in %s. They contain secrets, so do not commit them unencrypted. Nothing else "+
+		"has changed.\n%s", s.Print, s.deploySteps(site))
 	return nil
 }
 

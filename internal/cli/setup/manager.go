@@ -108,7 +108,7 @@ func managerFiles(ctx context.Context, m manager.Manager, list string) ([]change
 			return nil, err
 		}
 		jobs := lists.file(filepath.Base(manager.JobList), []byte(list), 0o660)
-		jobs.About = "Wazuh's rules know declared jobs by it. enrich ruleset install adds the rules for them."
+		jobs.About = "Wazuh's rules use it to recognise allowlisted jobs. enrich ruleset install adds the rules for them."
 		changes = append(changes, jobs)
 	}
 	return append(changes, changeset.Change{

@@ -247,7 +247,7 @@ func (s *Setup) agreeToUndo(ctx context.Context, plan string) error {
 	if plan == "" {
 		return nil
 	}
-	s.say("This will be undone, unless somebody else has changed it since:\n%s", plan)
+	s.say("This will be undone, unless it was changed outside setup since:\n%s", plan)
 	if s.Yes {
 		return nil
 	}

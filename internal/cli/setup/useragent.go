@@ -60,6 +60,6 @@ func (s *Setup) auditUserAgent(ctx context.Context) []changeset.Change {
 	}
 	return []changeset.Change{{
 		Thing: header, Want: changeset.Exactly(headerState(false)), Calls: put(coverage.UserAgentPath),
-		About: "All audit devices will log it in clear. It shows when another program uses a token.",
+		About: "All audit devices will log it in plaintext. It shows when another program uses a token.",
 	}}
 }

@@ -36,8 +36,8 @@ const (
 	mostFiles  = 40 // of a pattern
 )
 
-const head = `This is a report for whoever helps you with custom-vault. It has no passwords, tokens or keys. It has names of
-people, machines and files, and addresses: read it, and remove what you do not want to send.
+const head = `This is a diagnostic report of custom-vault. It has no passwords, tokens or keys. It has addresses, and names of
+people, machines and files: review it, and remove what you do not want to share.
 
 `
 

@@ -18,7 +18,7 @@ type Approvals []approval.Approval
 // Write tells a person what waits for an answer, and what exactly would happen.
 func (waiting Approvals) Write(w io.Writer, now time.Time) error {
 	if len(waiting) == 0 {
-		_, err := fmt.Fprintln(w, "no response waits for an approval")
+		_, err := fmt.Fprintln(w, "no approvals are pending")
 		return err
 	}
 	for i, a := range waiting {
@@ -37,8 +37,8 @@ func (waiting Approvals) Write(w io.Writer, now time.Time) error {
 // effects are what acts mean for everybody.
 var effects = map[escalation.Action]string{
 	escalation.Revoke:  "with all tokens and leases that were made with it",
-	escalation.Disable: "Vault refuses all its tokens and logins meanwhile",
-	escalation.Seal:    "no application gets a secret until people unseal Vault",
+	escalation.Disable: "Vault denies all its tokens and logins meanwhile",
+	escalation.Seal:    "no application gets a secret until the key holders unseal Vault",
 }
 
 func approvalSheet(a approval.Approval, now time.Time) display.Sheet {
@@ -103,12 +103,12 @@ func (a Answered) Write(w io.Writer, _ time.Time) error {
 func (a Answered) said() string {
 	switch a.State {
 	case approval.Approved:
-		return fmt.Sprintf("approved: custom-vault looks at all guards once more, and then begins to %s. An event says how it ends",
+		return fmt.Sprintf("approved: custom-vault checks the guards again, and then begins to %s. An event reports the result",
 			a.Proposal.Act())
 	case approval.Denied:
-		return "denied: custom-vault does nothing"
+		return "rejected: custom-vault does nothing"
 	default:
-		return fmt.Sprintf("taken: %d of %d people have approved it, and others can answer until %s", len(a.Answers), a.Needed,
+		return fmt.Sprintf("recorded: %d of %d approvals. Expires at %s", len(a.Answers), a.Needed,
 			a.Deadline.UTC().Format("15:04:05 UTC"))
 	}
 }

@@ -107,7 +107,7 @@ func (p *checkPage) follows(chains []health.Chain, indent string) {
 func (p *checkPage) verdict(r Check) {
 	things := fmt.Sprintf("%s looked at in %.1f s", display.Count(r.Things, "thing"), float64(r.TookMS)/1000)
 	if r.Healthy && len(r.Unseen) > 0 {
-		fmt.Fprintf(p, "%s no fault was found, but not everything could be seen; %s\n", p.colours.Paint(terminal.Yellow, "unsure   "),
+		fmt.Fprintf(p, "%s no check failed, but some could not run; %s\n", p.colours.Paint(terminal.Yellow, "unsure   "),
 			things)
 		return
 	}
@@ -116,7 +116,7 @@ func (p *checkPage) verdict(r Check) {
 		return
 	}
 	errors, warnings := r.count(catalog.Error), r.count(catalog.Warning)
-	fmt.Fprintf(p, "%s, %s; %s\nBegin at the top: what stands below a └ follows from the fault above it. Then run enrich check again.\n",
+	fmt.Fprintf(p, "%s, %s; %s\nStart at the top: a problem marked └ follows from the one above it. Then run enrich check again.\n",
 		display.Count(errors, "error"), display.Count(warnings, "warning"), things)
 }
 

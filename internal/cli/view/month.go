@@ -30,7 +30,7 @@ var stepMeanings = map[string]string{
 	casefile.ToDetect: "from Vault's record of the request to the first alert in Wazuh",
 	casefile.ToDecide: "from the request that led to it to the first decision that a response is needed; " +
 		"if no rule asked for one, to the decision about the first alert",
-	casefile.ToAnswer: "from the question whether to respond to the answer of people, yes or no",
+	casefile.ToAnswer: "from the approval request to its approval or rejection",
 	casefile.ToSeal:   "from the decision to seal to the proof that each node is sealed",
 	casefile.ToClose:  "from the first alert to the first verdict",
 }
@@ -108,13 +108,13 @@ func (m Month) Facts() []fact {
 	facts := []fact{
 		{Name: "verdicts", Text: fmt.Sprintf("%d true (an attack), %d false (false positives), %d benign, %d not closed",
 			v[string(incident.Attack)], v[string(incident.FalseAlarm)], v[string(incident.Benign)], v[casefile.OpenVerdict])},
-		{Name: "acts", Text: fmt.Sprintf("taken in %s, and proved in %d of them; held back in %d; left to people in %d",
+		{Name: "acts", Text: fmt.Sprintf("carried out in %s, and confirmed in %d of them; held back in %d; left to an operator in %d",
 			display.Count(r[casefile.ActTaken]+r[casefile.ActProved], "incident"), r[casefile.ActProved], r[casefile.HeldBack],
 			r[casefile.LeftToPeople])},
 	}
 	if m.Lesser > 0 {
 		facts = append(facts, fact{Name: "left out", Text: display.Count(m.Lesser, "incident") +
-			" about which no rule asked to tell people"})
+			" for which no rule requested a notification"})
 	}
 	return facts
 }

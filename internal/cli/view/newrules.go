@@ -28,7 +28,7 @@ func (n NewRules) Write(w io.Writer, _ time.Time) error {
 	}
 	switch {
 	case len(n.Rules) == 0:
-		out.WriteString("no rule waits to be accepted\n")
+		out.WriteString("no rules are waiting to be accepted\n")
 	case len(n.Accepted) == 0:
 		out.WriteString("nothing was accepted; to arm these rules: enrich rules accept --yes [RULE]...\n")
 	default:

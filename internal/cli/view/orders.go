@@ -22,7 +22,7 @@ func (p Preview) Write(w io.Writer, _ time.Time) error {
 	s.Say("would", fmt.Sprintf("%s Vault cluster %s", p.Action, p.Cluster))
 	for _, node := range p.Nodes {
 		if node.Ways() == "" {
-			s.Say("", node.Name+": no agent, so nobody could be told")
+			s.Say("", node.Name+": no agent to receive the command")
 		} else {
 			s.Say("", fmt.Sprintf("%s: by %s", node.Name, node.Ways()))
 		}
@@ -91,7 +91,7 @@ func (o Ordered) Write(w io.Writer, _ time.Time) error {
 	case o.State == response.StandingHeld:
 		s.Say("held", fmt.Sprintf("custom-vault does not %s: %s", o.Act, o.Reason))
 	default:
-		s.Say(o.State, fmt.Sprintf("custom-vault was to %s, and that is NOT done: %s (plan %s)", o.Act, o.Reason, o.Plan))
+		s.Say(o.State, fmt.Sprintf("custom-vault FAILED to %s: %s (plan %s)", o.Act, o.Reason, o.Plan))
 	}
 	for _, node := range o.Nodes {
 		s.Say("", node.String())

@@ -16,7 +16,8 @@ type Proposal baseline.Proposal
 // WriteYAML quotes all that the log has named.
 func (p Proposal) WriteYAML(w io.Writer) error {
 	var out strings.Builder
-	out.WriteString("# Proposed by what was usual in the log. Read each entry before you take it: an attacker of its first week is usual, too.\n")
+	out.WriteString("# Proposed from routine activity in the log. Review each entry: the first week is training data, so an " +
+		"attacker active then looks normal.\n")
 	if len(p.Networks) == 0 {
 		out.WriteString("# Nothing is proposed: no private network was usual. It takes a log of several days.\n")
 		_, err := io.WriteString(w, out.String())
@@ -28,7 +29,7 @@ func (p Proposal) WriteYAML(w io.Writer) error {
 			display.Count(n.Machines, "machine"), display.Count(n.Days, "day"), networkName(n.Prefix), n.Prefix)
 	}
 	if len(p.Jobs) > 0 {
-		out.WriteString("  # What fits a job is never told, whatever the amount.\n  jobs:\n")
+		out.WriteString("  # Requests that match a job raise no alerts, at any volume.\n  jobs:\n")
 	}
 	for i, job := range p.Jobs {
 		var networks, paths []string

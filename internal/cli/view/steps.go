@@ -22,7 +22,7 @@ func sourceText(standing config.Trust) string {
 		return " (no sources are configured)"
 	case config.Elsewhere:
 	}
-	return " (NO SOURCE of a cluster: somebody may imitate Vault)"
+	return " (NOT A SOURCE of any cluster: the line may be forged)"
 }
 
 func heldText(held []escalation.Held) string {

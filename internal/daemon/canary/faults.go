@@ -30,7 +30,7 @@ func (t Trip) Report(r *catalog.Report, cluster string) {
 			manager).Since = lost
 	}
 	if len(t.HoneyLost) > 0 {
-		r.Add(catalog.HoneySilent, cluster, "requests for these honey paths of cluster %s raise no alert, and other requests do: %s",
+		r.Add(catalog.HoneySilent, cluster, "requests for these decoys of cluster %s raise no alert, though other requests do: %s",
 			cluster, display.Words(t.HoneyLost, 100))
 	}
 }

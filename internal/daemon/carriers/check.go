@@ -82,7 +82,7 @@ func judgeService(node directcarrier.Node, status direct.Status, err error) Chec
 		return c
 	}
 	if status.Halted {
-		add(catalog.DirectRefuses, "somebody has halted its host (halt_file in vault-seal.yml)")
+		add(catalog.DirectRefuses, "its host is halted (halt_file in vault-seal.yml)")
 	}
 	token := directcarrier.Clean(status.Token)
 	if c.Accessor = token.Accessor; token.Level == alert.ReportExpiring {

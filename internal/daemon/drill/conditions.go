@@ -52,7 +52,7 @@ func (d *Drills) Conditions(ctx context.Context, name string) []service.Conditio
 // wayConditions are whether each service would take an order, and Kubernetes a scale.
 func wayConditions(ways []carriers.Checked, cluster config.Cluster) (all []service.Condition) {
 	for _, way := range ways {
-		c := service.Condition{About: way.Node, Met: true, Found: "its vault-seal service takes this manager's orders"}
+		c := service.Condition{About: way.Node, Met: true, Found: "its vault-seal service accepts this manager's commands"}
 		if way.Node == "" {
 			if !cluster.Kubernetes.ScaleToZero {
 				continue
@@ -96,7 +96,7 @@ func apiCondition(r watch.Readiness) service.Condition {
 	const about = "Wazuh API"
 	switch {
 	case r.NoLogin != "":
-		return service.Condition{About: about, Found: "it refuses the daemon's login: " + r.NoLogin}
+		return service.Condition{About: about, Found: "it rejects the daemon's login: " + r.NoLogin}
 	case r.NoAPI != "":
 		return service.Condition{About: about, Found: "it does not answer as it should: " + r.NoAPI}
 	}

@@ -131,7 +131,7 @@ func storeBytes() gauge {
 }
 
 func fault() gauge {
-	return gauge{"faults", "Faults that are there now, by their code. enrich status may show a fault up to a minute earlier.", []string{"code", "severity"}, prometheus.GaugeValue}
+	return gauge{"faults", "Health checks that are failing, by their code. enrich status may show one up to a minute earlier.", []string{"code", "severity"}, prometheus.GaugeValue}
 }
 
 func tokenValid() gauge {

@@ -66,7 +66,7 @@ func (m *Metrics) declare() {
 	m.outboxFailed = m.counter("outbox_failures_total", "Failed attempts to read or update the events that wait in the store. The daemon repeats them.", destinations)
 	m.plans = m.counter("responses_total", "Responses that began (dispatched), and how they ended. A held response never began.", label{"state", []string{"dispatched", "closed", "partly", "failed", "cancelled", "held"}})
 	m.lockouts = m.counter("disabled_ended_total", "Entities that the daemon had disabled, by how that has ended.", label{"how", response.HoldEnds()})
-	m.deliveries = m.counter("deliveries_total", "Orders, by the answer of the Wazuh API, of a node's service or of Kubernetes.",
+	m.deliveries = m.counter("deliveries_total", "Commands, by the response of the Wazuh API, of a node's service or of Kubernetes.",
 		label{"reason", slices.Concat(activeresponse.Reasons(), directcarrier.Reasons(), scaler.Reasons())})
 	m.pruned = m.counter("forgotten_rows_total", "Old rows that the daemon has deleted from the store.", label{"table", store.Tables()})
 	m.reloads = m.counter("reloads_total", "Attempts to reload the configuration.", label{"outcome", []string{"applied", "refused"}})

@@ -72,7 +72,8 @@ func checkFiles(cfg config.Config, warn func(string)) []config.Problem {
 	watch.CheckJobList(cfg, warn)
 	_, found := ReadAuthorities(cfg, warn)
 	if cfg.Decide.Seal == config.ModeApprove && !cfg.CanSeal() {
-		warn("decide.seal is approve, but nobody is asked and nothing is sealed: wazuh.api.addresses is empty, so no agent can be told")
+		warn("decide.seal is approve, but no approval is requested and nothing is sealed: wazuh.api.addresses is empty, so no " +
+			"command can be sent")
 	}
 	_, unknown := cfg.Permissions()
 	found = slices.Concat(found, checkSecrets(cfg), vaults.CheckReviewed(cfg), console.Check(cfg), unknown)

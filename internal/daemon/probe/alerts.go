@@ -145,7 +145,8 @@ func (i *Installation) judgeAlerts(tail []byte) (found []catalog.Finding) {
 	for _, cluster := range i.Config.Clusters {
 		name := cluster.Name
 		if shown[kind{catalog.SecretsInAlerts, name}] {
-			found = append(found, fault(catalog.SecretsInAlerts, name, nil, "the newest audit record of cluster %s has a token in clear", name)...)
+			found = append(found, fault(catalog.SecretsInAlerts, name, nil, "the newest audit record of cluster %s has a "+
+				"token in plaintext", name)...)
 		}
 		if shown[kind{catalog.AccessorsHashed, name}] && !hashes(cluster) && cluster.HasToken() {
 			found = append(found, fault(catalog.AccessorsHashed, name, nil, "the audit log of cluster %s hashes accessors, and no device in audit_devices has hashed: true", name)...)

@@ -21,7 +21,7 @@ func (i *Installation) daemonRuns(context.Context) ([]catalog.Finding, error) {
 		if sqlite.InUse(i.Config.Store.Dir) {
 			return nil, i.statusErr
 		}
-		return fault(catalog.DaemonDown, "", nil, "the daemon does not run: nobody uses %s", i.Config.Store.Dir), nil
+		return fault(catalog.DaemonDown, "", nil, "the daemon does not run: no process is using %s", i.Config.Store.Dir), nil
 	case errors.Is(i.statusErr, api.ErrStarting), errors.Is(i.statusErr, api.ErrNotPermitted):
 		return nil, i.statusErr
 	case i.statusErr != nil && !errors.Is(i.statusErr, api.ErrNotListening) && sqlite.InUse(i.Config.Store.Dir):
@@ -29,7 +29,7 @@ func (i *Installation) daemonRuns(context.Context) ([]catalog.Finding, error) {
 	case i.statusErr != nil && sqlite.InUse(i.Config.Store.Dir):
 		return fault(catalog.NotListening, "control", nil, "the daemon runs, and does not answer: %s", firstLine(i.statusErr)), nil
 	case i.statusErr != nil:
-		return fault(catalog.DaemonDown, "", nil, "the daemon does not run: nobody answers at its socket, and nobody uses %s", i.Config.Store.Dir), nil
+		return fault(catalog.DaemonDown, "", nil, "the daemon does not run: its socket does not answer, and no process is using %s", i.Config.Store.Dir), nil
 	}
 	var found []catalog.Finding
 	if before, _, _ := strings.Cut(i.status.Version, " "); before != i.Version && i.Version != "" {
@@ -101,7 +101,8 @@ func (i *Installation) packaged(context.Context) (found []catalog.Finding, err e
 	}
 	dir := filepath.Dir(i.ConfigPath)
 	if info, err := os.Stat(dir); err == nil && exposed(dir) && info.Mode()&0o002 == 0 { // worldWritable names that
-		found = append(found, fault(catalog.FileExposed, dir, i.with(dir), "somebody else than root can exchange the files in %s", dir)...)
+		found = append(found, fault(catalog.FileExposed, dir, i.with(dir), "users other than root can replace "+
+			"the files in %s", dir)...)
 	}
 	return found, nil
 }

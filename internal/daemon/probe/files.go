@@ -322,7 +322,7 @@ func (i *Installation) authority(path, of string) []catalog.Finding {
 	case err != nil:
 		return fault(catalog.CAUnusable, of, i.with(path), "%s", firstLine(err))
 	case exposed(path):
-		return fault(catalog.FileExposed, path, i.with(path), "somebody else than root can change %s", path)
+		return fault(catalog.FileExposed, path, i.with(path), "users other than root can modify %s", path)
 	}
 	return nil
 }

@@ -21,10 +21,11 @@ type hole struct {
 func holes() []hole {
 	return []hole{
 		{"CVE-2026-105816", "0.0.1", "2.1.2", []string{"1.19.23", "1.20.17", "1.21.12"}, "stored entries of the plugin catalog can run other programs on the node"},
-		{"CVE-2025-6000", "0.8.0", "1.20.1", []string{"1.16.23", "1.18.12", "1.19.7"}, "whoever may write to sys/audit can run programs on the node"},
+		{"CVE-2025-6000", "0.8.0", "1.20.1", []string{"1.16.23", "1.18.12", "1.19.7"}, "a client that may write to sys/audit can " +
+			"run programs on the node"},
 		{"CVE-2026-3605", "0.10.0", "2.0.0", []string{"1.19.16", "1.20.10", "1.21.5"}, "unclean paths pass policies, so that secrets can be deleted"},
 		{"CVE-2026-5006", "0.11.0", "2.0.4", []string{"1.19.20", "1.20.14", "1.21.9"}, "a slash in an identity's name opens other paths of templated policies"},
-		{"CVE-2026-5807", "0.0.0", "2.0.0", nil, "anybody without a token can begin or cancel rekey and generate-root"},
+		{"CVE-2026-5807", "0.0.0", "2.0.0", nil, "unauthenticated clients can start or cancel rekey and generate-root"},
 		{"CVE-2026-92735", "1.2.0", "2.2.2", []string{"1.19.25", "1.21.14"}, "a new node can be made to give away credentials of its environment"},
 	}
 }

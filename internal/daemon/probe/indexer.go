@@ -61,7 +61,7 @@ func NewIndexer(address, caFile, user, passwordFile string) (*Indexer, error) {
 func (i *Installation) indexTemplate(ctx context.Context) ([]catalog.Finding, error) {
 	x := i.Indexer
 	if x == nil && exists(filebeatDir) {
-		return fault(catalog.TemplateUnseen, "", nil, "nobody has named the indexer, so its templates were not looked at"), nil
+		return fault(catalog.TemplateUnseen, "", nil, "no indexer was given, so its templates were not checked"), nil
 	} else if x == nil {
 		return nil, nil
 	}

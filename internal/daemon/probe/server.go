@@ -113,7 +113,7 @@ func reasonOf(err error) (catalog.Code, string) {
 	case isAlert(err):
 		return catalog.TLSRefused, "the server refuses the TLS handshake: " + display.Line(err.Error(), 200)
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return catalog.AddressRefused, "nobody listens there"
+		return catalog.AddressRefused, "the connection was refused"
 	case errors.As(err, &timeout) && timeout.Timeout(), errors.Is(err, context.DeadlineExceeded):
 		return catalog.AddressSilent, "there is no answer"
 	}

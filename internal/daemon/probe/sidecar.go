@@ -3,7 +3,8 @@ package probe
 // notInSidecar is what Check leaves out where wazuh.sidecar is set.
 func notInSidecar() []Unseen {
 	return []Unseen{
-		{"ossec.conf, decoders, lists and Wazuh's processes", "they are in the manager's container; the test of the alarm chain covers them"},
+		{"ossec.conf, decoders, lists and Wazuh's processes", "they are in the manager's container; the test of the alert " +
+			"pipeline covers them"},
 		{"the hook and its journal", "a sidecar reads alerts.json alone"},
 		{"systemd, the package and what enrich setup changes on a host", "a container has none of them"},
 	}

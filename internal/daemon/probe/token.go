@@ -78,7 +78,8 @@ func (v *vault) token(ctx context.Context, ca []byte, seen []nodeSeen, known *co
 	}
 	v.session.Store(s)
 	if self.Text("type") == "batch" {
-		return fault(catalog.TokenUnfit, cluster.Name, nil, "the daemon's token for cluster %s is a batch token, which nobody can renew", cluster.Name), nil
+		return fault(catalog.TokenUnfit, cluster.Name, nil, "the daemon's token for cluster %s is a batch token, which "+
+			"cannot be renewed", cluster.Name), nil
 	}
 	return v.withToken(ctx, s, self, status)
 }

@@ -195,7 +195,8 @@ func judgeCluster(name string, nodes []nodeSeen) (found []catalog.Finding) {
 	for _, n := range nodes {
 		version := n.status.Version
 		if known := holesOf(version); len(known) > 0 && version != "" && !n.status.OpenBao {
-			found = append(found, fault(catalog.VaultKnownHoles, name, nil, "Vault %s of cluster %s has %s: %s. %s is the gravest (%s, mended in %s)",
+			found = append(found, fault(catalog.VaultKnownHoles, name, nil, "Vault %s of cluster %s has %s: %s. %s is the most "+
+				"severe (%s, fixed in %s)",
 				display.Word(version, 40), name, display.Count(len(known), "known hole"), cves(known), known[0].cve, known[0].what, known[0].mended)...)
 			break
 		}

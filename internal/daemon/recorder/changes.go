@@ -38,7 +38,7 @@ func (r *Recorder) recordConfiguration(ctx context.Context, cfg config.Config, r
 		before := cmp.Or(last.Outcome, "nothing was armed")
 		entries = append(entries, ledger.Entry{
 			Kind: ledger.Armed, At: now.At, Outcome: modes,
-			Text: fmt.Sprintf("Somebody has changed the modes. Now: %s. Before: %s", modes, before),
+			Text: fmt.Sprintf("The modes were changed. Now: %s. Before: %s", modes, before),
 		})
 	}
 	return r.store.Record(ctx, entries...)

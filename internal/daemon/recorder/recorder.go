@@ -70,7 +70,7 @@ func (r *Recorder) loadKey(ctx context.Context, dir, replaced string) error {
 		key, err = ledger.NewKey(path)
 	}
 	if err != nil {
-		const text = "ledger: its key cannot be read or written, so nobody can prove later that somebody deleted the last entries"
+		const text = "ledger: its key cannot be read or written, so a later truncation cannot be proved"
 		r.report(report.Failure(text, err, nil))
 		return nil
 	}

@@ -48,7 +48,7 @@ func (s *Service) Baseline(ctx context.Context, who access.Principal, name strin
 		}
 	}
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%w: nothing is learned of %s", ErrUnknown, display.Word(name, maxWhy))
+		return nil, fmt.Errorf("%w: %s has no baseline", ErrUnknown, display.Word(name, maxWhy))
 	}
 	return found, nil
 }
@@ -100,7 +100,7 @@ func (s *Service) Learn(ctx context.Context, who access.Principal, l Lesson) (ta
 	if err != nil {
 		return 0, held(errors.Join(errors.New("nothing was learned"), err))
 	}
-	said := fmt.Sprintf("%s has handed over %s from a scan", who.Name, display.Count(len(rows), "baseline"))
+	said := fmt.Sprintf("%s imported %s from a scan", who.Name, display.Count(len(rows), "baseline"))
 	entry := ledger.Entry{Kind: ledger.Taught, At: now, By: who.Name, Text: said, Cluster: cluster.Name}
 	return len(rows), s.commit(ctx, store.Commit{At: now, Entries: []ledger.Entry{entry}, Memories: rows})
 }

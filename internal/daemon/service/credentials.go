@@ -63,7 +63,8 @@ func (s *Service) Invite(ctx context.Context, who access.Principal, asked Inviti
 	}
 	isNamed := func(p config.ConsolePerson) bool { return strings.EqualFold(p.Name, asked.Name) }
 	if asked.Name == "" || !slices.ContainsFunc(s.deps.Config.Console.People, isNamed) {
-		return Issued{}, held(fmt.Errorf("console.people names nobody %s: add {name: NAME} with what they may do, and reload the daemon",
+		return Issued{}, held(fmt.Errorf("console.people does not list %s: add {name: NAME} with their permissions, and "+
+			"reload the daemon",
 			display.Word(asked.Name, maxWhy)))
 	}
 	return s.invite(ctx, who, access.Account{Method: access.ByPasskey, ID: asked.Name, Name: asked.Name}, invitationLife)

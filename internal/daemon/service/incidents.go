@@ -92,7 +92,7 @@ func (s *Service) Release(ctx context.Context, who access.Principal, id string) 
 	}
 	plan, isPlan, err := s.deps.Store.Ordered(ctx, id)
 	if isPlan {
-		const hint = "this lists what an incident leaves to replace: enrich incident rotate ID"
+		const hint = "to list what an incident exposed, run enrich incident rotate ID"
 		list = casefile.Checklist{Cluster: plan.Cluster, Items: []casefile.Item{}, Notes: []string{hint}}
 	} else if err == nil {
 		list, err = s.checklist(ctx, id)

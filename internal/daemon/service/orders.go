@@ -87,7 +87,7 @@ func (s *Service) Ordered(ctx context.Context, who access.Principal, plan string
 		standing, found, err = s.deps.Store.Ordered(ctx, plan)
 	}
 	if err == nil && !found {
-		err = fmt.Errorf("%w: nobody has ordered %s", ErrUnknown, display.Word(plan, maxWhy))
+		err = fmt.Errorf("%w: no response has the id %s", ErrUnknown, display.Word(plan, maxWhy))
 	}
 	return standing, err
 }

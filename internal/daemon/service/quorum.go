@@ -65,8 +65,9 @@ func (s *Service) awaitQuorum(ctx context.Context, who access.Principal, c respo
 	})
 	for _, v := range q.votes {
 		if v.order == order && !v.who.Person.Differs(who.Person) {
-			return "", held(fmt.Errorf("%s has given this order, and yours does not count: the daemon cannot tell that you are "+
-				"another person. Give it the same way as they did, or set each account's user in console.people", v.who.Name))
+			return "", held(fmt.Errorf("%s has requested this response, and your request does not count: the daemon cannot tell "+
+				"that you are a different user. Request it the same way as they did, or set each account's user "+
+				"in console.people", v.who.Name))
 		}
 	}
 	q.votes = append(q.votes[max(0, len(q.votes)-maxVotes):], vote{order: order, who: who, at: now})
@@ -77,7 +78,7 @@ func (s *Service) awaitQuorum(ctx context.Context, who access.Principal, c respo
 		}
 	}
 	if len(names) < needed {
-		return "", held(fmt.Errorf("%d of %d people have given this order (%s). Another person must give the same order within %s",
+		return "", held(fmt.Errorf("%d of %d operators have requested this response (%s). Another must request it within %s",
 			len(names), needed, strings.Join(names, ", "), terms.ApproveWithin))
 	}
 	q.votes = slices.DeleteFunc(q.votes, func(v vote) bool { return v.order == order })

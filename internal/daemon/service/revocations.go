@@ -107,7 +107,7 @@ func (s *Service) planRevocation(ctx context.Context, who access.Principal, aske
 	case err != nil:
 		return r, held(err)
 	case asked.ForS > 0 && found.Action == escalation.Revoke:
-		return r, held(errors.New("--for is for entities: a revoked token never comes back"))
+		return r, held(errors.New("--for applies to entities: a revocation is permanent"))
 	}
 	r.order, r.made = response.Command{Why: why, Cluster: cluster.Name, Action: found.Action}, found.Made
 	preview, err := s.deps.Responder.Preview(ctx, r.order)
@@ -160,8 +160,8 @@ func (s *Service) Undo(ctx context.Context, who access.Principal, u Undoing) (Sa
 	case err != nil:
 		return Said{}, held(err)
 	case len(done) == 0:
-		return Said{}, fmt.Errorf("%w: custom-vault keeps nobody disabled because of %s. Whoever has lost a token logs in again, "+
-			"and only the holders of the keys unseal Vault", ErrUnknown, display.Word(u.Of, maxWhy))
+		return Said{}, fmt.Errorf("%w: no entity is disabled because of %s. The owner of a revoked token logs in again, and only "+
+			"the key holders can unseal Vault", ErrUnknown, display.Word(u.Of, maxWhy))
 	}
 	return Said{strings.Join(done, "\n")}, nil
 }

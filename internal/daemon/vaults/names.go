@@ -146,7 +146,7 @@ func (s *Set) Directory(cluster string) identity.Directory {
 const maxShown = 500
 
 func ambiguous(ref identity.Ref, matches []identity.Match) error {
-	return exit.With(exit.Usage, fmt.Errorf("%s fits %d identities: %s. Give one of these forms, or the id of the entity",
+	return exit.With(exit.Usage, fmt.Errorf("%s matches %d identities: %s. Use one of these forms, or the id of the entity",
 		display.Word(string(ref), maxShown), len(matches), vaultlookup.Forms(matches)))
 }
 

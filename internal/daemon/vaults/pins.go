@@ -98,7 +98,7 @@ func choose(name identity.Ref, matches []identity.Match, choices []string) (pin 
 	case len(choices) == 0 && len(matches) == 1:
 		return matches, nil
 	case len(choices) == 0:
-		return nil, fmt.Errorf("%s fits %d identities: %s. Choose with --to", shown, len(matches), vaultlookup.Forms(matches))
+		return nil, fmt.Errorf("%s matches %d identities: %s. Choose with --to", shown, len(matches), vaultlookup.Forms(matches))
 	}
 	for _, choice := range choices {
 		chosen := slices.DeleteFunc(slices.Clone(matches), func(m identity.Match) bool {

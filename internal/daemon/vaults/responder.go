@@ -80,7 +80,7 @@ func (s *Responder) report(r *catalog.Report, cluster string, decide config.Deci
 	switch err := s.Ready(); {
 	case err == nil, errors.Is(err, revoke.ErrNoToken) && !wanted:
 	case !errors.Is(err, revoke.ErrNotYet):
-		r.Add(catalog.ResponderToken, cluster, "cluster %s: nobody can be revoked or disabled: %s", cluster, err)
+		r.Add(catalog.ResponderToken, cluster, "cluster %s: tokens cannot be revoked, nor entities disabled: %s", cluster, err)
 	case r.Early():
 		r.Checking(cluster, catalog.ResponderToken)
 	}

@@ -112,9 +112,9 @@ func (s Readiness) Report(r *catalog.Report) {
 		r.Checking(catalog.Any, catalog.APILoginRefused, catalog.APIUnreachable)
 	case armedElsewhere(r):
 	case s.NoLogin != "":
-		r.Add(catalog.APILoginRefused, "", "the Wazuh API refuses the daemon's login, so no agent can be told to seal: %s", s.NoLogin)
+		r.Add(catalog.APILoginRefused, "", "the Wazuh API rejects the daemon's login, so no seal command can be sent: %s", s.NoLogin)
 	case s.NoAPI != "":
-		r.Add(catalog.APIUnreachable, "", "the Wazuh API does not answer as it should, so no agent can be told to seal: %s", s.NoAPI)
+		r.Add(catalog.APIUnreachable, "", "the Wazuh API does not answer correctly, so no seal command can be sent: %s", s.NoAPI)
 	default:
 		for _, n := range s.Unready {
 			r.Add(obstacles[n.Obstacle], n.Cluster+"/"+n.Node, "node %s of cluster %s: its agent %s %s", n.Node, n.Cluster, n.Agent, n.Why)

@@ -37,9 +37,9 @@ func ReportArming(r *catalog.Report, cfg config.Config) {
 func ReportOrderKey(r *catalog.Report, cfg config.Config) {
 	if cfg.Decide.MaySeal() && !armedElsewhere(r) && (cfg.SendsOrders() || !cfg.CanSeal()) {
 		if err := orderkey.Check(cfg.Wazuh.API.OrderKeyFile); errors.Is(err, fs.ErrNotExist) {
-			r.Add(catalog.OrdersUnsigned, "", "there is no key that signs the orders to the agents")
+			r.Add(catalog.OrdersUnsigned, "", "there is no key to sign commands to the agents")
 		} else if err != nil {
-			r.Add(catalog.OrderKeyUnusable, "", "the daemon does not sign its orders to the agents: %s", err)
+			r.Add(catalog.OrderKeyUnusable, "", "the daemon does not sign its commands to the agents: %s", err)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func ReportPlans(ctx context.Context, r *catalog.Report, cfg config.Config, plan
 		listed := func(p response.Plan) bool { return p.Cluster == cluster.Name && !p.Ended.Before(state.Closed) }
 		ours := state.Running || !state.Closed.IsZero() && !slices.ContainsFunc(last, listed) // it has ended since last was read
 		if err = errors.Join(err, failed); ours || r.Has(catalog.ResponseIncomplete, cluster.Name) && slices.ContainsFunc(last, partly) {
-			r.Add(catalog.SealedByUs, cluster.Name, "custom-vault has ordered the nodes of Vault cluster %s to seal", cluster.Name).Since = state.Began
+			r.Add(catalog.SealedByUs, cluster.Name, "custom-vault has sent the seal command to the nodes of Vault cluster %s", cluster.Name).Since = state.Began
 		}
 	}
 	return err

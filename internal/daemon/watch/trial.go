@@ -38,7 +38,7 @@ func NewTrial(dir, hash string) *Trial {
 func (t *Trial) Report(r *catalog.Report, decide config.Decide) {
 	if decide.AnyArmed() && t.missing() != "" {
 		r.Add(catalog.RulesUntried, "",
-			"responses are armed, and %s does not show what the present rules would have done about the alerts of the past", t.path)
+			"responses are armed, and %s has no replay of the current rules against past alerts", t.path)
 	}
 }
 

@@ -18,17 +18,17 @@ import (
 
 // Declared is the section of the configuration.
 type Declared struct {
-	Networks      []Network   `yaml:"networks" doc:"Networks from which people and machines use Vault. Rules then notice requests from elsewhere."`
-	Balancers     []Addresses `yaml:"balancers" doc:"Load balancers and proxies before Vault, such as 10.0.0.5 or 10.0.0.0/29. Their header X-Forwarded-For is believed, where Vault audits it."`
-	Jobs          []Job       `yaml:"jobs" doc:"Machines that read or change much, such as a backup, Terraform or External Secrets. What fits the declaration is normal."`
-	Protected     []Who       `yaml:"protected" doc:"People and machines that custom-vault must not stop, such as the account for emergencies: login names, roles, ids or names of entities, or accessors."`
-	Responders    []Who       `yaml:"responders" doc:"People whose work it is to revoke tokens and disable accounts, written in the same way."`
+	Networks      []Network   `yaml:"networks" doc:"Known networks, from which users and machines access Vault. Rules then detect requests from elsewhere."`
+	Balancers     []Addresses `yaml:"balancers" doc:"Load balancers and proxies in front of Vault, such as 10.0.0.5 or 10.0.0.0/29. Their X-Forwarded-For header is trusted if Vault audits it."`
+	Jobs          []Job       `yaml:"jobs" doc:"Allowlisted machines that read or change a lot, such as a backup, Terraform or External Secrets. Matching requests are normal."`
+	Protected     []Who       `yaml:"protected" doc:"Users and machines that are exempt from responses, such as a break-glass account: login names, roles, ids or names of entities, or accessors."`
+	Responders    []Who       `yaml:"responders" doc:"Users whose job is to revoke tokens and disable accounts, written the same way."`
 	Ceremonies    []Ceremony  `yaml:"ceremonies" doc:"Planned work with unseal keys or root tokens."`
-	HoneyPaths    []Path      `yaml:"honey_paths" doc:"Secrets that nobody needs for work. Whoever reads one is probably an attacker."`
+	HoneyPaths    []Path      `yaml:"honey_paths" doc:"Decoys: secrets that no workload uses. A client that reads one is probably an attacker."`
 	CriticalPaths []Path      `yaml:"critical_paths" doc:"Secrets that are worth a page when an identity reads one for the first time."`
 	Policies      string      `yaml:"policies" doc:"Folder with the policies that were reviewed, such as a checkout of your repository: NAME.hcl for each, those of a namespace in folders of its name. Rules can then tell a policy that is written with another text. It takes clusters[].audit_devices."`
 	Zone          Zone        `yaml:"zone" doc:"Time zone of the hours and days that conditions of rules name, such as Europe/Berlin; UTC if it is empty."`
-	Windows       []Window    `yaml:"windows" doc:"Times of maintenance. Events come as ever, and nobody is stopped and nothing is sealed."`
+	Windows       []Window    `yaml:"windows" doc:"Maintenance windows. Events are still sent, but no response is carried out."`
 
 	Directory identity.Directory `yaml:"-"` // see With
 }
@@ -45,19 +45,19 @@ type Ceremony struct {
 	Until    time.Time `yaml:"until" doc:"When it ends." required:"true"`
 	Who      []Who     `yaml:"who" doc:"Who takes part, written as in protected."`
 	Networks []string  `yaml:"networks" doc:"Networks from which they work. Requests with unseal keys or a new root token can be known by nothing else. Empty: these may come from any declared network. Name an older root token in who, by its accessor."`
-	Why      string    `yaml:"why" doc:"For people who look it up."`
+	Why      string    `yaml:"why" doc:"A free-text note."`
 }
 
 // Known is what the declarations say of one alert's actor.
 type Known struct {
-	Job       string `expr:"job" doc:"Name of the declared job that the request fits: entity or role, network, path and hours. Empty if it fits none."`
-	Strayed   bool   `expr:"strayed" doc:"The actor belongs to a declared job, and the request fits no declared job."`
-	Elsewhere bool   `json:",omitempty" expr:"elsewhere" doc:"The actor belongs to a declared job, and comes from no declared network that overlaps a network of one of its jobs."`
-	Ceremony  bool   `expr:"ceremony" doc:"The request is part of a declared ceremony."`
-	Responder bool   `expr:"responder" doc:"The actor is a declared responder."`
-	Protected bool   `expr:"protected" doc:"The actor is in declared.protected, or the maker of its token is: custom-vault must not stop it."`
+	Job       string `expr:"job" doc:"Name of the allowlisted job that the request matches: entity or role, network, path and hours. Empty if none does."`
+	Strayed   bool   `expr:"strayed" doc:"The actor belongs to an allowlisted job, but the request matches none."`
+	Elsewhere bool   `json:",omitempty" expr:"elsewhere" doc:"The actor belongs to an allowlisted job, and comes from no known network that overlaps a network of one of its jobs."`
+	Ceremony  bool   `expr:"ceremony" doc:"The request is part of an allowlisted ceremony."`
+	Responder bool   `expr:"responder" doc:"The actor is an allowlisted responder."`
+	Protected bool   `expr:"protected" doc:"The actor, or the creator of its token, is in declared.protected, and so exempt from responses."`
 	Unnamed   bool   `json:",omitempty" expr:"unnamed" doc:"declared.protected lists names, and Vault has not said yet which name the actor's entity has."`
-	Misnamed  string `json:",omitempty" expr:"misnamed" doc:"A name in declared.protected that fits nobody and resembles a name of the actor; empty if there is none."`
+	Misnamed  string `json:",omitempty" expr:"misnamed" doc:"A name in declared.protected that matches no identity and resembles a name of the actor; empty if there is none."`
 }
 
 // Place is what they say of where a request came from and went to, whoever it was.

@@ -15,7 +15,7 @@ type Job struct {
 	Role     Who      `yaml:"role" doc:"Or the role by which it logs in, best with the mount: approle/backup. Tokens that it creates belong to the job."`
 	Networks []string `yaml:"networks" doc:"Names of the networks that it comes from; empty: any."`
 	Paths    []Path   `yaml:"paths" doc:"What it uses; empty: anything. As in policies a + stands for one part of a path, and a * at the end for all that follows. A KV secret may be named without data/."`
-	ReadOnly bool     `yaml:"read_only" doc:"The job only reads and lists. A write or a deletion with its identity does not fit."`
+	ReadOnly bool     `yaml:"read_only" doc:"The job only reads and lists. A write or a deletion by its identity does not match."`
 	Hours    Hours    `yaml:"hours" doc:"When it runs, such as 02:00-04:30; empty: always."`
 	Zone     Zone     `yaml:"zone" doc:"Time zone of hours, such as Europe/Berlin; UTC if it is empty."`
 }

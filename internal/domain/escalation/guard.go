@@ -95,7 +95,7 @@ func heldBy(in Input, action Action, from When) []Held {
 }
 
 // atFirst begins the reason of a guard that has held only when the alert was first decided.
-const atFirst = "at the first decision: "
+const atFirst = "when this was first decided: "
 
 // carryOverHolds adds the guards that held an act back before, though they would not now. Somebody may have lifted the
 // halt file, or armed the action, because he knows what has happened. To learn later who it was is no reason to act

@@ -55,19 +55,19 @@ type Novelty struct {
 
 // Pattern is what only several records together show.
 type Pattern struct {
-	TwoNetworks  bool `json:",omitempty" expr:"two_networks" doc:"Requests with one token alternate between two networks within 10 minutes (F4): once there and back with two clients, or five times with one client. Between declared networks one client may do so. A single declared address counts as the network around it."`
+	TwoNetworks  bool `json:",omitempty" expr:"two_networks" doc:"Requests with one token alternate between two networks within 10 minutes (F4): once there and back with two clients, or five times with one client. One client may alternate between known networks. A single known address counts as the network around it."`
 	ListThenRead bool `json:",omitempty" expr:"list_then_read" doc:"The actor listed at least three folders of a mount, and read 60 % of the secrets in them, or 50 secrets (D2). It takes at least 10 secrets within 15 minutes, or 20 within an hour."`
-	Guessed      bool `json:",omitempty" expr:"guessed" doc:"A login succeeded after at least five logins with the same name had failed within half an hour (F3). They came from this address and the actor never did, or the actor's network is new. If logins with ten names failed from this address, and it is outside the declared networks, one failed login or a new address is enough."`
-	SelfGranted  bool `json:",omitempty" expr:"self_granted" doc:"The actor, or somebody at the same address, wrote a policy within the last 15 minutes, and this policy allowed the request, on a path that the actor has not used before (C3). Policies that a declared job writes do not count."`
-	TakenOver    bool `json:",omitempty" expr:"taken_over" doc:"Somebody else set the password or the policies of this user within the last hour. Now the user logs in from the address of that person, or from a new network (C8)."`
-	Woke         bool `json:",omitempty" expr:"woke" doc:"The token is older than 30 days, and nobody has used it for 30 days, or since the daemon began to watch the cluster, at least 14 days ago (F7)."`
-	Revoked      bool `json:",omitempty" expr:"revoked" doc:"Somebody uses a token that custom-vault has revoked (F5)."`
+	Guessed      bool `json:",omitempty" expr:"guessed" doc:"A login succeeded after at least five failed logins with the same name within half an hour (F3). They came from this address and the actor never did, or the actor's network is new. If logins with ten names failed from this address, and it is outside the known networks, one failed login or a new address is enough."`
+	SelfGranted  bool `json:",omitempty" expr:"self_granted" doc:"The actor, or another at the same address, wrote a policy within the last 15 minutes, and this policy allowed the request, on a path that the actor has not used before (C3). Policies written by an allowlisted job do not count."`
+	TakenOver    bool `json:",omitempty" expr:"taken_over" doc:"Another identity set this user's password or policies within the last hour. The user now logs in from that identity's address, or from a new network (C8)."`
+	Woke         bool `json:",omitempty" expr:"woke" doc:"The token is older than 30 days, and has been unused for 30 days, or since the daemon began to watch the cluster at least 14 days ago (F7)."`
+	Revoked      bool `json:",omitempty" expr:"revoked" doc:"The request uses a token that custom-vault revoked (F5)."`
 	Reminted     bool `json:",omitempty" expr:"reminted" doc:"The actor got this token within ten minutes after custom-vault revoked another one of its tokens. A token without an entity counts if it comes from the address of the revoked one."`
 	Survived     bool `json:",omitempty" expr:"survived" doc:"custom-vault tried to revoke this token, and could not."`
 	OtherCase    bool `json:",omitempty" expr:"other_case" doc:"Vault denied the actor this path within the last hour, and now allows it with other capital letters (K1)."`
-	WrappedAway  bool `json:",omitempty" expr:"wrapped_away" doc:"Somebody wrapped data with sys/wrapping/wrap. This request unwraps it in another network, which is not declared (H4)."`
-	Intercepted  bool `json:",omitempty" expr:"intercepted" doc:"Vault refuses a wrapping token that somebody at another address has already used (D12)."`
-	JWTShared    bool `json:",omitempty" expr:"jwt_shared" doc:"The JWT of this request first came from another address (G3). Addresses of one declared network count as one."`
+	WrappedAway  bool `json:",omitempty" expr:"wrapped_away" doc:"The request unwraps data that was wrapped with sys/wrapping/wrap on another network, and comes from outside the known networks (H4)."`
+	Intercepted  bool `json:",omitempty" expr:"intercepted" doc:"Vault denies a wrapping token that was already used from another address (D12)."`
+	JWTShared    bool `json:",omitempty" expr:"jwt_shared" doc:"The JWT of this request first came from another address (G3). Addresses of one known network count as one."`
 	JWTNewActor  bool `json:",omitempty" expr:"jwt_new_actor" doc:"The JWT names an actor who has not worked for this subject before (G3)."`
 
 	JWTSubjects int `json:",omitempty" expr:"jwt_subjects" doc:"For how many subjects the actor in the JWT has worked within 10 minutes (G3). The daemon counts up to 16."`
@@ -85,7 +85,7 @@ type Signal struct {
 	Severity  int           `json:"severity" expr:"severity" doc:"How serious it is, from 0 to 15."`
 	Done      bool          `json:"done" expr:"done" doc:"It happened: Vault did not refuse the request, and the request did not fail."`
 	Anonymous bool          `json:"anonymous,omitempty" expr:"anonymous" doc:"The request had no valid token."`
-	Excused   bool          `json:"excused,omitempty" expr:"excused" doc:"It happened in a maintenance window, a protected actor did it, or it is grave work of a declared job or ceremony. Rules see it only with an alert of the first two kinds."`
+	Excused   bool          `json:"excused,omitempty" expr:"excused" doc:"It happened in a maintenance window, a protected actor did it, or it is a critical operation of an allowlisted job or ceremony. Rules see it only with an alert of the first two kinds."`
 	Channels  []string      `json:"channels,omitempty" expr:"channels" doc:"How the daemon knows it: agent:001 for a line from that agent, vault for an answer of Vault itself."`
 	Age       time.Duration `json:"-" expr:"age" doc:"Time from the signal to the present alert, by Vault's clock. Compare it with duration(\"15m\"). 0 for a signal of the present alert."`
 	Same      bool          `json:"-" expr:"same" doc:"The signal is about the actor of the present alert."`

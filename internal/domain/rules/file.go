@@ -30,11 +30,11 @@ type Rule struct {
 	Action      escalation.Action      `yaml:"action" doc:"record, watch, notify, revoke, disable or seal."`
 	For         time.Duration          `yaml:"for" doc:"For how long the entity is disabled. The action disable needs it, and no other action has it."`
 	Alone       bool                   `yaml:"alone" doc:"true: the rule may seal without a second signal. The event about the seal says so, and enrich rules lint warns."`
-	Cooldown    time.Duration          `yaml:"cooldown" doc:"After it has asked for an action, the rule asks for nothing more about the same actor for this long, at most 24h. This time ends early when somebody unseals Vault."`
+	Cooldown    time.Duration          `yaml:"cooldown" doc:"After requesting an action, the rule requests nothing more for the same actor for this long, at most 24h. Unsealing Vault ends the cooldown."`
 	Reasons     []string               `yaml:"reasons" doc:"Why the rule asks for the action. Values stand in braces: {actor.name} read {last_5m.read_paths} paths."`
 	Evidence    []string               `yaml:"evidence" doc:"What a person should look at, written in the same way."`
 	References  []string               `yaml:"references" doc:"Where to read more: an ATT&CK technique, a web address."`
-	Implies     escalation.Implication `yaml:"implies" doc:"other-hands: a match shows that somebody has the credential who should not. The incident says so, and advises to replace it."`
+	Implies     escalation.Implication `yaml:"implies" doc:"other-hands: a match shows that the credential is compromised. The incident says so, and advises rotating it."`
 	Matches     []escalation.Facts     `yaml:"matches" doc:"Examples that must match. Each example gives some of the values that a condition can name. The other values are empty."`
 	Ignores     []escalation.Facts     `yaml:"ignores" doc:"Examples that must not match."`
 }

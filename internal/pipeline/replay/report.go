@@ -36,7 +36,7 @@ type Report struct {
 // Result is what one set of rules would have done.
 type Result struct {
 	Rules     string      `json:"rules" doc:"Names of the sets and files of rules."`
-	Hash      string      `json:"hash" doc:"SHA-256 of the rules. With it the daemon checks that somebody has tried the rules that are armed."`
+	Hash      string      `json:"hash" doc:"SHA-256 of the rules. The daemon uses it to check that the armed rules have been replayed."`
 	Done      []Outcome   `json:"done" doc:"What would have been done: notify, revoke, disable or seal. The highest action comes first."`
 	Held      []Outcome   `json:"held" doc:"What rules asked for and guards held back, in the same order."`
 	Same      int         `json:"same,omitempty" doc:"With as_set: number of alerts about which the daemon had decided the same. Routine alerts are not compared."`

@@ -42,7 +42,8 @@ func ReadCertificates(path string) (Certificates, error) {
 		warn("holds a private key: take it out, since others may read this file")
 	}
 	if who := whoElseWrites(path, want, info); who != "" {
-		warn("can be changed by %s: whoever does so can pose as the server and read the secrets of custom-vault; chown root it, and chmod 0644 it", who)
+		warn("can be modified by %s, who could impersonate the server and read custom-vault's secrets; chown root it, "+
+			"and chmod 0644 it", who)
 	}
 	return certificates, nil
 }

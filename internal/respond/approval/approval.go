@@ -153,10 +153,10 @@ func idOf(p response.Proposal, asked time.Time) string {
 
 // Why an answer is not taken.
 var (
-	ErrUnknown  = errors.New("no approval has this id; this lists those that wait: enrich approvals")
-	ErrOver     = errors.New("this approval does not wait any more")
-	ErrAnswered = errors.New("you have answered already: somebody else has to")
-	ErrOwn      = errors.New("nobody approves what he has asked for himself")
+	ErrUnknown  = errors.New("no approval has this id; to list pending ones, run enrich approvals")
+	ErrOver     = errors.New("this approval is no longer pending")
+	ErrAnswered = errors.New("you have already voted: a different approver is required")
+	ErrOwn      = errors.New("you cannot approve your own request")
 	ErrNameless = errors.New("this takes different people, and the daemon cannot see which one you are: log in as yourself, and use sudo if you have to be root")
 	ErrHalted   = errors.New("all responses are halted, so nothing would follow; the approval still waits. To approve it, first run enrich resume")
 	ErrReplaced = errors.New("the response is not what you were shown: the configuration of the cluster has changed, or more tokens would end")
@@ -215,16 +215,16 @@ func (a Approval) outcome() string {
 	}
 	switch a.State {
 	case Lapsed:
-		return "nobody answered before " + at
+		return "it expired at " + at
 	case Replaced:
 		if a.Proposal.Action == escalation.Revoke {
 			return "the blast radius or the configuration has changed"
 		}
 		return "the configuration has changed, and another approval has taken its place"
 	case Moot:
-		return "somebody has sealed the cluster meanwhile"
+		return "the cluster has been sealed meanwhile"
 	case Settled:
-		return "the same response was approved at " + at + " because of somebody else"
+		return "the same response was approved at " + at + " for another actor"
 	default:
 		return "it is " + string(a.State)
 	}

@@ -17,7 +17,7 @@ func (a Approval) Entry(at time.Time) ledger.Entry {
 		Kind: ledger.Asked, At: at, Act: a.ID, ID: fmt.Sprintf("%s %s %d", a.ID, a.State, len(a.Answers)), By: "rule " + p.Rule, Due: a.Deadline,
 		Action: p.Action.String(), Cluster: p.Cluster, Incident: p.Incident, Subject: p.Subject, AlertID: p.AlertID, Alert: p.AlertKey,
 		Happened: a.Trigger.Evidence.Recorded, Sums: map[string]string{"plan": p.Hash()},
-		Text: fmt.Sprintf("custom-vault asks people whether to %s: %s. Approvals needed: %d", p.Act(), cmp.Or(p.Deed, p.Name), a.Needed),
+		Text: fmt.Sprintf("Approval requested to %s: %s. Approvals needed: %d", p.Act(), cmp.Or(p.Deed, p.Name), a.Needed),
 	}
 	if a.AskedBy != nil {
 		e.By = a.AskedBy.text()
@@ -26,7 +26,7 @@ func (a Approval) Entry(at time.Time) ledger.Entry {
 		return e
 	}
 	e.Kind, e.By, e.Ends, e.Outcome = ledger.Answered, "", a.State != Waiting, string(a.State)
-	e.Text = fmt.Sprintf("custom-vault had asked whether to %s: %s", p.Act(), a.outcome())
+	e.Text = fmt.Sprintf("Approval to %s: %s", p.Act(), a.outcome())
 	byAnswer := a.State == Waiting || a.State == Approved || a.State == Denied
 	if n := len(a.Answers); n > 0 && byAnswer {
 		last := a.Answers[n-1]

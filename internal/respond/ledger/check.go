@@ -101,7 +101,7 @@ func NewCheck(anchors []Anchor, keys ...string) *Check {
 // Add takes the next entry.
 func (c *Check) Add(row Row) {
 	if gone := c.levels.size; row.Seq > gone {
-		c.found(Missing, gone, row.Seq-1, c.report.Last, "missing: somebody has deleted what was written there")
+		c.found(Missing, gone, row.Seq-1, c.report.Last, "missing: they were deleted")
 		c.levels.skip(row.Seq)
 	}
 	e, err := row.Decode()
@@ -113,11 +113,12 @@ func (c *Check) Add(row Row) {
 	below := c.levels.add(hashes, same)
 	switch {
 	case !same || err != nil:
-		c.found(Changed, row.Seq, row.Seq, cmp.Or(c.report.Last, e.At), "not as written: somebody changed the text or the hash")
+		c.found(Changed, row.Seq, row.Seq, cmp.Or(c.report.Last, e.At), "altered: the text or the hash was changed")
 	case string(e.Kind) != row.Kind || e.ID != row.ID || e.Incident != row.Incident:
-		c.found(Changed, row.Seq, row.Seq, e.At, "found under a wrong kind, id or incident: somebody changed these columns")
+		c.found(Changed, row.Seq, row.Seq, e.At, "filed under the wrong kind, id or incident: these columns were changed")
 	case below > 0:
-		c.found(Changed, row.Seq+1-below, row.Seq, c.report.Last, "not as written: somebody changed, exchanged or replaced one of them, with its hash")
+		c.found(Changed, row.Seq+1-below, row.Seq, c.report.Last, "altered: one of them was changed, swapped or "+
+			"replaced, with its hash")
 	}
 	if err == nil {
 		c.take(row.Seq, e)
@@ -133,7 +134,7 @@ func (c *Check) Add(row Row) {
 // Strays takes how many rows have a number that no entry can have.
 func (c *Check) Strays(rows int64) {
 	if rows > 0 {
-		c.report.Problems = append(c.report.Problems, Problem{Fault: Changed, First: -1, Last: -1, Text: display.Count(rows, "row") + " in the table cannot be from custom-vault: somebody has added or renumbered entries"})
+		c.report.Problems = append(c.report.Problems, Problem{Fault: Changed, First: -1, Last: -1, Text: display.Count(rows, "row") + " in the table cannot be from custom-vault: entries were added or renumbered"})
 	}
 }
 
@@ -227,7 +228,7 @@ func (c *Check) compare() {
 			if good := c.report.Newest; good != nil {
 				first, since = good.Size, good.At
 			}
-			c.found(Rewritten, first, a.Size-1, since, "not those that the ledger had at "+stamp(a.At)+" ("+a.Place+"): somebody wrote the ledger again from there on")
+			c.found(Rewritten, first, a.Size-1, since, "not those that the ledger had at "+stamp(a.At)+" ("+a.Place+"): the ledger was rewritten from there on")
 		}
 	}
 }

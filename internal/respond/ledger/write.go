@@ -42,9 +42,9 @@ func (r Report) Write(w io.Writer, heads bool) error {
 		name, why := "under way", "the daemon is working on it"
 		switch {
 		case act.question():
-			name, why = "waits", "nothing was sent: people have not answered yet"
+			name, why = "waits", "nothing was sent: the approval is pending"
 		case act.Doubt:
-			name, why = "in doubt", "no entry says how it ended. It may have worked or not: look at Vault itself"
+			name, why = "in doubt", "no result was recorded. It may or may not have taken effect: check Vault"
 		}
 		say(name, "%s, entry %d of %s: %s", act.ID, act.Seq, stamp(act.Since), act.Text)
 		say("", "→ %s", why)
@@ -68,7 +68,8 @@ func (r Report) Write(w io.Writer, heads bool) error {
 func (r Report) writeHeads(say func(name, format string, args ...any), heads bool) {
 	switch {
 	case !heads:
-		say("heads", "not checked. Without them nobody can tell whether the last entries are missing, or whether somebody wrote the whole ledger again: name files of alerts.json with --anchors")
+		say("heads", "not checked. Without them, a truncated or fully rewritten ledger cannot be detected: pass alerts.json "+
+			"files with --anchors")
 	case r.Held == 0:
 		say("heads", "the files have no head of this ledger, so they do not show whether it is complete")
 	case r.Newest == nil:

@@ -71,7 +71,7 @@ func (s Signer) Sign(o order.Order) string {
 		text, err = o.Sign(key)
 	}
 	if err != nil {
-		s.Report(report.Failure("response: an order leaves without a signature; nodes that refuse such orders are not sealed", err, report.Fields{"plan": o.Plan, "agent": o.Agent}))
+		s.Report(report.Failure("response: a command is sent unsigned; nodes that reject unsigned commands are not sealed", err, report.Fields{"plan": o.Plan, "agent": o.Agent}))
 	}
 	return text
 }
@@ -98,9 +98,9 @@ func (f Files) Init(out io.Writer) error {
 	if err := errors.Join(create(f.key), f.publish()); err != nil {
 		return err
 	}
-	return say(out, "The daemon signs its orders from now on.",
+	return say(out, "The daemon signs its commands from now on.",
 		"Copy "+f.public+" to each Vault node, as /etc/vault-seal/order.pub (owner root, mode 0644).",
-		"A node without this file obeys as before.")
+		"A node without this file still accepts unsigned commands.")
 }
 
 // Rotate makes the next key, which does not sign yet.
@@ -116,7 +116,7 @@ func (f Files) Rotate(out io.Writer) error {
 	}
 	return say(out, "There is a new key. The daemon still signs with the old one.",
 		"1. Copy "+f.public+" to each Vault node, as /etc/vault-seal/order.pub. It has both keys.",
-		"2. Run enrich keys rotate --finish. A node that has only the old key refuses all orders from then on.")
+		"2. Run enrich keys rotate --finish. From then on, a node that has only the old key rejects all commands.")
 }
 
 // Finish has the daemon sign with the next key.
@@ -134,7 +134,7 @@ func (f Files) Finish(out io.Writer) error {
 		return err
 	}
 	return say(out, "The daemon signs with the new key from now on.",
-		"Copy "+f.public+" to each Vault node once more. Until then the node also obeys the old key.")
+		"Copy "+f.public+" to each Vault node again. Until then the node also accepts the old key.")
 }
 
 // Show prints the public keys, as a Vault node is to have them.
@@ -160,7 +160,7 @@ func (f Files) publicText() ([]byte, error) {
 		}
 		role := "signs orders"
 		if file == f.next {
-			role = "signs orders after the rotation"
+			role = "signs commands after the rotation"
 		}
 		public, err := publicOf(key, role)
 		if err != nil {

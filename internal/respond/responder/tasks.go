@@ -105,7 +105,7 @@ func (r *Responder) carry(ctx context.Context, carrier response.Carrier, order r
 	}
 	r.Report(response.Carried{Plan: plan, Agent: agent, To: order.Content().Node, Receipt: receipt, Err: err})
 	if len(receipt.Unasked) > 0 {
-		r.Report(report.Failure("response: the Wazuh API sent the order to agents that it was not meant for", nil,
+		r.Report(report.Failure("response: the Wazuh API sent the command to unintended agents", nil,
 			report.Fields{"plan": plan, "agent": agent, "agents": receipt.Unasked}))
 	}
 	return receipt

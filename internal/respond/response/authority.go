@@ -105,12 +105,12 @@ func byApproval(intent Intent, t Trigger, target Target) (Authority, error) {
 	asked, consent := t.Decision.Asks, t.Consent
 	switch {
 	case len(consent.By) == 0:
-		return Authority{}, errors.New("nobody has approved it")
+		return Authority{}, errors.New("it has not been approved")
 	case !escalation.Carries(asked) || intent.Action != asked:
 		return Authority{}, fmt.Errorf("people were asked about %s, the intent is to %s", asked, intent.Action)
 	case Propose(target, asked, t).Hash() != consent.Proposal:
-		return Authority{}, fmt.Errorf("people have approved another plan than it would be now (approval %s): "+
-			"the configuration of the cluster has changed", consent.Approval)
+		return Authority{}, fmt.Errorf("the response has changed since it was approved (approval %s): the cluster's "+
+			"configuration was modified", consent.Approval)
 	}
 	return Authority{fmt.Sprintf("rule %s, approved by %s", t.Decision.Rule, strings.Join(consent.By, " and "))}, nil
 }

@@ -23,7 +23,7 @@ const (
 // Why a goal ends unmet.
 const (
 	timeOver = "the plan's time is over"
-	unsealed = "somebody has unsealed it since" // rule 100647 goes by these words
+	unsealed = escalation.UnsealedSince + " since" // rule 100647 goes by these words
 )
 
 // readGuards reads the guards of a goal, once a tick. It reports whether they are known well enough to act. They are not

@@ -50,27 +50,27 @@ func (h *Hold) EndText() (said, do string) {
 	if h.Name != "" {
 		who = fmt.Sprintf("%s (entity %s) at Vault cluster %s", display.Word(h.Name, maxName), h.Entity, h.Cluster)
 	}
-	cause := "since the time is over for which it was disabled"
+	cause := "because its time is up"
 	if h.UndoneBy != "" {
-		cause = "by the order of " + display.Clip(display.Visible(h.UndoneBy), maxName)
+		cause = "at the request of " + display.Clip(display.Visible(h.UndoneBy), maxName)
 	}
 	switch h.How {
 	case endEnabled:
-		return fmt.Sprintf("custom-vault has enabled %s again, %s: tokens that were not revoked work again, and so do logins.", who, cause),
-			"see to it that the attacker has no login of this user any more: give the user a new password, secret id or key"
+		return fmt.Sprintf("custom-vault re-enabled %s, %s. Logins and tokens that were not revoked work again.", who, cause),
+			"rotate the user's password, secret ID or key, so that the attacker cannot log in"
 	case endLeft, endLost:
-		why := "somebody has changed the entity since"
+		why := "the entity has been modified since"
 		if h.How == endLost {
 			why = "the configuration has no token for this cluster any more (clusters[].responder_token_file)"
 		}
-		return fmt.Sprintf("The time is over for which custom-vault had disabled %s. But %s, so it stays disabled.", who, why),
-			"if nobody wants that, enable it, as a Vault administrator: `vault write identity/entity/id/" + h.Entity + " disabled=false`"
+		return fmt.Sprintf("The time is up for %s. But %s, so it stays disabled.", who, why),
+			"if that is not intended, enable it as a Vault administrator: `vault write identity/entity/id/" + h.Entity + " disabled=false`"
 	case endLonger:
 		return fmt.Sprintf("Another response keeps %s disabled.", who), "nothing"
 	case endNever:
 		return fmt.Sprintf("%s was to be disabled, and never was.", who), "nothing"
 	}
-	return fmt.Sprintf("Somebody else has enabled or deleted %s.", who), "nothing"
+	return fmt.Sprintf("%s was enabled or deleted outside custom-vault.", who), "nothing"
 }
 
 // RogueText says why an undo of the incident has left the entity disabled.

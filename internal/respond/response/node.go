@@ -297,7 +297,7 @@ func (n *Node) obstacles(scale *Scale) (why []string) {
 		}
 	}
 	if n.State == NodeNoQuorum {
-		add("serves nobody until another node is unsealed, so restart or stop it")
+		add("serves no requests until another node is unsealed, so restart or stop it")
 	}
 	if n.Detail != "" {
 		add("%s", n.Detail)

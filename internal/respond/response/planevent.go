@@ -82,13 +82,13 @@ func (g *Goal) eventOf(state string, nodes []string, reason, said, do string, at
 const maxSentence = 1000
 
 // sealByHand is for whoever has to do what custom-vault could not.
-const sealByHand = "log in to each Vault server that is still open, and run there, as a Vault administrator: `vault operator seal`"
+const sealByHand = "as a Vault administrator, run `vault operator seal` on each Vault server that is still unsealed"
 
 // closeByHand names no command that the open nodes would refuse: Vault seals only a node that leads.
 func (g *Goal) closeByHand() string {
 	switch {
 	case g.servesNobody():
-		return "restart or stop Vault on each of these nodes, since Vault refuses to seal them"
+		return "restart or stop Vault on each of these nodes, because Vault cannot seal them"
 	case len(g.Work.Nodes) > 1:
 		return "on the active Vault node, as a Vault administrator: `vault operator seal`. Restart or stop Vault on each standby, since Vault refuses to seal those"
 	}
@@ -117,33 +117,37 @@ func sentence(plan *Goal, state, reason string) (said, do string) {
 	const we = "custom-vault, the Wazuh integration for Vault,"
 	switch state {
 	case stateDispatched:
-		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).", plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the next event: within seconds it says that Vault is sealed, or what is in the way"
+		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).", plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the next event, which reports the result within seconds"
 	case stateSealed:
 		if plan.State == PlanFound {
-			return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. Somebody else sealed it. %s was about to do so %s.", plan.Cluster, confirmed, we, cause), event.BeforeUnsealing(trigger.From)
+			return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. It was sealed outside "+
+				"custom-vault. %s was about to do so %s.", plan.Cluster, confirmed, we, cause), event.BeforeUnsealing(trigger.From)
 		}
 		return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. %s sealed it %s (%s).", plan.Cluster, confirmed, we, cause, plan.Work.OrderedBy), event.BeforeUnsealing(trigger.From)
 	case stateStuck:
-		return fmt.Sprintf("Vault cluster %s is NOT sealed yet, and the attacker may still get secrets. custom-vault goes on trying until %s. Seal by hand: %s.",
+		return fmt.Sprintf("Vault cluster %s is NOT sealed yet, and the attacker may still get secrets. custom-vault retries "+
+			"until %s. Seal manually: %s.",
 			plan.Cluster, plan.Deadline.UTC().Format("15:04:05 UTC"), remaining(plan)), plan.closeByHand()
 	case statePartly:
 		if plan.servesNobody() {
-			return fmt.Sprintf("Vault cluster %s serves nobody now, and is not closed: with the next node that is unsealed it serves again. Left to do: %s.", plan.Cluster, remaining(plan)),
+			return fmt.Sprintf("Vault cluster %s serves no requests, but the seal is incomplete: unsealing one node restores "+
+					"service. Left to do: %s.", plan.Cluster, remaining(plan)),
 				plan.closeByHand()
 		}
-		return fmt.Sprintf("Vault cluster %s may still be open%s, and the attacker may still get secrets. Seal by hand: %s.", plan.Cluster, because(reason), remaining(plan)), plan.closeByHand()
+		return fmt.Sprintf("Vault cluster %s may still be open%s, and the attacker may still get secrets. Seal manually: %s.", plan.Cluster, because(reason), remaining(plan)), plan.closeByHand()
 	case stateCancelled:
-		return fmt.Sprintf("custom-vault did not seal Vault cluster %s%s: no order had left.", plan.Cluster, because(reason)),
-			"if the attack goes on, seal Vault by hand, as a Vault administrator: `vault operator seal`"
+		return fmt.Sprintf("custom-vault did not seal Vault cluster %s%s: no command was sent.", plan.Cluster, because(reason)),
+			"if the attack continues, seal Vault manually as a Vault administrator: `vault operator seal`"
 	case stateFailed:
-		return fmt.Sprintf("Vault cluster %s was NOT sealed%s: no order could be sent, and the attacker may still get secrets. Seal by hand: %s.", plan.Cluster, because(reason), remaining(plan)), sealByHand
+		return fmt.Sprintf("Vault cluster %s was NOT sealed%s: no command could be sent, and the attacker may still get secrets. "+
+			"Seal manually: %s.", plan.Cluster, because(reason), remaining(plan)), sealByHand
 	}
 	asked := "though a rule asks for it "
 	if trigger.Command != nil {
 		asked = "though it was told to, "
 	}
 	return fmt.Sprintf("custom-vault does not seal Vault cluster %s, %s%s. The reason: %s.", plan.Cluster, asked, cause, reason),
-		"if the attack goes on, seal Vault by hand, as a Vault administrator: `vault operator seal`"
+		"if the attack continues, seal Vault manually as a Vault administrator: `vault operator seal`"
 }
 
 // drillSentence is sentence for a drill, in which nothing is sealed.
@@ -169,7 +173,7 @@ func (t Trigger) cause() string {
 	case t.Name != "":
 		return "because of " + display.Word(t.Name, 120)
 	}
-	return "because of somebody whose name is not known"
+	return "because of an unidentified actor"
 }
 
 func because(reason string) string {

@@ -48,7 +48,7 @@ func (i Intent) Entry() ledger.Entry {
 	e.Kind, e.ID, e.By = ledger.Decided, "decided "+i.ID, "rule "+t.Decision.Rule
 	e.Text = fmt.Sprintf("Decided to %s%s", t.Act(i.Action, i.Cluster), t.because())
 	if t.Followed {
-		e.By, e.Text = "somebody else", fmt.Sprintf("vault-seal has sealed Vault on agent %s of cluster %s, and custom-vault has not ordered that", display.Word(t.Agent.Name, 100), i.Cluster)
+		e.By, e.Text = "somebody else", fmt.Sprintf("vault-seal sealed Vault on agent %s of cluster %s without a command from custom-vault", display.Word(t.Agent.Name, 100), i.Cluster)
 	}
 	if c := t.Command; c != nil {
 		e.By, e.Text = c.By, display.Clip(fmt.Sprintf("%s has ordered to %s: %s", c.By, t.Act(i.Action, i.Cluster), display.Visible(c.Why)), maxSentence)
@@ -83,7 +83,7 @@ func (n Note) Entry(at time.Time) (e ledger.Entry, ok bool) {
 	switch n.Kind {
 	case NoteHeld:
 		e.Kind, e.ID, e.Act, e.Due, e.Ends, e.Outcome = ledger.Dropped, "dropped "+g.Intent, g.intent.Entry().Act, time.Time{}, true, "held"
-		e.Text = fmt.Sprintf("custom-vault does not %s, though it had decided to: %s", t.Act(g.Action, g.Cluster), g.Work.Stopped)
+		e.Text = fmt.Sprintf("custom-vault decided to %s, but held back: %s", t.Act(g.Action, g.Cluster), g.Work.Stopped)
 	case NoteBegan:
 		e.Kind, e.ID, e.Text = ledger.Planned, "planned "+g.ID, g.plannedText()
 	case NoteSent:
@@ -91,7 +91,7 @@ func (n Note) Entry(at time.Time) (e ledger.Entry, ok bool) {
 			e.ID, e.Text = "sent "+g.ID, "custom-vault asks Vault to "+t.Act(g.Action, g.Cluster)
 			break
 		}
-		e.Text = fmt.Sprintf("Orders to %s Vault cluster %s: %s", g.Action, g.Cluster, g.deliveries())
+		e.Text = fmt.Sprintf("Commands to %s Vault cluster %s: %s", g.Action, g.Cluster, g.deliveries())
 		e.ID = "sent " + g.ID + " " + sumOf(e.Text)[:16]
 	case NoteEnded:
 		e.Kind, e.ID, e.Ends, e.Outcome, e.Text = ledger.Unproved, "ended "+g.ID, true, g.State, g.endedText()
@@ -111,28 +111,30 @@ func (n Note) Entry(at time.Time) (e ledger.Entry, ok bool) {
 func (g *Goal) plannedText() string {
 	switch {
 	case g.Action == escalation.Follow:
-		return fmt.Sprintf("Somebody else has Vault cluster %s sealed, and custom-vault asks its nodes", g.Cluster)
+		return fmt.Sprintf("Vault cluster %s is being sealed outside custom-vault, which is checking its nodes", g.Cluster)
 	case takesAccess(g.Action):
 		return "custom-vault begins to " + g.Work.Trigger.Act(g.Action, g.Cluster)
 	}
-	return fmt.Sprintf("custom-vault begins to %s Vault cluster %s, by orders to %s", g.Action, g.Cluster, g.agents())
+	return fmt.Sprintf("custom-vault begins to %s Vault cluster %s, with commands to %s", g.Action, g.Cluster, g.agents())
 }
 
 func (g *Goal) endedText() string {
 	states, met := strings.Join(g.nodeStates(), "; "), g.Work.Ending == Met
 	switch act := g.Work.Trigger.Act(g.Action, g.Cluster); {
 	case g.Action == escalation.Follow && met:
-		return fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed; custom-vault has not ordered that", g.Cluster)
+		return fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed, without a command "+
+			"from custom-vault", g.Cluster)
 	case g.Action == escalation.Follow:
-		return fmt.Sprintf("Somebody else has had Vault cluster %s sealed, and not every node has confirmed it: %s", g.Cluster, states)
+		return fmt.Sprintf("Vault cluster %s was sealed outside custom-vault, and not every node has "+
+			"confirmed it: %s", g.Cluster, states)
 	case takesAccess(g.Action) && met:
-		return fmt.Sprintf("custom-vault was to %s, and Vault confirms that it is done: %s", act, states)
+		return fmt.Sprintf("Confirmed by Vault: %s: %s", act, states)
 	case takesAccess(g.Action):
-		return fmt.Sprintf("custom-vault was to %s, and Vault does not confirm all of it: %s", act, cmp.Or(states, "nothing was done"))
+		return fmt.Sprintf("Not fully confirmed by Vault: %s: %s", act, cmp.Or(states, "nothing was done"))
 	case g.Action == escalation.Drill:
 		return fmt.Sprintf("A drill at Vault cluster %s, in which nothing was sealed: %s", g.Cluster, cmp.Or(states, "no agent has reported"))
 	case g.State == PlanCancelled:
-		return fmt.Sprintf("custom-vault did not %s Vault cluster %s, and no order had left: %s", g.Action, g.Cluster, g.Work.Stopped)
+		return fmt.Sprintf("custom-vault did not %s Vault cluster %s, and sent no command: %s", g.Action, g.Cluster, g.Work.Stopped)
 	case met:
 		return fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed: %s", g.Cluster, states)
 	}

@@ -74,7 +74,8 @@ func (e Ended) Entry() report.Entry {
 		if e.Outcome == PlanClosed {
 			return report.Entry{Level: report.Warning, Text: "response: Vault confirms that a response is done", Fields: fields}
 		}
-		return report.Failure("response: Vault does not confirm all of a response; finish it by hand: enrich incident show last", nil, fields)
+		return report.Failure("response: Vault has only partly confirmed a response; finish it manually: enrich "+
+			"incident show last", nil, fields)
 	}
 	if e.Outcome == PlanClosed {
 		return report.Entry{Level: report.Warning, Text: "response: every node is sealed", Fields: fields}
@@ -88,15 +89,15 @@ func (c Carried) Entry() report.Entry {
 		return report.Entry{}
 	}
 	if c.Agent == "" {
-		return report.Failure("response: an order failed", c.Err, report.Fields{"plan": c.Plan, "to": c.To})
+		return report.Failure("response: a command failed", c.Err, report.Fields{"plan": c.Plan, "to": c.To})
 	}
-	return report.Failure("response: an order to an agent failed", c.Err, report.Fields{"plan": c.Plan, "agent": c.Agent})
+	return report.Failure("response: a command to an agent failed", c.Err, report.Fields{"plan": c.Plan, "agent": c.Agent})
 }
 
 // Entry implements report.Logged.
 func (e Enabled) Entry() report.Entry {
 	fields := report.Fields{"plan": e.Plan, "cluster": e.Cluster, "entity": e.Entity, "outcome": e.How}
-	return report.Entry{Level: report.Warning, Text: "response: the time is over for which an entity was disabled", Fields: fields}
+	return report.Entry{Level: report.Warning, Text: "response: a disabled entity's time is up", Fields: fields}
 }
 
 // maxLogged bounds the nodes or tokens in a line of the log.
@@ -126,5 +127,5 @@ type reopened struct{ plan, cluster, node string }
 // Entry implements report.Logged.
 func (r reopened) Entry() report.Entry {
 	fields := report.Fields{"plan": r.plan, "cluster": r.cluster, "node": r.node}
-	return report.Entry{Level: report.Warning, Text: "response: a node serves again that was sealed", Fields: fields}
+	return report.Entry{Level: report.Warning, Text: "response: a sealed node is serving again", Fields: fields}
 }

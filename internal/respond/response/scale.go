@@ -206,7 +206,7 @@ func (g *Goal) finishScale() {
 func (sc *Scale) trouble() string {
 	switch {
 	case sc.Undone:
-		return fmt.Sprintf("somebody has scaled StatefulSet %s up again", sc.StatefulSet)
+		return fmt.Sprintf("StatefulSet %s was scaled up again", sc.StatefulSet)
 	case sc.Delivery == Refused || sc.Delivery == Unknown:
 		return fmt.Sprintf("scaling StatefulSet %s to zero: %s (%s)", sc.StatefulSet, sc.Delivery, sc.Reason)
 	}

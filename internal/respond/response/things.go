@@ -87,7 +87,7 @@ func (p *Progress) outcome() string {
 }
 
 // finishByHand is for whoever has to do what custom-vault could not.
-const finishByHand = "look at the actor's tokens and entity in Vault, and finish by hand what is left"
+const finishByHand = "review the actor's tokens and entity in Vault, and finish the containment manually"
 
 // actSentence is sentence for an action that Vault itself is asked for.
 func actSentence(plan *Goal, state, reason string) (said, do string) {
@@ -95,26 +95,26 @@ func actSentence(plan *Goal, state, reason string) (said, do string) {
 	act, cause, by := t.Act(plan.Action, plan.Cluster), t.cause(), plan.Work.OrderedBy
 	show, isolate := finishByHand, ""
 	if t.Incident != "" {
-		show = "this shows who it is, and what to do by hand: `enrich incident show " + t.Incident + "`"
+		show = "for the actor and the manual steps, run `enrich incident show " + t.Incident + "`"
 	}
 	if t.Whom.Host != "" {
 		isolate = "isolate the machine that the requests came from, since malware may act when it loses its access: it has Wazuh " + t.Whom.Host + ". Then "
 	}
 	switch state {
 	case stateDispatched:
-		return fmt.Sprintf("custom-vault, the Wazuh integration for Vault, begins to %s, %s (%s).", act, cause, by), isolate + "wait for the event that says how it ended"
+		return fmt.Sprintf("custom-vault, the Wazuh integration for Vault, begins to %s, %s (%s).", act, cause, by), isolate + "wait for the event that reports the result"
 	case stateProved:
-		do = "find out what was taken before, and see to it that the attacker cannot log in again: give the user a new password, secret id or key"
+		do = "review what was exposed, and rotate the user's password, secret ID or key so that the attacker cannot log in again"
 		if plan.Action == escalation.Disable {
 			do += ". To give access back, run this on the Wazuh manager: `enrich undo " + cmp.Or(t.Incident, t.Whom.Entity) + "`"
 		}
-		return fmt.Sprintf("Done, and Vault confirms it: custom-vault was to %s, %s (%s).", act, cause, by), isolate + do
+		return fmt.Sprintf("Contained. Vault confirmed the request to %s, %s (%s).", act, cause, by), isolate + do
 	case stateStuck:
 		until := plan.Deadline.UTC().Format("15:04:05 UTC")
 		if !plan.Work.Paused.IsZero() {
 			until = "Vault is unsealed"
 		}
-		return fmt.Sprintf("custom-vault could NOT %s yet, or not all of it, and goes on trying until %s. The attacker may still have access: %s.",
+		return fmt.Sprintf("custom-vault could NOT fully %s yet, and retries until %s. The attacker may still have access: %s.",
 			act, until, plan.Work.Acted.left()), isolate + show
 	case statePartly, stateFailed:
 		said = "could NOT " + act

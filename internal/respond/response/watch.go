@@ -82,15 +82,15 @@ func (s *State) reopen(g *Goal, n *Node, at time.Time, autoUnseal, byKeyService 
 	}
 	said := fmt.Sprintf("%s of Vault cluster %s serves again, %s after the cluster was sealed. ",
 		display.Word(n.Name, 100), g.Cluster, at.Sub(g.Ended).Round(time.Second))
-	do := "find out who has unsealed it. If it was none of yours, seal it by hand, as a Vault administrator: `vault operator seal`"
+	do := "find out who unsealed it. If that was not authorised, seal it manually as a Vault administrator: `vault operator seal`"
 	if byKeyService && !g.Work.Overruled {
 		do = "stop Vault on that node, so that nothing can start it again"
 	}
 	switch {
 	case !autoUnseal:
-		said += "Somebody has unsealed it with its keys, and custom-vault does not seal it again."
+		said += "It was unsealed with its keys, so custom-vault does not seal it again."
 	case !byKeyService:
-		said += "No restart was seen, so somebody has unsealed it with its recovery keys. custom-vault does not seal it again."
+		said += "No restart was seen, so it was unsealed with its recovery keys. custom-vault does not seal it again."
 	case g.Work.Overruled:
 		said += "A key service has unsealed it at its start, and key holders another node. custom-vault does not seal it again."
 	case g.Work.Trigger.Again != "":
@@ -144,7 +144,7 @@ func (f Released) apply(s *State) {
 			g.Released = true
 			s.save(g)
 			s.out.Notes = append(s.out.Notes, Note{
-				Kind: NoteReleased, Goal: g, By: f.By, Do: "let the key holders unseal it when the attacker is stopped",
+				Kind: NoteReleased, Goal: g, By: f.By, Do: "have the key holders unseal it once the attacker is contained",
 				Said: fmt.Sprintf("%s has released Vault cluster %s: custom-vault does not watch its seal any more.", display.Line(f.By, 100), g.Cluster),
 			})
 		}

@@ -49,12 +49,12 @@ type Config struct {
 	AppRole    AppRole       `yaml:"approle" doc:"A login that gives a new token where the one in token_file is dead."`
 	Timeout    time.Duration `yaml:"timeout" doc:"How long vault-seal tries to seal, from 1s to 2m. A node with a service is restarted or stopped after half of it at the latest."`
 	ReportFile string        `yaml:"report_file" doc:"The file into which vault-seal reports. The path begins at the agent's home."`
-	MemoryDir  string        `yaml:"memory_dir" doc:"The folder in which vault-seal notes which orders it has had. The path begins at the agent's home."`
-	OrderKeys  string        `yaml:"order_keys" doc:"The public keys of the manager. Without this file every order is obeyed, signed or not."`
-	Unsigned   Policy        `yaml:"unsigned" doc:"What becomes of an order without a signature where there are public keys: accept, warn (obey it, and report that) or refuse."`
-	HaltFile   string        `yaml:"halt_file" doc:"While this file exists, no order is obeyed."`
-	Cluster    string        `yaml:"cluster" doc:"The cluster of these servers, as the manager's configuration names it. Signed orders for another one are refused."`
-	Serve      *Serve        `yaml:"serve" doc:"For vault-seal serve, which takes signed orders straight from the managers. It needs cluster and order_keys, and never takes an unsigned order."`
+	MemoryDir  string        `yaml:"memory_dir" doc:"The folder where vault-seal records the commands it has received, relative to the agent's home."`
+	OrderKeys  string        `yaml:"order_keys" doc:"The manager's public keys. Without this file every command is accepted, signed or not."`
+	Unsigned   Policy        `yaml:"unsigned" doc:"How to handle an unsigned command if there are public keys: accept, warn (accept and report it) or refuse."`
+	HaltFile   string        `yaml:"halt_file" doc:"While this file exists, all commands are rejected."`
+	Cluster    string        `yaml:"cluster" doc:"The cluster of these servers, as the manager's configuration names it. Signed commands for another cluster are rejected."`
+	Serve      *Serve        `yaml:"serve" doc:"For vault-seal serve, which accepts signed commands directly from the managers. It needs cluster and order_keys, and never accepts an unsigned command."`
 }
 
 // AppRole is a login by role id and secret id.

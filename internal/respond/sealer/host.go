@@ -32,9 +32,9 @@ func CheckHost(cfg Config, viaAgent bool) (found []Finding) {
 		found = append(found, Finding{About: about, Verdict: Good, Found: good})
 	}
 	if cfg.ReportFile != "" {
-		judge("report", "the report file can be written", "the manager does not hear what became of an order", CheckReport(cfg.ReportFile))
+		judge("report", "the report file can be written", "the manager does not get the results of its commands", CheckReport(cfg.ReportFile))
 	}
-	judge("memory", "the orders that were obeyed are remembered", "an order that comes twice is obeyed twice", checkMemoryDir(cfg.MemoryDir))
+	judge("memory", "commands are recorded, to reject replays", "a replayed command is carried out again", checkMemoryDir(cfg.MemoryDir))
 	return append(found, queues(".")...) // vault-seal works in the agent's home
 }
 
@@ -82,13 +82,13 @@ func orders(cfg Config) Finding {
 	missing := errors.Is(err, fs.ErrNotExist)
 	switch {
 	case err == nil:
-		f.Found = fmt.Sprintf("signatures are checked with %s, and unsigned orders: %s", display.Count(len(keys), "key"), cfg.Unsigned)
+		f.Found = fmt.Sprintf("signatures are checked with %s, and unsigned commands: %s", display.Count(len(keys), "key"), cfg.Unsigned)
 	case cfg.Unsigned == Refuse && missing:
-		f.Verdict, f.Found, f.Remedy = Bad, "every order is refused, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
+		f.Verdict, f.Found, f.Remedy = Bad, "every command is rejected, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
 	case cfg.Unsigned == Refuse:
-		f.Verdict, f.Found = Bad, "every order is refused: "+err.Error()
+		f.Verdict, f.Found = Bad, "every command is rejected: "+err.Error()
 	case missing:
-		f.Verdict, f.Found, f.Remedy = Doubtful, "nobody's orders are refused, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
+		f.Verdict, f.Found, f.Remedy = Doubtful, "commands are not authenticated, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
 	default:
 		f.Verdict, f.Found = Doubtful, "signatures cannot be checked: "+err.Error()
 	}

@@ -60,7 +60,7 @@ func (l *inspection) at(ctx context.Context, cfg Config, node Node) {
 		l.atService(ctx, node)
 	}
 	if err == nil && status.RecoverySeal {
-		l.say("seal", Good, "auto-unseal: it is unsealed again when somebody restarts its service", "")
+		l.say("seal", Good, "auto-unseal: restarting its service unseals it again", "")
 	}
 	switch {
 	case tokenErr != nil && cfg.AppRole != (AppRole{}):

@@ -40,7 +40,7 @@ type Halt struct {
 // folder, and is retired.
 func (s *Shared) Join(ctx context.Context, name string) error {
 	if err := createShared(ctx, s.db); err != nil {
-		return s.failed("make the tables for several managers", err)
+		return s.failed("create the tables for high availability", err)
 	}
 	_, err := s.exec(ctx, "join the other managers", `WITH
   earlier AS (UPDATE managers SET retired=true WHERE name=$2 AND id<>$1 AND seen<clock_timestamp()-CAST($3 AS INTERVAL)),

@@ -65,7 +65,7 @@ func ReadMark(dir string) (m Mark, found bool, err error) {
 		return Mark{}, false, errors.Join(fmt.Errorf("read how far the store had come: %s is damaged", path), err)
 	}
 	if now := born(path); w.Born != 0 && now != 0 && w.Born != now {
-		return Mark{}, false, fmt.Errorf("read how far the store had come: %s is a copy that somebody put there", path)
+		return Mark{}, false, fmt.Errorf("read how far the store had come: %s was replaced with a copy", path)
 	}
 	return w.Mark, true, nil
 }

@@ -35,7 +35,7 @@ func (x *Index) load() error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("%w (it is made anew once it is removed)", err)
+		return fmt.Errorf("%w (it is rebuilt if you remove it)", err)
 	}
 	var at savedIndex
 	if err := json.Unmarshal(content, &at); err != nil || at.V != 1 {

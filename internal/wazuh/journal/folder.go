@@ -35,7 +35,7 @@ func checkFolder(sys system, parent, fd int, dir string) error {
 	}
 	if st.Mode&0o002 != 0 {
 		return &fault{
-			tried: "the folder " + path.Dir(dir) + " can be written by everybody, who could put another journal in its place",
+			tried: "the folder " + path.Dir(dir) + " is world-writable, so any user could replace the journal",
 			hint:  "chmod o-w " + path.Dir(dir),
 		}
 	}
