@@ -65,7 +65,7 @@ func (o *StoreOptions) Reads(do func(cmd *cobra.Command, kept *store.Reader, dir
 // Reading makes a command that reads the store, and shows what it finds.
 func Reading(opts *Options, use, short string, args cobra.PositionalArgs, read func(context.Context, service.History, []string) (view.Result, error)) *cobra.Command {
 	flags, command := &StoreOptions{Options: opts}, &cobra.Command{Use: use, Short: short, Args: args}
-	command.Flags().StringVar(&flags.Store, "store", "", "`folder` with a copy of the store, in place of the one in the configuration")
+	command.Flags().StringVar(&flags.Store, "store", "", "`folder` with a copy of the store, instead of the configured one")
 	command.Flags().BoolVar(&flags.JSON, "json", false, "print JSON")
 	command.RunE = flags.Reads(func(cmd *cobra.Command, kept *store.Reader, _ string, args []string) error {
 		found, err := read(cmd.Context(), service.NewHistory(kept), args)

@@ -16,7 +16,7 @@ import (
 func (o *Options) Trial(cmd *cobra.Command, sets []string) (replay.Trial, error) {
 	cfg, err := config.Load(o.Config)
 	if err != nil && !cmd.Flag("config").Changed && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)) {
-		Warn(cmd.ErrOrStderr(), "there is no configuration: every place that lines come from counts as Vault's, and nothing is declared")
+		Warn(cmd.ErrOrStderr(), "there is no configuration: every log counts as Vault's, and the allowlist is empty")
 		cfg, err = config.Default(), nil
 	}
 	if err != nil {

@@ -55,7 +55,7 @@ type entry struct {
 }
 
 // ErrBusy says that another process uses the journal.
-var ErrBusy = errors.New("another process changes things at the moment: wait until it has ended")
+var ErrBusy = errors.New("another process is making changes: wait for it to finish")
 
 // Open opens the journal in a folder, and makes the folder if it is not there. Nobody else can open it until Close.
 func Open(dir string) (_ *Journal, err error) {

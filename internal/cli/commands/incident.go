@@ -22,11 +22,11 @@ func newIncident(opts *cli.Options) *cobra.Command {
 
 func newIncidentShow(opts *cli.Options) *cobra.Command {
 	var how showOptions
-	command := cli.Reading(opts, "show ID|last", "Show an incident: who, what, since when, why, and what to do", cobra.ExactArgs(1), showing(&how))
+	command := cli.Reading(opts, "show ID|last", "Show an incident: actor, evidence, status and next steps", cobra.ExactArgs(1), showing(&how))
 	command.Flags().BoolVar(&how.Raw, "raw", false, "print all that is kept of each alert, as a line of JSON")
 	command.Flags().StringVar(&how.HTML, "html", "", "write a page into a `file`, to attach to a report")
 	command.MarkFlagsMutuallyExclusive("json", "html") // or no page would be written
-	command.Flags().BoolVar(&how.All, "all", false, "leave nothing out of the list of what happened")
+	command.Flags().BoolVar(&how.All, "all", false, "list all activity, without shortening")
 	return command
 }
 
@@ -49,12 +49,12 @@ func showing(how *showOptions) func(context.Context, service.History, []string) 
 
 // newShow is for whoever has an alert before him.
 func newShow(opts *cli.Options) *cobra.Command {
-	return cli.Reading(opts, "show ALERT", "Show who was behind an alert, and what to do", cobra.ExactArgs(1), showing(new(showOptions)))
+	return cli.Reading(opts, "show ALERT", "Show the actor behind an alert, and the next steps", cobra.ExactArgs(1), showing(new(showOptions)))
 }
 
 func newReport(opts *cli.Options) *cobra.Command {
 	var month, html string
-	command := cli.Reading(opts, "report", "Show how long incidents of a month took, and what they were", cobra.NoArgs, func(ctx context.Context, history service.History, _ []string) (view.Result, error) {
+	command := cli.Reading(opts, "report", "Show a month's incidents and response times", cobra.NoArgs, func(ctx context.Context, history service.History, _ []string) (view.Result, error) {
 		begin, err := terminal.ParseMonth(month, time.Now())
 		if err != nil {
 			return nil, cli.Usage(err)
@@ -94,7 +94,7 @@ func newIncidentSearch(opts *cli.Options) *cobra.Command {
 
 func newIncidentTest(opts *cli.Options) *cobra.Command {
 	var test casefile.Test
-	command := cli.Reading(opts, "test ID [ALERTS.json]...", "Make a test for rules of an incident", cobra.MinimumNArgs(1), func(ctx context.Context, history service.History, args []string) (view.Result, error) {
+	command := cli.Reading(opts, "test ID [ALERTS.json]...", "Create a rule test from an incident", cobra.MinimumNArgs(1), func(ctx context.Context, history service.History, args []string) (view.Result, error) {
 		test.Alerts = args[1:]
 		found, err := history.WriteTest(ctx, access.StoreReader(), args[0], test.Under(opts.Config))
 		return view.WrittenTest{WrittenTest: found}, err

@@ -211,7 +211,8 @@ func (s *Setup) apiChanges(ctx context.Context, m manager.Manager, clusters []co
 		{Thing: file, Want: changeset.Exactly(password), Hide: hidden},
 		{
 			Thing: planned, Calls: calls, Want: changeset.Exactly(changeset.State{There: true, Text: []byte(rightsFor(clusters...) + fits)}),
-			About: "custom-vault tells agents to seal Vault as this user. It may command these agents and see whether they are connected, and nothing else.",
+			About: "custom-vault sends seal commands to agents as this user. It may only command these agents and see whether " +
+				"they are connected.",
 		},
 	}, err
 }

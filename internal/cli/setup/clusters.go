@@ -91,7 +91,8 @@ func (s *Setup) askForUnit(ctx context.Context, nodes int) error {
 	if nodes < 2 {
 		return nil
 	}
-	const question = "Vault refuses to seal a node without a quorum. Systemd unit that vault-seal may restart then, such as vault (empty: none):"
+	const question = "Vault cannot seal a node without a quorum. Systemd unit that vault-seal may restart in that case, such as " +
+		"vault (empty: none):"
 	if err := s.ask(ctx, &s.VaultUnit, question); err != nil {
 		return err
 	}
@@ -160,7 +161,8 @@ func (s *Setup) allKnown(ctx context.Context, clusters []config.Cluster) error {
 		}
 	}
 	if i := slices.IndexFunc(nodes, unknown); i >= 0 {
-		return fmt.Errorf("%s has clusters already, and none with the node %s: add it there by hand, with its sources, and run this again", s.Config, nodes[i].Address)
+		return fmt.Errorf("%s already has clusters, but none with the node %s: add it manually with its sources, "+
+			"and run this again", s.Config, nodes[i].Address)
 	}
 	return nil
 }

@@ -127,7 +127,7 @@ func (s *Setup) writeAll(files []deploy.File) error {
 		path := filepath.Join(s.Print, file.Name)
 		if file.Keep && exists(path) {
 			if there, _ := os.ReadFile(path); !bytes.Equal(there, file.Text) { // one that cannot be read differs
-				s.say("%s is yours, and stays. What these answers would give is in %[1]s.new.", path)
+				s.say("%s has your changes, so it is kept. The new version is in %[1]s.new.", path)
 				path += ".new"
 			} else {
 				continue

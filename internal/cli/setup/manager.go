@@ -95,7 +95,7 @@ func managerFiles(ctx context.Context, m manager.Manager, list string) ([]change
 			About: "This file is from Wazuh's article about Vault. Wazuh loads it first, and then ignores the files of custom-vault as duplicates.",
 		})
 	}
-	about := "Wazuh hands alerts about Vault to custom-vault, and knows the command that seals Vault. Nothing runs it by itself."
+	about := "Wazuh passes Vault alerts to custom-vault, and registers the command that seals Vault. Wazuh never runs it on its own."
 	if sealsByRule(m.Conf) {
 		about += " THE AUTOMATIC SEAL OF WAZUH'S ARTICLE IS GONE after this. To arm custom-vault, read docs/arm.md."
 	}

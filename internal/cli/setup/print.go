@@ -101,14 +101,16 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 		step("Install custom-vault-agent on each Vault node, and copy its files there:", s.copyCommands(clusters))
 	}
 	if len(clusters[0].Nodes) > 1 && s.VaultUnit == "" && !isWorker(m) {
-		step("A raft cluster cannot be closed unless vault-seal may restart Vault. If no earlier run has named the unit, run this before you copy the files:",
+		step("A raft cluster cannot be fully sealed unless vault-seal may restart Vault. If no earlier run named the unit, run "+
+			"this before you copy the files:",
 			"enrich setup --vault-unit vault\n")
 	}
 	if m.Rules.Profile != manager.Busy && !isWorker(m) {
-		step("If Vault writes more than a million audit records a day, let Wazuh write a third as much about them (docs/sizing.md):",
+		step("If Vault writes more than a million audit records a day, cut Wazuh's alert volume to a third (docs/sizing.md):",
 			"enrich ruleset install --profile busy\n")
 	}
-	step("The Wazuh indexer refuses many alerts about Vault without this template. Its administrator installs it once:", catalog.InstallTemplate+"\n")
+	step("The Wazuh indexer rejects many Vault alerts without this template. Its administrator "+
+		"installs it once:", catalog.InstallTemplate+"\n")
 	if !isWorker(m) {
 		step("For ready-made views in Wazuh's dashboard, import them (docs/queries.md):", importCommand)
 	}

@@ -20,8 +20,8 @@ func (s *Setup) responderToken(ctx context.Context, clusters []config.Cluster) (
 		return nil, nil
 	}
 	if s.vault == nil || len(clusters) != 1 {
-		return nil, exit.With(exit.Usage, errors.New("--responder needs --vault-token-file and a single cluster; "+
-			"docs/install.md shows how to create the token by hand"))
+		return nil, exit.With(exit.Usage, errors.New("--responder needs --vault-token-file and a single cluster; docs/install.md "+
+			"shows how to create the token manually"))
 	}
 	text, err := snippets.Files.ReadFile("vault-policies/" + respondPolicy + ".hcl")
 	if err != nil {

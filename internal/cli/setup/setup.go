@@ -214,7 +214,7 @@ func (s *Setup) agree(ctx context.Context, plan changeset.Plan) error {
 	} else if err := plan.Write(s.Out); err != nil {
 		return err
 	}
-	s.say("\nCopies of how it is now are kept in %s.", s.Backups)
+	s.say("\nBackups of the current files are kept in %s.", s.Backups)
 	if s.Yes {
 		return nil
 	}

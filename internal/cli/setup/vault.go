@@ -309,7 +309,8 @@ func (s *Setup) addDevice(devices map[string]map[string]string, file string) err
 			return fmt.Errorf("the audit device %q writes to %s already, and custom-vault needs one with other options: name a file for that one with --audit-log", name, file)
 		}
 	}
-	about := "It writes what Wazuh reads: accessors in clear, and everything else hashed. Vault must be able to write this file on EVERY node, and you have to rotate it."
+	about := "It writes the log that Wazuh reads, with accessors in plaintext and everything else hashed. Vault must be able to " +
+		"write this file on EVERY node, and you must rotate it."
 	if len(devices) == 0 {
 		about += " Vault has no other one that writes a file. When the only device is blocked, such as by a full disk, Vault stops: enable a second one."
 	}

@@ -56,7 +56,7 @@ func (i *Installation) testChain(ctx context.Context, vaults []*vault, known []c
 		r := catalog.Report{Found: places[at]}
 		trip.Report(&r, name)
 		for _, f := range r.Found {
-			f.Looked, f.With = "the alarm chain", health.OfNode(vaults[at].session.Load().active)
+			f.Looked, f.With = "the alert pipeline", health.OfNode(vaults[at].session.Load().active)
 			found = append(found, f)
 		}
 	}

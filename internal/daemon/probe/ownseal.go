@@ -30,7 +30,7 @@ func (v *vault) reportOwnSeal(ctx context.Context, r *catalog.Report) bool {
 	if plan.State == response.PlanClosed {
 		response.OutcomeOf(plan).Report(r)
 	} else if plan.State == response.PlanRunning || r.Recent(plan.Ended) {
-		r.Add(catalog.SealedByUs, name, "custom-vault has ordered the nodes of Vault cluster %s to seal (plan %s)",
+		r.Add(catalog.SealedByUs, name, "custom-vault has sent the seal command to the nodes of Vault cluster %s (plan %s)",
 			name, plan.ID).Since = plan.Started
 	}
 	return r.Has(catalog.SealedByUs, name)

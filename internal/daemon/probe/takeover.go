@@ -20,7 +20,7 @@ import (
 func Takeover(ctx context.Context, cfg config.Config) []catalog.Finding {
 	i := &Installation{Config: cfg, daemon: thisProcess()}
 	probes := []probe{{"the files of the configuration", i.filesToLead}, {"analysisd", i.queue}, {wazuhAPI, i.api}}
-	probes = append(probes, probe{"the direct carriers", i.carriersToLead}, probe{"the order key", i.responding})
+	probes = append(probes, probe{"the direct transports", i.carriersToLead}, probe{"the signing key", i.responding})
 	for _, cluster := range cfg.Clusters {
 		probes = append(probes, probe{"Vault cluster " + cluster.Name, func(ctx context.Context) ([]catalog.Finding, error) {
 			return reachVault(ctx, cluster)

@@ -8,11 +8,11 @@ var beforeUnsealing = []string{
 		"secrets that were read.",
 	"Stop the attacker outside Vault: disable the account at its source (LDAP, OIDC, the machine that has the AppRole), and isolate " +
 		"the machine from which the requests came.",
-	"Let nobody but the administrators reach Vault's port: at the firewall, or at the load balancer.",
-	"End the watch over the seal: enrich release ID. Then unseal with the key holders: vault operator unseal.",
-	"At once, before anybody else is let in, disable the actor's entity: vault write identity/entity/id/ID disabled=true",
+	"Restrict Vault's port to administrators, at the firewall or the load balancer.",
+	"Release the seal: enrich release ID. Then unseal with the key holders: vault operator unseal.",
+	"Before any other client is let in, disable the actor's entity: vault write identity/entity/id/ID disabled=true",
 	"Revoke each of the actor's tokens by its accessor: vault token revoke -accessor ACCESSOR",
-	"Replace the secrets that were read, until enrich incident rotate ID shows no open item. Then open the port again.",
+	"Rotate the secrets that were read, until enrich incident rotate ID shows no open item. Then open the port again.",
 }
 
 // Faults of responses: those that run, wait or are held back.

@@ -191,7 +191,7 @@ func (m *Meter) judgeUserAgent(origins []origin) (Lack, bool) {
 		Cause:    NotAudited,
 		Evidence: fmt.Sprintf("%d of %s came without a readable User-Agent.", without, display.Count(len(origins), "sampled identity")),
 		Cost:     "A token that is used by another program, and one client that logs in as many identities, cannot be seen.",
-		Fix:      "Audit the header in clear.",
+		Fix:      "Audit the header in plaintext.",
 		Command:  m.auditHeader(UserAgentPath),
 	}
 	return lack, isNearlyAll(without, len(origins))

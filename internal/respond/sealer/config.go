@@ -180,7 +180,7 @@ func (c Config) check() error {
 		case seen[node.Name]:
 			return fmt.Errorf("nodes[%d].name: %s is there twice", i, node.Name)
 		case !strings.HasPrefix(node.Address, "https://"):
-			return fmt.Errorf("nodes[%d].address: https://HOST:PORT is wanted; tokens do not travel in clear", i)
+			return fmt.Errorf("nodes[%d].address: https://HOST:PORT is required; tokens are never sent unencrypted", i)
 		}
 		seen[node.Name] = true
 		if node.Service != nil {
@@ -191,7 +191,7 @@ func (c Config) check() error {
 	}
 	for i, peer := range c.Peers {
 		if !strings.HasPrefix(peer.Address, "https://") {
-			return fmt.Errorf("peers[%d].address: https://HOST:PORT is wanted; tokens do not travel in clear", i)
+			return fmt.Errorf("peers[%d].address: https://HOST:PORT is required; tokens are never sent unencrypted", i)
 		}
 	}
 	if c.Serve != nil {

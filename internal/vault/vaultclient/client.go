@@ -156,7 +156,7 @@ func checkAddress(address string) error {
 	}
 	switch {
 	case u.Scheme != "https":
-		return fmt.Errorf("vault address %q: https://HOST:PORT is wanted; tokens do not travel in clear", u.Redacted())
+		return fmt.Errorf("vault address %q: https://HOST:PORT is required; tokens are never sent unencrypted", u.Redacted())
 	case u.User != nil, u.RawQuery != "", u.Fragment != "", u.Path != "" && u.Path != "/", u.Hostname() == "":
 		return fmt.Errorf("vault address %q: https://HOST:PORT is wanted, and nothing more", u.Redacted())
 	}
