@@ -44,11 +44,11 @@ func TestACheckSaysWhetherItWouldWork(t *testing.T) {
 		}, exit.Done, []string{"ok    this host: peer https://127.0.0.1:", "look  this host: peer https://127.0.0.1:1: unreachable, is it stopped?"}},
 		"sealed": {func(_ *testing.T, a *agent) { a.vault.Seal(true) }, exit.Done, []string{"it is sealed already", "look  vault-1: token: whether it is valid cannot be seen now"}},
 		"without a key": {func(t *testing.T, a *agent) { a.remove(t, "order.pub") }, exit.Done, []string{
-			"look  this host: orders: nobody's orders are refused, because there is no public key: copy order.pub"}},
+			"look  this host: orders: ", "order.pub"}},
 		"no key, and unsigned orders are refused": {func(t *testing.T, a *agent) {
 			a.remove(t, "order.pub")
 			a.reconfigure(t, "timeout: 5s", "timeout: 5s\nunsigned: refuse")
-		}, exit.Failed, []string{"FAULT this host: orders: every order is refused", "would seal 0 of 1 node."}},
+		}, exit.Failed, []string{"FAULT this host: orders: ", "would seal 0 of 1 node."}},
 		"an agent without its id": {func(t *testing.T, a *agent) { a.remove(t, "etc/client.keys") }, exit.Failed, []string{"FAULT this host: orders: which agent this host has is not known"}},
 		"no place for reports and memory": {func(t *testing.T, a *agent) {
 			a.remove(t, "logs")

@@ -16,6 +16,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/daemon/service"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/exit"
 )
 
@@ -205,7 +206,7 @@ func TestOthersMayOnlyWhatIsWritten(t *testing.T) {
 	}
 	r.changes("seal: observe", "seal: approve", "log: {", fmt.Sprintf("access: {people: [{user: %q, may: [resume]}]}\nlog: {", fmt.Sprint(stranger)))
 	r.signals(syscall.SIGHUP)
-	r.says("the configuration was read anew")
+	r.says(catalog.LogReloaded)
 	for uid, want := range map[uint32]int{bob: exit.NotPermitted, stranger: exit.Done} {
 		cmd := exec.CommandContext(t.Context(), r.path("enrich"), "approvals", "--socket", r.path("control"))
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uid, Gid: oncall}}

@@ -21,6 +21,7 @@ import (
 	"custom-vault/internal/daemon/managers"
 	"custom-vault/internal/daemon/preflight"
 	"custom-vault/internal/daemon/sidecar"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/exit"
@@ -250,7 +251,7 @@ func (d *Daemon) runInstance(ctx context.Context, inst *instance) (next *instanc
 	if err != nil {
 		d.log.WithError(err).Warn("serve: the workers from before the reload ended with an error")
 	}
-	d.log.WithFields(d.about(next.cfg)).Info("serve: the configuration was reloaded")
+	d.log.WithFields(d.about(next.cfg)).Info(catalog.LogReloaded)
 	return next, nil
 }
 

@@ -21,6 +21,7 @@ import (
 	"custom-vault/internal/cli"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/process"
 	"custom-vault/internal/platform/unixhttp"
@@ -322,12 +323,12 @@ func TestReloadUnderLoadLosesNothing(t *testing.T) {
 		t.Error(err)
 	}
 	said := m.said.String()
-	if n := strings.Count(said, "the configuration was read anew"); n != reloads-reloads/4 {
+	if n := strings.Count(said, catalog.LogReloaded); n != reloads-reloads/4 {
 		t.Errorf("%d reloads were applied", n)
 	}
 	refused := 0
 	for line := range strings.Lines(said) { // a busy machine adds errors of its own, such as a queue that is full
-		if strings.Contains(line, "level=error") && strings.Contains(line, "the old one stays in force") {
+		if strings.Contains(line, "level=error") && strings.Contains(line, catalog.LogReloadRejected) {
 			if refused++; !strings.Contains(line, "armde") {
 				t.Errorf("said %s", line)
 			}

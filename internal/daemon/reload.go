@@ -9,6 +9,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/logs"
 	"custom-vault/internal/daemon/preflight"
+	"custom-vault/internal/domain/catalog"
 )
 
 // tryReload reads the configuration anew, whole or not at all; an error says that the old one goes on. The log is
@@ -23,7 +24,7 @@ func (d *Daemon) tryReload(ctx context.Context, old *instance) (*instance, error
 	}
 	if err != nil {
 		d.reopenLog(old.cfg)
-		d.log.WithError(err).Error("serve: the new configuration is rejected; the old one stays active")
+		d.log.WithError(err).Error(catalog.LogReloadRejected)
 		d.monitor.reloaded(err)
 		d.logNotify(d.options.Manager.Ready("the configuration was refused; the old one goes on"))
 		return nil, err

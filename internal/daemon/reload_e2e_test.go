@@ -253,7 +253,7 @@ func TestARefusedConfigurationHurtsNothing(t *testing.T) {
 		if at < 0 || !strings.Contains(s.Faults[at].Text, refused.says) {
 			t.Errorf("%s: status says %+v, want a refusal with %q", name, s.Faults, refused.says)
 		}
-		if text, err := os.ReadFile(r.path("log/enrich.log")); err != nil || !strings.Contains(string(text), "the old one stays in force") {
+		if text, err := os.ReadFile(r.path("log/enrich.log")); err != nil || !strings.Contains(string(text), catalog.LogReloadRejected) {
 			t.Errorf("%s: the log was not opened anew: %q, %v", name, text, err)
 		}
 		for _, secret := range []string{"token", "password", "secret-id"} {

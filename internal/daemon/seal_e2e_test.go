@@ -43,7 +43,7 @@ func TestAPersonSealsByHand(t *testing.T) {
 		says string
 		args []string
 	}{
-		{exit.Held, "nobody has said yes", nil},
+		{exit.Held, "--yes", nil},
 		{exit.Held, "say which cluster: c1", []string{"--yes", "--cluster", "c2"}},
 		{exit.Done, "vault-1: by agent 001", []string{"--dry-run"}},
 		{exit.Done, "vault-1: its agent 001 is connected, and runs active responses", []string{"--dry-run"}},
@@ -54,7 +54,7 @@ func TestAPersonSealsByHand(t *testing.T) {
 		}
 	}
 	m.prints("halt")
-	if code, said := m.quiet("seal", "--reason", "a stolen token", "--yes"); code != exit.Held || !strings.Contains(said, "the halt file exists") {
+	if code, said := m.quiet("seal", "--reason", "a stolen token", "--yes"); code != exit.Held || !strings.Contains(said, escalation.ReasonHalted) {
 		t.Errorf("halted: %d, %s", code, said)
 	}
 	m.prints("resume")

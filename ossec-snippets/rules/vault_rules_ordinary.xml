@@ -23,7 +23,7 @@
     <group>vault_ordinary,</group>
   </rule>
 
-  <!-- A role of a secrets engine says who gets which credentials. To remove one is as grave as to remove the role of an auth method (100766). -->
+  <!-- A role of a secrets engine says who gets which credentials. Removing one is as severe as removing the role of an auth method (100766). -->
   <rule id="100877" level="7">
     <if_sid>100615</if_sid>
     <field name="request.mount_type" type="pcre2">^(?!(?:ns_)?(?:kv|generic|cubbyhole|system|identity|token)$).+$</field>

@@ -383,7 +383,7 @@ func TestVaultIsConnected(t *testing.T) {
 	}
 	other := connecting(dir)
 	other.Nodes = []string{"003=https://vault-3.example.com:8200"}
-	if _, err := setUp(t, dir, other, (*Setup).Do); err == nil || !strings.Contains(err.Error(), "add it there by hand") {
+	if _, err := setUp(t, dir, other, (*Setup).Do); err == nil || !strings.Contains(err.Error(), "https://vault-3.example.com:8200") {
 		t.Errorf("another node: %v", err)
 	}
 	_, err = setUp(t, dir, Answers{}, (*Setup).Undo)

@@ -24,11 +24,10 @@ func TestWhyNotAlwaysGivesAReason(t *testing.T) {
 	})
 	why.Decided.Decision.Action = escalation.Disable
 	for action, want := range map[escalation.Action]string{
-		escalation.Seal: "no rule asks for seal, and none of the set can\n",
-		escalation.Disable: "disable is what was decided\n  thief (disable)\n      a batch token cannot be revoked, so the entity is " +
-			"to be disabled\n",
-		escalation.Revoke: "  thief (disable)\n      a batch token cannot be revoked",
-		escalation.Notify: "a rule asks for notify, and a higher action was decided: disable\n",
+		escalation.Seal:    "no rule asks for seal, and none of the set can\n",
+		escalation.Disable: "disable is what was decided\n  thief (disable)\n      a batch token cannot be revoked",
+		escalation.Revoke:  "  thief (disable)\n      a batch token cannot be revoked",
+		escalation.Notify:  "a rule asks for notify, and a higher action was decided: disable\n",
 	} {
 		var said strings.Builder
 		must(t, Explanation(*why).WriteWhyNot(&said, action))

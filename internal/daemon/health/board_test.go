@@ -1,6 +1,7 @@
 package health
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -18,9 +19,11 @@ func TestAFaultKeepsItsTimeUntilItIsOver(t *testing.T) {
 	board := NewBoard()
 	halted := []catalog.Finding{{Code: catalog.Halted, Text: "first"}}
 	got := board.Update(now, halted, sure)
+	entry := catalog.Of(string(catalog.Halted))
+	text := entry[slices.IndexFunc(entry, func(t catalog.Text) bool { return t.Kind == catalog.KindFault })]
 	want := []Fault{{
-		Code: catalog.Halted, Severity: catalog.Warning, Text: "first", Since: now, Why: "nothing is sealed",
-		Do: "run enrich resume when you want responses again", Run: "enrich resume", Read: "/usr/share/doc/custom-vault/faults.md#halted",
+		Code: catalog.Halted, Severity: catalog.Warning, Text: "first", Since: now, Why: text.Why,
+		Do: text.Do, Run: "enrich resume", Read: "/usr/share/doc/custom-vault/faults.md#halted",
 	}}
 	if diff := cmp.Diff(Changes{Faults: want, Raised: want, Differ: true}, got); diff != "" {
 		t.Fatal(diff)

@@ -147,7 +147,7 @@ func (m *Member) reload(ctx context.Context, endpoints *listen.Set) {
 	m.reloaded(next, err)
 	m.faults.Set(catalog.ConfigRefused, "", "the daemon refuses the new configuration, and keeps the old one", err)
 	if err == nil {
-		m.log.Info("serve: the configuration was reloaded")
+		m.log.Info(catalog.LogReloaded)
 	}
 	m.notify(m.options.Systemd.Ready(following))
 }

@@ -5,6 +5,13 @@ import (
 	"strings"
 )
 
+// Log lines that more than one package writes or waits for.
+const (
+	LogReloaded           = "serve: the configuration was reloaded"
+	LogReloadRejected     = "serve: the new configuration is rejected; the old one stays active"
+	LogAgentCommandFailed = "response: a command to an agent failed"
+)
+
 func log(code, what, why, do string) Text {
 	return Text{Kind: KindLog, Code: code, What: what, Why: why, Do: do}
 }

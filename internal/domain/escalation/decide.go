@@ -200,5 +200,5 @@ func (s State) undone(action Action) string {
 	if action != Revoke && action != Disable || s.NoResponder == "" {
 		return ""
 	}
-	return s.NoResponder + ": do it manually"
+	return s.NoResponder + ": do it by hand"
 }

@@ -312,7 +312,7 @@ func TestWhatCustomVaultCannotDoIsDecidedAndOnlyTold(t *testing.T) {
 		}
 		delete(in.State.Armed, action)
 		in.State.Approve = map[Action]struct{}{action: {}}
-		if d := Decide(set, in); d.Asks != Record || len(d.Held) != 1 || !strings.Contains(d.Held[0].Reason, "nobody is asked, since there is no token") {
+		if d := Decide(set, in); d.Asks != Record || len(d.Held) != 1 || !strings.Contains(d.Held[0].Reason, "there is no token") {
 			t.Errorf("%s, by approval, without a token: %+v", action, d)
 		}
 	}

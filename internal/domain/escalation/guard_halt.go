@@ -1,5 +1,8 @@
 package escalation
 
+// ReasonHalted is the reason of the guard halt while the halt file exists.
+const ReasonHalted = "responses are halted"
+
 func haltGuard() Guard {
 	return Guard{
 		Name: "halt", Holds: holdHalt, When: ordering,
@@ -13,5 +16,5 @@ func holdHalt(in Input, _ Action) (string, bool) {
 	if in.State.HaltUnknown != "" {
 		return "custom-vault cannot check the halt file: " + in.State.HaltUnknown, true
 	}
-	return "responses are halted", in.State.Halted
+	return ReasonHalted, in.State.Halted
 }

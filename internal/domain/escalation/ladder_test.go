@@ -461,9 +461,9 @@ func TestHostileTextStaysTextInReasons(t *testing.T) {
 func TestExpensiveConditionsAreRefused(t *testing.T) {
 	t.Parallel()
 	for condition, says := range map[string]string{
-		`path matches user_agent`:                                  "written out",
+		`path matches user_agent`:                                  "matches",
 		`len(1..100000000) > 3`:                                    "ranges",
-		`any(signals, any(.channels, any(signals, .row == "A1")))`: "in one another",
+		`any(signals, any(.channels, any(signals, .row == "A1")))`: "any, all",
 		`toJSON(path) == "x"`:                                      "toJSON",
 		`path + path == "x" or len(repeat(path, 1000000)) > 3`:     "repeat",
 		`now().Year() > 3`:                                         "now",

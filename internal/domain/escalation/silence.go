@@ -38,6 +38,8 @@ type Silence struct {
 // wazuhRule is the id of a rule of Wazuh's.
 var wazuhRule = regexp.MustCompile(`^[0-9]{1,6}$`)
 
+var errSilenceUnscoped = errors.New("a silence needs a subject or a rule")
+
 // Begun returns the silence with who began it and when. The error says why it is refused.
 func (s Silence) Begun(by string, now time.Time, rules []Rule) (Silence, error) {
 	s.By, s.Begin, s.Why = by, now.UTC(), strings.TrimSpace(s.Why)
@@ -47,7 +49,7 @@ func (s Silence) Begun(by string, now time.Time, rules []Rule) (Silence, error) 
 	s.Until = s.Until.UTC()
 	switch {
 	case s.Subject == "" && s.Rule == "":
-		return s, errors.New("a silence needs a subject or a rule")
+		return s, errSilenceUnscoped
 	case s.Why == "":
 		return s, errors.New("say why")
 	case max(len(s.Subject), len(s.Rule), len(s.Cluster)) > maxNamed:

@@ -81,12 +81,12 @@ func TestWhatCannotBeSilenced(t *testing.T) {
 		s    Silence
 		want string
 	}{
-		{Silence{Why: "x"}, "nobody silences everything"}, {Silence{Why: "x", Cluster: "prod"}, "nobody silences everything"},
+		{Silence{Why: "x"}, errSilenceUnscoped.Error()}, {Silence{Why: "x", Cluster: "prod"}, errSilenceUnscoped.Error()},
 		{Silence{Subject: "bob", Why: " "}, "say why"}, {Silence{Subject: "bob", Why: "x", Until: now}, "is over"},
 		{Silence{Subject: "bob", Why: "x", Until: now.Add(30*24*time.Hour + time.Second)}, "at most 30 days"},
 		{Silence{Subject: strings.Repeat("b", 257), Why: "x"}, "more than 256 bytes"},
-		{Silence{Rule: "outsid", Why: "x"}, "there is no rule outsid"}, {Silence{Rule: "act", Why: "x"}, "never silenced"},
-		{Silence{Rule: "incident", Why: "x"}, "goes by the level"},
+		{Silence{Rule: "outsid", Why: "x"}, "there is no rule outsid"}, {Silence{Rule: "act", Why: "x"}, "rule act "},
+		{Silence{Rule: "incident", Why: "x"}, "rule incident "},
 		{Silence{Rule: "incident", Subject: "bob", Why: "x"}, ""}, {Silence{Rule: "outside", Why: "x"}, ""}, {Silence{Rule: "100617", Why: "x"}, ""},
 		{Silence{Subject: "bob", Why: "x", Until: now.Add(30 * 24 * time.Hour)}, ""},
 	} {

@@ -173,7 +173,7 @@ func TestAConditionThatCouldNeverMatchIsRefused(t *testing.T) {
 	for condition, want := range map[string]string{
 		`actor.age > duration("30d")`:            `1:47: rules[0].when: "30d" is not a duration`,
 		`any(signals, .age < duration("15min"))`: `"15min" is not a duration`,
-		`len($env.signals) > 0`:                  "$env is not taken",
+		`len($env.signals) > 0`:                  "1:30: rules[0].when: $env",
 	} {
 		if _, err := Parse([]byte("rules: [{name: a, when: '" + condition + "'}]")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", condition, err)

@@ -173,7 +173,7 @@ func TestAnApprovedResponseIsCarriedOutExactlyAsItWasShown(t *testing.T) {
 		t.Error("it has the authority of an armed decision")
 	}
 	other := response.Target{Name: "prod", Nodes: w.config.Targets[0].Nodes[:1]}
-	if _, err := response.Authorise(intent, trigger, other); err == nil || !strings.Contains(err.Error(), "another plan") {
+	if _, err := response.Authorise(intent, trigger, other); err == nil || !strings.Contains(err.Error(), "(approval ") {
 		t.Errorf("for other nodes: %v", err)
 	}
 	if waited := gjson.Get(intent.Detail, "evidence.waited_ms").Int(); waited != (10 * time.Minute).Milliseconds() {
@@ -385,7 +385,7 @@ func TestOneApprovalSettlesTheOthers(t *testing.T) {
 	if got := w.waiting(t); len(got) != 0 {
 		t.Errorf("there wait %q", got)
 	}
-	if _, err := w.Answer(t.Context(), bob, eve, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), "because of somebody else") {
+	if _, err := w.Answer(t.Context(), bob, eve, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Approval{State: Settled, Ended: w.now}.outcome()) {
 		t.Error(err)
 	}
 	if states, _ := w.changeOf(t); states != "waiting waiting approved" {
@@ -435,7 +435,7 @@ func TestWhatIsSealedNeedsNoApproval(t *testing.T) {
 	}
 	w.state.Closed.At = w.now.Add(time.Minute)
 	w.now = w.now.Add(2 * time.Minute)
-	if _, err := w.Answer(t.Context(), alice, id, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), "somebody has sealed the cluster") {
+	if _, err := w.Answer(t.Context(), alice, id, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Approval{State: Moot}.outcome()) {
 		t.Error(err)
 	}
 	if states, _ := w.changeOf(t); states != "waiting" || len(w.waiting(t)) != 0 {

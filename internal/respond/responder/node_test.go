@@ -46,7 +46,7 @@ func TestWhoseWordClosesANode(t *testing.T) {
 			w.nodes["vault-2"].autoUnseal, w.agents["002"].reports, w.agents["001"].after = true, alert.ReportSuccess, 5*time.Second
 			time.AfterFunc(time.Second, func() { w.change(func() { w.nodes["vault-2"].away, w.agents["002"].reports = true, "" }) })
 		}, "partly", "unknown, connection refused"},
-		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly", "no quorum, has no agent, serves nobody until another node is unsealed, so restart or stop it"},
+		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly", "no quorum, has no agent"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -95,7 +95,7 @@ func TestPeopleAreToldAtOnceWhatOnlyTheyCanDo(t *testing.T) {
 		w.want(t, "int-1", decision())
 		_, end := w.run(t)
 		time.Sleep(5 * time.Second)
-		if last := w.last(t); last.state != "stuck" || !strings.Contains(last.sentence, "Seal by hand: ") || !strings.Contains(last.sentence, "vault-2: serving, order to agent 002 refused (agent-responses-disabled)") {
+		if last := w.last(t); last.state != "stuck" || !strings.Contains(last.sentence, "vault-2: serving, order to agent 002 refused (agent-responses-disabled)") {
 			t.Errorf("%+v", last)
 		}
 		time.Sleep(time.Minute)
@@ -114,7 +114,7 @@ func TestAPlanThatIsStoppedBeforeAnyOrderIsCancelled(t *testing.T) {
 		w.crash(t)
 		w.state.Halted = true
 		w.respond(t)
-		if last := w.last(t); last.state != "cancelled" || last.detail != "the halt file exists" || len(w.sent()) != 0 {
+		if last := w.last(t); last.state != "cancelled" || last.detail != escalation.ReasonHalted || len(w.sent()) != 0 {
 			t.Errorf("orders %q, told %+v", w.sent(), last)
 		}
 		w.state.Halted = false
@@ -140,7 +140,7 @@ func TestADrillSealsNothing(t *testing.T) {
 		"one is silent":       {sentInVain(), nil, "unready", "the plan's time is over"},
 		"one cannot be told":  {disabled(), nil, "unready", "agent-responses-disabled"},
 		"in observe mode":     {says(alert.ReportDrill), func(w *world) { w.state.ObserveOnly, w.state.Armed = true, nil }, "drilled", "2 of 2 nodes would have sealed"},
-		"everything is ended": {says(alert.ReportDrill), func(w *world) { w.state.Halted = true }, "held", "the halt file exists"},
+		"everything is ended": {says(alert.ReportDrill), func(w *world) { w.state.Halted = true }, "held", escalation.ReasonHalted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	. "custom-vault/internal/respond/response"
+
+	"custom-vault/internal/domain/escalation"
 )
 
 // Whoever has keys may unseal, and is told of. A key service that unseals at each start is no decision of anybody, so
@@ -21,7 +23,7 @@ func TestANodeThatServesAgainIsToldAndSealedAgainOnlyAfterAKeyService(t *testing
 		"by its keys":              {nil, time.Minute, "dispatched sealed reopened", "does not seal it again"},
 		"by recovery keys":         {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute, "dispatched sealed reopened", "its recovery keys"},
 		"by a key service":         {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute, "dispatched sealed reopened dispatched sealed reopened", "for the second time"},
-		"halted meanwhile":         {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Halted = true, true }, time.Minute, "dispatched sealed reopened held", "the halt file exists"},
+		"halted meanwhile":         {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Halted = true, true }, time.Minute, "dispatched sealed reopened held", escalation.ReasonHalted},
 		"no longer armed":          {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Armed = true, nil }, time.Minute, "dispatched sealed reopened held", "seal is no longer armed"},
 		"more than 10 minutes ago": {nil, 11 * time.Minute, "dispatched sealed", "is sealed"},
 	} {

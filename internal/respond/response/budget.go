@@ -23,7 +23,7 @@ func (s *State) room(g *Goal, action escalation.Action, more int) (spent string,
 	budget := s.site.Budgets[action]
 	day, reservedDay := s.used(g, action, 24*time.Hour)
 	hour, reservedHour := s.used(g, action, time.Hour)
-	const text = "the %s limit of this cluster is reached for %s (decide.%[1]ss_per_%[3]s)"
+	const text = "this cluster has reached its %s limit within %s (decide.%[1]ss_per_%[3]s)"
 	switch {
 	case day+more > budget.Day:
 		return fmt.Sprintf(text, action, "24 hours", "day"), false

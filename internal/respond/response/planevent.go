@@ -81,7 +81,10 @@ func (g *Goal) eventOf(state string, nodes []string, reason, said, do string, at
 // maxSentence is that of Wazuh's descriptions, less what stands around one.
 const maxSentence = 1000
 
-// sealByHand is for whoever has to do what custom-vault could not.
+// SealedElsewhere is what an event says of a cluster that was sealed before custom-vault's command arrived.
+const SealedElsewhere = "It was sealed outside custom-vault."
+
+// sealByHand is the step for an operator when custom-vault could not seal.
 const sealByHand = "as a Vault administrator, run `vault operator seal` on each Vault server that is still unsealed"
 
 // closeByHand names no command that the open nodes would refuse: Vault seals only a node that leads.
@@ -120,8 +123,8 @@ func sentence(plan *Goal, state, reason string) (said, do string) {
 		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).", plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the next event, which reports the result within seconds"
 	case stateSealed:
 		if plan.State == PlanFound {
-			return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. It was sealed outside "+
-				"custom-vault. %s was about to do so %s.", plan.Cluster, confirmed, we, cause), event.BeforeUnsealing(trigger.From)
+			return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. "+SealedElsewhere+
+				" %s was about to do so %s.", plan.Cluster, confirmed, we, cause), event.BeforeUnsealing(trigger.From)
 		}
 		return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. %s sealed it %s (%s).", plan.Cluster, confirmed, we, cause, plan.Work.OrderedBy), event.BeforeUnsealing(trigger.From)
 	case stateStuck:

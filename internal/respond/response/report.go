@@ -3,6 +3,7 @@ package response
 import (
 	"strings"
 
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/platform/report"
@@ -91,7 +92,7 @@ func (c Carried) Entry() report.Entry {
 	if c.Agent == "" {
 		return report.Failure("response: a command failed", c.Err, report.Fields{"plan": c.Plan, "to": c.To})
 	}
-	return report.Failure("response: a command to an agent failed", c.Err, report.Fields{"plan": c.Plan, "agent": c.Agent})
+	return report.Failure(catalog.LogAgentCommandFailed, c.Err, report.Fields{"plan": c.Plan, "agent": c.Agent})
 }
 
 // Entry implements report.Logged.

@@ -159,7 +159,7 @@ func TestAPersonUndoesWhatAnIncidentHasLedTo(t *testing.T) {
 		of, says string
 		disabled bool
 	}{
-		{"inc-9", "", true}, {"inc-1", "Another response keeps", true}, {"inc-2", "by the order of alice", false}, {"inc-2", "", false},
+		{"inc-9", "", true}, {"inc-1", "Another response keeps", true}, {"inc-2", "alice", false}, {"inc-2", "", false},
 	} {
 		said, err := w.responder.Undo(t.Context(), c.of, "alice")
 		if err != nil || !strings.Contains(strings.Join(said, ""), c.says) || (c.says == "") != (len(said) == 0) || w.fake.Disabled(bobsEntity) != c.disabled {

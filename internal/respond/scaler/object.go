@@ -45,7 +45,7 @@ type container struct {
 func (o *object) replicas() (wanted, running int, err error) {
 	var status struct{ Replicas *int }
 	if o.Kind != "StatefulSet" || o.Spec.Replicas == nil || json.Unmarshal(o.Status, &status) != nil || status.Replicas == nil {
-		return 0, 0, fmt.Errorf("the answer is no StatefulSet but %.40q", o.Kind)
+		return 0, 0, fmt.Errorf("expected a StatefulSet, got %.40q", o.Kind)
 	}
 	return *o.Spec.Replicas, *status.Replicas, nil
 }

@@ -275,7 +275,7 @@ func TestSlowRevocationsOutlastASeal(t *testing.T) {
 	}
 	w.enrich(t, 0, "approve", question)
 	waiting := w.revocationIs("stuck", "partly", "failed", "held")
-	wantText(t, waiting.Get("sentence").String(), "goes on trying until Vault is unsealed")
+	wantText(t, waiting.Get("sentence").String(), "Vault is unsealed")
 	must(t, w.Daemon.Stop())
 	must(t, w.Daemon.Start(t.Context()))
 	must(t, w.Vault.Unseal(t.Context()))

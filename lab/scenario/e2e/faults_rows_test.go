@@ -17,6 +17,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"custom-vault/internal/domain/catalog"
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/vault"
@@ -308,9 +310,9 @@ func haltedBeforeDispatch(t *testing.T) {
 	apiDown(t, s)
 	must(t, s.Daemon.Start(t.Context()))
 	s.attack(t)
-	awaitFor(t, patience, "an order fails", func() bool { return strings.Contains(s.Daemon.Log(), "an order to an agent failed") })
+	awaitFor(t, patience, "an order fails", func() bool { return strings.Contains(s.Daemon.Log(), catalog.LogAgentCommandFailed) })
 	s.enrich(t, 0, "halt", "a test")
-	wantText(t, s.responded(t, "failed").Sentence(), "the halt file exists")
+	wantText(t, s.responded(t, "failed").Sentence(), escalation.ReasonHalted)
 	must(t, s.Manager.API().Up())
 	s.wantPlans(t, 1)
 	s.wantSealed(t, false)

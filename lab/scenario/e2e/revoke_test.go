@@ -168,7 +168,7 @@ func disableEntity(t *testing.T) {
 	s.stop(t)
 	s.start(t)
 	awaitFor(t, time.Minute, "dave works again", func() bool { return w.works(t, batch) })
-	await(t, "an event says so", func() bool { return s.saidOf(`"state":"enabled"`, "the time is over") })
+	await(t, "an event says so", func() bool { return s.saidOf(`"state":"enabled"`, "its time is up") })
 	s.knowsItself(t, responder)
 }
 
