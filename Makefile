@@ -262,6 +262,7 @@ docs: ## write the generated parts of the manual, and the table of rules for enr
 	@# one test at a time: others read the pages that are being written
 	$(GO_TEST) -p 1 -parallel 1 ./internal/config ./internal/domain/catalog ./internal/domain/detector ./internal/domain/rules ./internal/notify ./internal/wazuh/dashboard -update
 	$(GO_TEST) -run Reference ./internal/cli/commands -update
+	$(GO_TEST) -p 1 -run 'HoldsEveryKey|NamesEveryKey' ./internal/respond/sealer ./internal/pipeline/replay -update
 	cd lab && go test -run 'TestTheProductsTableIsThePack|TestTheTableOfDetectionsIsThePack' ./snippets -update
 
 .PHONY: fmt

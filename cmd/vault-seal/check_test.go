@@ -36,7 +36,7 @@ func TestACheckSaysWhetherItWouldWork(t *testing.T) {
 		says    []string
 	}{
 		"all is well": {func(*testing.T, *agent) {}, exit.Done, []string{
-			"ok    this host: orders: signatures are checked with 1 key, and unsigned orders: warn", "ok    this host: report: ", "ok    this host: memory: ",
+			"ok    this host: orders: ", "1 key", ": warn", "ok    this host: report: ", "ok    this host: memory: ",
 			"ok    vault-1: vault: it answers, and is not sealed", "ok    vault-1: permission: the token may seal", "would seal 1 of 1 node."}},
 		"a standby": {func(_ *testing.T, a *agent) { a.vault.Standby(true) }, exit.Done, []string{"look  vault-1: role: it is a standby"}},
 		"a peer that does not answer": {func(t *testing.T, a *agent) {

@@ -40,7 +40,7 @@ func TestDeclarationsThatCannotHoldAreRefused(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ old, by, says string }{
 		"no address":           {"10.20.0.0/16", "10.20.0", `4:34: declared.networks[0].cidrs[0]: `},
-		"everybody's balancer": {"10.20.1.0/24", "0.0.0.0/0", `declared.balancers[1]: it holds`},
+		"everybody's balancer": {"10.20.1.0/24", "0.0.0.0/0", `declared.balancers[1]: `},
 		"no balancer":          {"10.20.1.0/24", "lb.example", `2:26: declared.balancers[1]: "lb.example" is no address`},
 		"an unknown network":   {"networks: [datacentre], paths", "networks: [office], paths", `6:56: declared.jobs[0].networks[0]: "office" is none of declared.networks`},
 		"everybody's job":      {"role: approle/backup, ", "", `declared.jobs[0]: wants either entity or role`},

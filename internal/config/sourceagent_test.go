@@ -56,8 +56,8 @@ func TestASourceNamesItsAgentsInOneWay(t *testing.T) {
 	for clusters, want := range map[string]string{
 		one("a", ""): "wants one of",
 		one("a", "agent: '001', agent_name: v, "):                         "wants only one",
-		one("a", "agent_name: '**', "):                                    "sources[0].agent_",
-		one("a", "agent_group: default, "):                                "sources[0].agent_",
+		one("a", "agent_name: '**', "):                                    "sources[0]: agent ** ",
+		one("a", "agent_group: default, "):                                "sources[0]: group default ",
 		one("a", "agent_name: 'v 1', "):                                   "is not the name",
 		one("a", "agent_group: vault, "):                                  "only the Wazuh API knows",
 		one("a", "agent_name: 'v-*', ") + one("b", "agent_name: '*-1', "): "already a source",

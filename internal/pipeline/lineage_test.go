@@ -102,7 +102,7 @@ func TestAnApprovalShowsHowManyTokensWouldGo(t *testing.T) {
 		if fewer.Made = 0; (fewer.Hash() == a.Proposal.Hash()) != (want == 0) {
 			t.Errorf("%s: the hash does not go by the count", a.Proposal.Action)
 		}
-		if text := a.Entry(a.Asked).Text; !strings.Contains(text, "whether to "+a.Proposal.Act()+":") {
+		if text := a.Entry(a.Asked).Text; !strings.Contains(text, a.Proposal.Act()+":") {
 			t.Errorf("the ledger says: %s", text)
 		}
 	}

@@ -333,7 +333,7 @@ func TestUndoKeepsWhatOthersHaveChanged(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "changed"), []byte("theirs, edited\nours\n"), 0o600))
 	left, err := j.Undo(t.Context(), noOther)
 	must(t, err)
-	if len(left) != 1 || left[0].Thing != filepath.Join(dir, "changed") || !strings.Contains(left[0].Why, "somebody else") {
+	if len(left) != 1 || left[0].Thing != filepath.Join(dir, "changed") || left[0].Why != errForeign.Error() {
 		t.Fatalf("left: %+v", left)
 	}
 	if text, err := os.ReadFile(left[0].Copy); err != nil || string(text) != "theirs\n" {

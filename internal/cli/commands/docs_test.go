@@ -25,6 +25,9 @@ func unknownIn(line string) string {
 	if words[0] == "--help" {
 		return ""
 	}
+	if words[0] == "help" && len(words) > 1 {
+		words = words[1:]
+	}
 	command, rest, err := NewRoot("test").Find(words)
 	if err != nil || !command.HasParent() || command.HasSubCommands() && len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
 		return "enrich " + line

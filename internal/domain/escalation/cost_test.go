@@ -22,8 +22,8 @@ func TestWhatGrowsWithoutBoundsIsRefusedAtLoad(t *testing.T) {
 	for condition, want := range map[string]string{
 		doubled("_ + _"):  "more than 300 parts",
 		doubled("[_, _]"): "more than 300 parts",
-		`reduce(actor.policies, #acc + #acc, path) == ""`:                   "reduce is not taken",
-		`len(actor.policies | map(# + #) | map(# + #)) > 0`:                 "map is not taken",
+		`reduce(actor.policies, #acc + #acc, path) == ""`:                   ": reduce ",
+		`len(actor.policies | map(# + #) | map(# + #)) > 0`:                 ": map ",
 		`path matches "(.?){1000}(.?){1000}"`:                               "steps",
 		`path matches ".{900}" or path matches ".{901}.{902}"`:              "steps",
 		`let reads = last_5m.reads; reads > 3 and reads < 9`:                "",

@@ -1,12 +1,15 @@
 package replay
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"reflect"
 	"strings"
 	"testing"
 )
+
+var update = flag.Bool("update", false, "write the tables of docs/rules.md")
 
 // The page's tables have every key of a file of tests, and of a report.
 func TestThePageNamesEveryKey(t *testing.T) {
@@ -40,8 +43,15 @@ func TestThePageNamesEveryKey(t *testing.T) {
 				want += fmt.Sprintf("| `%s%s` | %s |\n", of.prefix, key, tag.Get("doc"))
 			}
 		}
+		if *update && rest != "" {
+			page := strings.TrimSuffix(string(text), rest) + want + strings.TrimPrefix(rest, got)
+			if err := os.WriteFile("../../../docs/rules.md", []byte(page), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			continue
+		}
 		if got != want {
-			t.Errorf("docs/rules.md is not up to date, it should have:\n%s", want)
+			t.Errorf("docs/rules.md is not up to date: run make docs. It should have:\n%s", want)
 		}
 	}
 }

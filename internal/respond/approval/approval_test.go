@@ -385,7 +385,7 @@ func TestOneApprovalSettlesTheOthers(t *testing.T) {
 	if got := w.waiting(t); len(got) != 0 {
 		t.Errorf("there wait %q", got)
 	}
-	if _, err := w.Answer(t.Context(), bob, eve, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Approval{State: Settled, Ended: w.now}.outcome()) {
+	if _, err := w.Answer(t.Context(), bob, eve, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Outcome(Approval{State: Settled, Ended: w.now})) {
 		t.Error(err)
 	}
 	if states, _ := w.changeOf(t); states != "waiting waiting approved" {
@@ -435,7 +435,7 @@ func TestWhatIsSealedNeedsNoApproval(t *testing.T) {
 	}
 	w.state.Closed.At = w.now.Add(time.Minute)
 	w.now = w.now.Add(2 * time.Minute)
-	if _, err := w.Answer(t.Context(), alice, id, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Approval{State: Moot}.outcome()) {
+	if _, err := w.Answer(t.Context(), alice, id, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Outcome(Approval{State: Moot})) {
 		t.Error(err)
 	}
 	if states, _ := w.changeOf(t); states != "waiting" || len(w.waiting(t)) != 0 {

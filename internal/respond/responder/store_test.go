@@ -189,7 +189,7 @@ func TestOnlyAnObservedSealCostsBudget(t *testing.T) {
 				w.nodes["vault-1"].sealed = c.sealed
 				w.want(t, "int-1", decision())
 				w.respond(t)
-				if first := w.last(t); strings.Contains(first.sentence, response.SealedElsewhere) != c.sealed {
+				if first := w.last(t); strings.Contains(first.sentence, SealedElsewhere) != c.sealed {
 					t.Errorf("%+v", first)
 				}
 				w.change(func() { w.nodes["vault-1"].sealed, w.agents["001"] = false, obeys() })

@@ -13,6 +13,9 @@ import (
 	"custom-vault/internal/domain/wazuh"
 )
 
+// ByExternal names the author of a seal that custom-vault did not start.
+const ByExternal = "an external actor"
+
 // Trigger is why there is a response: the decision, and the alert that it is about. It travels as the detail of an
 // intent.
 type Trigger struct {
@@ -78,7 +81,7 @@ type Authority struct{ orderedBy string }
 func Authorise(intent Intent, t Trigger, target Target) (Authority, error) {
 	switch {
 	case intent.Action == escalation.Follow && t.Followed: // it only looks
-		return Authority{"somebody else"}, nil
+		return Authority{ByExternal}, nil
 	case t.Command != nil:
 		return byCommand(intent, t.Command)
 	case t.Consent != nil:

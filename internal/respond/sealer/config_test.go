@@ -66,7 +66,7 @@ func TestConfigMistakes(t *testing.T) {
 		{"name twice", "vault-2\n", "vault-1\n", "twice"},
 		{"name that reports use for no node", "vault-2\n", "none\n", "nodes[1].name"},
 		{"no name", "name: vault-2", "name: ''", "nodes[1].name"},
-		{"plain http", "https://127.0.0.1:8202", "http://127.0.0.1:8202", "in clear"},
+		{"plain http", "https://127.0.0.1:8202", "http://127.0.0.1:8202", "nodes[1].address: https://"},
 		{"relative CA file", "/etc/vault.d/ca.pem", "ca.pem", "ca_file"},
 		{"relative token file", "/etc/vault.d/token", "token", "token_file"},
 		{"no report file", "report_file: /tmp/report.log", "report_file: ''", "report_file"},

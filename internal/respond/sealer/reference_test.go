@@ -1,6 +1,7 @@
 package sealer
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"reflect"
@@ -8,6 +9,8 @@ import (
 	"testing"
 	"time"
 )
+
+var update = flag.Bool("update", false, "write the keys of vault-seal into docs/configure.md")
 
 // rows are the keys of a part of the configuration, in Markdown.
 func rows(prefix string, part reflect.Value) (text string) {
@@ -50,7 +53,15 @@ func TestTheDocumentationHoldsEveryKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, rest, _ := strings.Cut(string(text), "<!-- keys of vault-seal -->\n")
-	if got, _, closed := strings.Cut(rest, "<!-- end of keys -->\n"); !closed || got != want {
-		t.Errorf("%s does not hold the keys; it should be:\n%s", configure, want)
+	got, _, closed := strings.Cut(rest, "<!-- end of keys -->\n")
+	if closed && *update {
+		page := strings.TrimSuffix(string(text), rest) + want + strings.TrimPrefix(rest, got)
+		if err := os.WriteFile(configure, []byte(page), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if !closed || got != want {
+		t.Errorf("%s does not hold the keys: run make docs. It should be:\n%s", configure, want)
 	}
 }

@@ -404,13 +404,13 @@ func TestConfigIsChecked(t *testing.T) {
 		change func(*Config)
 		want   string
 	}{
-		"clear text":       {func(c *Config) { c.Address = "http://127.0.0.1:8200" }, "in clear"},
+		"clear text":       {func(c *Config) { c.Address = "http://127.0.0.1:8200" }, "https://HOST:PORT"},
 		"no address":       {func(c *Config) { c.Address = "" }, "https://HOST:PORT"},
 		"no host":          {func(c *Config) { c.Address = "https://:8200" }, "nothing more"},
 		"user in address":  {func(c *Config) { c.Address = "https://bob:geheim@vault" }, "nothing more"},
 		"path in address":  {func(c *Config) { c.Address = "https://vault/v1" }, "nothing more"},
 		"broken address":   {func(c *Config) { c.Address = "https://vault:port" }, "invalid port"},
-		"unix socket":      {func(c *Config) { c.Address = "unix:///run/vault" }, "in clear"},
+		"unix socket":      {func(c *Config) { c.Address = "unix:///run/vault" }, "https://HOST:PORT"},
 		"no CA":            {func(c *Config) { c.CAPEM = nil }, "no CA file"},
 		"two CAs":          {func(c *Config) { c.CAFile = empty }, "both"},
 		"CA file missing":  {func(c *Config) { c.CAPEM, c.CAFile = nil, empty+".not" }, "no such file"},

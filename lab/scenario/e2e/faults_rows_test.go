@@ -19,6 +19,7 @@ import (
 
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/respond/response"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/vault"
@@ -264,7 +265,7 @@ func sealedByOthers(t *testing.T) {
 	must(t, s.Idle(t.Context()))
 	s.startResponse("vault-seal")
 	text := s.certificate(t, s.responded(t, "sealed").Ours().Get("incident").String())
-	wantText(t, text, "somebody else")
+	wantText(t, text, response.ByExternal)
 	s.wantSealed(t, true)
 	records, err := vault.ReadAudit(s.Story.AuditFile)
 	must(t, err)
