@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,6 +37,10 @@ func TestAMessageLinksToAnIncidentWhoseHeadlineTheStoreGives(t *testing.T) {
 		link := regexp.MustCompile(`\(https://console\.example\.com/incidents/(inc-\w+)\)`).FindStringSubmatch(text)
 		if link == nil {
 			t.Fatalf("there is no link: %s", text)
+		}
+		view, err := d.monitor.current().viewOf(ctx, link[1])
+		if err != nil || view.Summary == "" || !strings.Contains(text, view.Type.Label()) || !strings.Contains(text, view.Status.Label()) {
+			t.Errorf("%s\ndoes not show %+v (%v)", text, view.Header, err)
 		}
 	case <-time.After(patience):
 		t.Fatal("no message comes")

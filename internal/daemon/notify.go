@@ -6,14 +6,16 @@ import (
 	"slices"
 	"time"
 
+	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/store"
 )
 
 // notifyPeople makes the destinations besides Wazuh. Each has a publisher of its own, so that none waits for another.
 func (inst *instance) notifyPeople() error {
-	site := notify.Site{Console: inst.cfg.Console.URL, Dashboard: inst.cfg.Wazuh.Dashboard}
+	site := notify.Site{Console: inst.cfg.Console.URL, Dashboard: inst.cfg.Wazuh.Dashboard, View: inst.viewOf}
 	for _, to := range inst.cfg.Destinations() {
 		name := event.Destination(to.Name)
 		receiver, err := notify.New(to, inst.cas.Notify[to.Name], site, inst.store.Outbox(name), inst.report)
@@ -32,6 +34,11 @@ func (inst *instance) notifyPeople() error {
 		inst.receivers, inst.publishers[name] = append(inst.receivers, receiver), publisher
 	}
 	return nil
+}
+
+// viewOf reads an incident for a message about it.
+func (inst *instance) viewOf(ctx context.Context, id string) (incidentview.View, error) {
+	return casefile.ReadView(ctx, inst.store.Reader(), id, time.Now())
 }
 
 // route says from now on what goes where, and gives up what waits for destinations that there are no more.

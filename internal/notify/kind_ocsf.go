@@ -24,7 +24,7 @@ func (d *Destination) sendOCSF(ctx context.Context, n Notice, _ thread) (answer,
 	return d.sendEvent(ctx, n, OCSF)
 }
 
-// ocsfVersion is that of the schema at https://schema.ocsf.io/1.8.0. docs/notify.md lists each attribute that is used.
+// ocsfVersion is that of the schema at https://schema.ocsf.io/1.8.0. testdata/ocsf.md lists each attribute that is used.
 const ocsfVersion = "1.8.0"
 
 // Classes of the schema, each with its category.

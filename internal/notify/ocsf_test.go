@@ -12,7 +12,7 @@ import (
 	"custom-vault/internal/domain/incident"
 )
 
-// attribute is a row of the table in docs/notify.md.
+// attribute is a row of the table in testdata/ocsf.md.
 type attribute struct {
 	kind     string
 	required bool
@@ -22,7 +22,7 @@ type attribute struct {
 // attributes reads the table, by class and path.
 func attributes(t *testing.T) map[string]attribute {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/notify.md")
+	page, err := os.ReadFile("testdata/ocsf.md")
 	if err != nil {
 		t.Fatal(err)
 	}
