@@ -401,6 +401,11 @@ parity: ## take a company's log through enrich scan, and through the lab's analy
 	@test -n "$(COMPANY)" || { echo 'usage: make parity COMPANY=DIR' >&2; exit 2; }
 	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)" -restart $(or $(SEED),$(shell date +%s))'
 
+.PHONY: pages
+pages: ## take a company's log through the daemon to a mock pager, and count the pages for each incident: COMPANY=DIR
+	@test -n "$(COMPANY)" || { echo 'usage: make pages COMPANY=DIR' >&2; exit 2; }
+	@$(MAKE) --no-print-directory decide-report ARGS='-pages "$(COMPANY)"'
+
 .PHONY: parity-cluster
 parity-cluster: lab-postgres ## the same with its alerts split at random over three managers on a real PostgreSQL: COMPANY=DIR
 	@test -n "$(COMPANY)" || { echo 'usage: make parity-cluster COMPANY=DIR' >&2; exit 2; }

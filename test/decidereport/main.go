@@ -5,11 +5,13 @@
 //
 //	decidereport -cases DIR -alerts PROGRAM [-hashed] [-undeclared] [-rules NAME,…] [-case NAME*] [-v] [-keep DIR] [-duel SEED] [-noise N]
 //	decidereport -parity DIR -alerts PROGRAM [-busy]
+//	decidereport -pages DIR -alerts PROGRAM
 //
 // With -keep each story leaves a store of its own, in a folder of its name, which enrich incident --store reads. With
 // -duel each story is changed in many ways that leave true what happened, and played again. With -noise the innocent
 // ones are, until there are so many requests, and alerts are counted by their level. With -parity the audit log
-// of one story or company goes through enrich scan and through a whole daemon, and their decisions are compared.
+// of one story or company goes through enrich scan and through a whole daemon, and their decisions are compared. With
+// -pages it goes through a daemon to a mock pager, which counts the pages for each incident.
 package main
 
 import (
@@ -41,16 +43,17 @@ type options struct {
 	undeclared      bool
 	rules           *rules.Set
 	duel, busy      bool
-	// several, which a test sets, has several managers decide in place of one daemon.
+	// several runs in place of the one daemon: several managers in a test, or a daemon with a pager.
 	several func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time, revoked revocations) ([]scan.Decision, error)
 	seed    uint64 // by which stories are changed
 	restart uint64 // with -parity: the seed of the point at which the daemon is restarted; 0: it is not
 	// revoked is what the scan has revoked. The daemon has no responder, and is told this instead.
-	revoked revocations
-	few     int
-	noise   int
-	article string // the pack of the published article
-	keep    string // folder for the stores; empty: nothing is kept
+	revoked  revocations
+	notified map[string]bool // ids of the requests about which the scan has decided notify or higher
+	few      int
+	noise    int
+	article  string // the pack of the published article
+	keep     string // folder for the stores; empty: nothing is kept
 }
 
 // run returns 0 when it could judge every story, however they ended, else 2.
@@ -75,6 +78,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.StringVar(&opts.article, "article", "lab/snippets/testdata/article", "with -noise: the published article's decoders and rules")
 	flags.StringVar(&opts.keep, "keep", "", "`folder` in which each story leaves a store; with -parity: the daemon's store")
 	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
+	paged := flags.String("pages", "", "count the pages for each incident of the audit log in this `folder`")
 	flags.BoolVar(&opts.busy, "busy", false, "with -parity: Wazuh has the rules of the profile for busy sites, in place of -pack")
 	flags.StringVar(&opts.export, "export", "", "with -parity: `file` for all alerts and events, as alerts.json would have them")
 	flags.Uint64Var(&opts.restart, "restart", 0, "with -parity: restart the daemon at the alert that this `seed` chooses; 0: never")
@@ -84,6 +88,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	if *compared != "" {
 		return reportParity(ctx, opts, *compared, stdout, stderr)
+	}
+	if *paged != "" {
+		return reportPages(ctx, opts, *paged, stdout, stderr)
 	}
 	var stories []string
 	var err error

@@ -68,6 +68,10 @@ func decideTwice(ctx context.Context, opts options, folder string, cost *costs) 
 	if result.Report.To.After(time.Now()) {
 		return nil, nil, errors.New("the log ends in the future, and the daemon believes no such record")
 	}
+	opts.notified = make(map[string]bool)
+	for _, d := range scanned {
+		opts.notified[d.RequestID] = true
+	}
 	served, err = serve(ctx, opts, log, known, result.Report.From, cost)
 	return scanned, served, err
 }

@@ -229,6 +229,7 @@ type alertLine struct {
 	request  string
 	bytes    int
 	ordinary bool // its rule has level 3
+	mayPage  bool // by its rule's level, or by what a scan has decided about its request
 }
 
 // writeAlerts fills alerts.json. Of a story analysisd gets only what a scan gets: the audit log, each line at its own time.
@@ -267,6 +268,7 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 		if a.Record != nil {
 			next.request = strings.Clone(a.Record.RequestID) // or it would keep its line
 		}
+		next.mayPage = a.Rule.Level >= config.NotifyLevel || opts.notified[next.request]
 		alerts = append(alerts, next)
 	}
 	return alerts, lines.Err()
