@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/pipeline/scan"
 )
@@ -17,8 +19,10 @@ func TestWhatALogSaysDoesNothingInAScan(t *testing.T) {
 	actors := []scan.Actor{{Name: lie, Kind: lie, Address: lie, Requests: 2, Refused: 1}}
 	s := Scan{scan.Report{
 		Rules: lie, Unreadable: 1, Faults: []replay.Fault{{File: lie, Text: lie}},
-		Incidents: []scan.Incident{{ID: "inc-1", Action: escalation.Revoke, Actor: lie, From: at, Extent: lie + "2", Signals: []string{lie, lie}, Findings: []scan.Finding{
-			{Rule: lie, RequestID: lie, Operation: lie, Path: lie, Address: lie, Reasons: []string{lie}},
+		Incidents: []scan.Incident{{ID: "inc-1", Action: escalation.Revoke, From: at, View: incidentview.View{
+			Header: incidentview.Header{Title: lie}, Summary: lie, Evidence: []incidentview.Evidence{{Text: lie}},
+			Origins: []incidentview.Origin{{Address: lie, Client: lie}}, Secrets: []incidentview.Secret{{Path: lie}},
+			FirstResponse: &incidentview.FirstResponse{Text: lie}, Next: []event.Step{{Text: lie, Note: lie, Commands: []string{lie}}},
 		}}},
 		Overview: scan.Overview{
 			Kinds: []scan.Kind{{Kind: lie, Identities: 1}}, Root: actors, Busiest: actors, MostDenied: actors,
@@ -35,24 +39,18 @@ func TestWhatALogSaysDoesNothingInAScan(t *testing.T) {
 			t.Error(out)
 		}
 	}
-	if page := string(html); strings.Contains(page, "<script") || strings.Count(page, "<svg") != 4 {
+	if page := string(html); strings.Contains(page, "<script") || strings.Count(page, "<svg") != 1 {
 		t.Error(page)
 	}
 }
 
-func TestAnIncidentOfAScanIsToldInOrderAndEachSentenceOnce(t *testing.T) {
+func TestTheChartsAxisHasRoundCountsThatReachTheBusiestPeriod(t *testing.T) {
 	t.Parallel()
-	at := time.Date(2026, time.November, 2, 23, 59, 0, 0, time.UTC)
-	n := scannedOf(scan.Incident{From: at, Extent: "It read 60. New place", ExtentAt: at.Add(time.Hour), Findings: []scan.Finding{
-		{Action: escalation.Revoke, Time: at.Add(time.Second), Reasons: []string{"It read 5. New place"}},
-		{Action: escalation.Notify, Time: at, Reasons: []string{"New place"}},
-	}})
-	var got []string
-	for _, step := range n.Steps {
-		got = append(got, step.At+" "+step.Text)
-	}
-	want := "23:59:00 notify: New place|23:59:01 revoke: It read 5|00:59:00 on 2026-11-03: in all: It read 60"
-	if strings.Join(got, "|") != want {
-		t.Errorf("%q", got)
+	for requests, top := range map[int]string{0: "1", 3: "3", 41: "60", 1234: "1,500"} {
+		s := Scan{scan.Report{Overview: scan.Overview{Step: 3600, Activity: []scan.Period{{Requests: requests}}}}}
+		c := s.activityChart()
+		if last := c.Counts[len(c.Counts)-1]; last.Text != top || last.Y != plotTop || len(c.Times) != 1 {
+			t.Errorf("%d requests: %+v", requests, c)
+		}
 	}
 }

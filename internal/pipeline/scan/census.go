@@ -143,7 +143,7 @@ func (c *census) actorOf(d *pipeline.Decided) *actor {
 		a = &actor{Actor: Actor{Name: who.Name(), Subject: subject, Kind: kindUnknown, First: d.Alert.Timestamp.UTC()}}
 		switch c.actors[subject] = a; {
 		case who.Subject() == "":
-			a.Name, a.Kind = "nobody at "+cmp.Or(d.Alert.Record.From(), "an unknown address"), kindAddress
+			a.Name, a.Kind = "unauthenticated, from "+cmp.Or(d.Alert.Record.From(), "an unknown address"), kindAddress
 		case who.Entity == nil:
 			a.Kind = kindToken
 		}

@@ -18,7 +18,7 @@ type Decision struct {
 	Time      time.Time         `json:"time" doc:"Time of the audit record, or else of the alert."`
 	Action    escalation.Action `json:"action" doc:"notify, revoke, disable or seal."`
 	RequestID string            `json:"request_id" doc:"Id of the request in Vault's audit record. Empty if the alert is about a line of the server log."`
-	Incident  string            `json:"incident" doc:"Id of the incident. Empty if nobody acted."`
+	Incident  string            `json:"incident" doc:"Id of the incident. Empty if the alert names no actor."`
 	Rule      string            `json:"rule" doc:"The rule that asked for the action."`
 	Actor     string            `json:"actor" doc:"Name of the actor."`
 	Reasons   []string          `json:"reasons" doc:"Why the rule asked for it."`

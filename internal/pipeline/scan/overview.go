@@ -17,7 +17,7 @@ type Overview struct {
 	RootTokens int      `json:"root_tokens" doc:"Number of tokens that acted with the policy root."`
 	Root       []Actor  `json:"root" doc:"The 10 busiest of them, each with its own requests."`
 	Busiest    []Actor  `json:"busiest" doc:"The 10 identities with the most requests."`
-	MostDenied []Actor  `json:"most_refused" doc:"The 10 identities or addresses that were refused most often."`
+	MostDenied []Actor  `json:"most_refused" doc:"The 10 identities or addresses that were denied most often."`
 	Wide       []Right  `json:"wide_rights" doc:"At most 10 policies that allow an identity far more than it used, the widest first."`
 	Judged     bool     `json:"shows_rights" doc:"false: the records do not say which policy granted a request, or there were too many to tell."`
 	Step       int64    `json:"step_s" doc:"Length of each period in activity, in seconds."`
@@ -39,7 +39,7 @@ type Actor struct {
 	Accessor string    `json:"accessor,omitempty" doc:"Only of a root token: its accessor, as the log has it."`
 	Kind     string    `json:"kind" doc:"As in kinds; address for an address."`
 	Requests int       `json:"requests" doc:"Number of requests."`
-	Refused  int       `json:"refused" doc:"Number of those that were refused."`
+	Refused  int       `json:"refused" doc:"Number of those that were denied."`
 	First    time.Time `json:"first" doc:"Time of the first one."`
 	Last     time.Time `json:"last" doc:"Time of the last one."`
 	Address  string    `json:"address,omitempty" doc:"Where the last one came from."`
@@ -51,14 +51,14 @@ type Right struct {
 	Subject string `json:"subject" doc:"Its entity, or else its accessor."`
 	Policy  string `json:"policy" doc:"Name of the policy."`
 	Used    int    `json:"used" doc:"Number of KV secrets that the identity read by this policy."`
-	Allows  int    `json:"allows" doc:"Number of KV secrets that another identity read by it. 0: the policy granted none of the identity's requests, and nobody read much by it."`
+	Allows  int    `json:"allows" doc:"Number of KV secrets that another identity read by it. 0: the policy granted none of the identity's requests, and no identity read much by it."`
 }
 
 // Period is a span of time.
 type Period struct {
 	From     time.Time `json:"from" doc:"When it begins."`
 	Requests int       `json:"requests" doc:"Number of requests."`
-	Refused  int       `json:"refused" doc:"Number of those that were refused."`
+	Refused  int       `json:"refused" doc:"Number of those that were denied."`
 }
 
 // Bounds on an overview.
