@@ -13,6 +13,7 @@ import (
 func (inst *instance) serviceDeps() service.Deps {
 	return service.Deps{
 		Config: inst.cfg, Rules: inst.ruleList, Store: inst.store, Silences: inst.store, Records: inst.store.Reader(),
+		Started: inst.monitor.faults.Started, LedgerSize: inst.store.LedgerSize,
 		Index: inst.store, InForce: inst.store, Credentials: inst.store, Vitals: inst.vitals,
 		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker,
 		Vault: operatorVault{inst.vaults, inst}, Learner: inst.memory, Arming: inst.arming, LoggedIn: inst.consoleMemory.LoggedIn,

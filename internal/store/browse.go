@@ -20,6 +20,7 @@ type IncidentFilter struct {
 	Cluster, Subject string // together
 	Name             string
 	Least            escalation.Action  // that rules asked for
+	Most             *escalation.Action // likewise; nil: any
 	Verdicts         []incident.Verdict // the empty one is that of open incidents; nil: all
 
 	Before   time.Time // with BeforeID, the last incident of the page before; zero: the first page
@@ -55,10 +56,17 @@ func (s *Store) Browse(ctx context.Context, f IncidentFilter) ([]Judged, error) 
 	if len(f.Verdicts) == 0 {
 		f.Verdicts = []incident.Verdict{"", incident.Attack, incident.FalseAlarm, incident.Benign}
 	}
+	most := escalation.Seal
+	if f.Most != nil {
+		most = *f.Most
+	}
+	if most < f.Least {
+		return nil, nil
+	}
 	narrowed := func(query string, by ...any) ([]Judged, error) {
 		args := page
 		for asked := escalation.Record; asked <= escalation.Seal; asked++ {
-			args = append(args, max(asked, f.Least).String())
+			args = append(args, min(max(asked, f.Least), most).String())
 		}
 		for i := range 4 {
 			args = append(args, string(f.Verdicts[i%len(f.Verdicts)]))
@@ -75,7 +83,7 @@ func (s *Store) Browse(ctx context.Context, f IncidentFilter) ([]Judged, error) 
 	}
 	var all []Judged
 	for _, verdict := range f.Verdicts { // a range of the index for each pair, so that a rare one is found as fast as any
-		for asked := f.Least; asked <= escalation.Seal; asked++ {
+		for asked := f.Least; asked <= most; asked++ {
 			some, err := list(ctx, s, "incidents", judgedFields, browseAll, append(page, string(verdict), asked.String())...)
 			if err != nil {
 				return nil, err

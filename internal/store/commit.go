@@ -92,6 +92,7 @@ const (
   severity=CASE WHEN excluded.severity>incidents.severity THEN excluded.severity ELSE incidents.severity END,
   name=CASE WHEN excluded.last>=incidents.last THEN excluded.name ELSE incidents.name END,
   last=CASE WHEN excluded.last>incidents.last THEN excluded.last ELSE incidents.last END,
+  urgency=CASE WHEN excluded.grave>incidents.grave AND incidents.urgency=1 THEN 2 ELSE incidents.urgency END,
   grave=CASE WHEN excluded.grave>incidents.grave THEN excluded.grave ELSE incidents.grave END,
   alerts=CASE WHEN excluded.alerts>incidents.alerts THEN excluded.alerts ELSE incidents.alerts END,
   rule=CASE WHEN ` + graver + ` OR incidents.rule='' THEN excluded.rule ELSE incidents.rule END,

@@ -52,7 +52,8 @@ func (w *transaction) recordOne(e *ledger.Entry) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(w.exec(insertEntry, seq, string(e.Kind), e.ID, e.Incident, text, hashes), w.derive(e), w.noteVerdict(e))
+	return cmp.Or(w.exec(insertEntry, seq, string(e.Kind), e.ID, e.Incident, text, hashes),
+		w.derive(e), w.noteVerdict(e), w.deriveUrgency(e))
 }
 
 // hashesOf reads what is kept with entries.
@@ -142,4 +143,10 @@ func (r *Reader) LedgerOf(ctx context.Context, incident string) ([]ledger.Row, e
 		return nil, fmt.Errorf("read the ledger of incident %s: %w", incident, err)
 	}
 	return all, nil
+}
+
+// LedgerSize returns how many entries the ledger has.
+func (s *Store) LedgerSize(ctx context.Context) (size int64, err error) {
+	_, err = s.find(ctx, "the ledger", []any{&size}, selectSize)
+	return size, err
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"custom-vault/internal/daemon/casefile"
@@ -16,20 +15,20 @@ import (
 // Incidents is a list of incidents.
 type Incidents casefile.Listing
 
+const incidentRow = "%-17s%-17s%-9s%-17s%s\n"
+
 // Write lists incidents for a person.
 func (l Incidents) Write(w io.Writer, _ time.Time) error {
 	var p page
 	if len(l.Incidents) > 0 {
-		fmt.Fprintf(&p, "%-17s%-18s%-8s%6s  %-9s%s\n", "last alert (UTC)", "incident", "asked", "alerts", "closed", "who")
+		fmt.Fprintf(&p, incidentRow, "last alert (UTC)", "incident", "severity", "status", "title")
 	}
 	for _, n := range l.Incidents {
-		name := display.Clip(strings.TrimPrefix(casefile.Called(n.Name, n.Subject), "somebody at "), columns-60)
-		closed := n.Verdict
-		if closed == "" {
-			closed = "-"
+		title := n.Title
+		if n.Assignee != "" {
+			title += " (assigned to " + n.Assignee + ")"
 		}
-		fmt.Fprintf(&p, "%-17s%-18s%-8s%6d  %-9s%s\n", n.End.Format("2006-01-02 15:04"), display.Visible(n.ID), n.Asked, n.Alerts,
-			closed, name)
+		fmt.Fprintf(&p, incidentRow, n.End.Format("2006-01-02 15:04"), display.Visible(n.ID), n.Severity, n.Status, display.Visible(title))
 		if n.Found != "" {
 			p.list(17, "", n.Found)
 		}
@@ -38,7 +37,7 @@ func (l Incidents) Write(w io.Writer, _ time.Time) error {
 	case len(l.Incidents) == 0 && l.Lesser == 0:
 		fmt.Fprintln(&p, "no incident")
 	case l.Lesser > 0:
-		fmt.Fprintf(&p, "and %s about which no rule asked to tell people: --least watch\n", display.Count(l.Lesser, "incident"))
+		fmt.Fprintf(&p, "%s not shown; to list all, add --least watch\n", display.Count(l.Lesser, "incident"))
 	}
 	_, err := io.WriteString(w, p.String())
 	return err

@@ -69,6 +69,10 @@ var (
 
 	Overview = route("GET", "/v1/overview", access.Read, noRequest((*service.Service).Overview),
 		"What waits for a person, what is in force, and how the clusters stand")
+	Queue = route("GET", "/v1/queue", access.Read, (*service.Service).Queue,
+		"List the incidents that are not closed, the most urgent first")
+	Ledger = route("GET", "/v1/ledger", access.Read, (*service.Service).LedgerPage,
+		"List the ledger's entries, the newest first")
 	Browse = route("GET", "/v1/incidents", access.Read, (*service.Service).Browse,
 		"A page of incidents. before is the next of the page before")
 	Case = route("GET", "/v1/incidents/{id}", access.Read, (*service.Service).Case,

@@ -5,20 +5,25 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
+	"custom-vault/internal/platform/terminal"
 	"custom-vault/internal/store"
 )
 
 // Index finds incidents in a time that does not depend on how many there are.
 type Index interface {
 	Browse(ctx context.Context, f store.IncidentFilter) ([]store.Judged, error)
+	NamesContaining(ctx context.Context, text string, limit int) ([]string, error)
+	Queue(ctx context.Context, f store.QueueFilter) ([]store.Queued, error)
+	CountQueued(ctx context.Context, severity incident.Severity, since time.Time, limit int) (int, error)
+	CountObservations(ctx context.Context, since time.Time, limit int) (int, error)
 	Tallies(ctx context.Context, since time.Time) ([]store.Tally, error)
 	Tallied(ctx context.Context, like store.Tally, limit int) ([]store.Judged, error)
 }
@@ -27,9 +32,6 @@ type Index interface {
 type Browser struct {
 	from  Store
 	index Index
-
-	mu        sync.Mutex
-	headlines map[incident.Incident]string // a row changes with each alert that joins it
 }
 
 // NewBrowser returns a browser of a store.
@@ -40,6 +42,8 @@ type Search struct {
 	Words   string `json:"q,omitempty"`       // a name or an address; else words in ids, names, rules, paths or accessors
 	Deep    string `json:"deep,omitempty"`    // not empty: look for the words, also if they are a name or an address
 	Least   string `json:"least,omitempty"`   // the least that rules asked for: watch, notify, revoke, disable, seal
+	Most    string `json:"most,omitempty"`    // likewise the most; watch selects the observations
+	Since   string `json:"since,omitempty"`   // only those that began since then: 24h, 7d, a day or a time
 	Verdict string `json:"verdict,omitempty"` // open, true, false or benign
 	Cluster string `json:"cluster,omitempty"` // with Subject, one identity
 	Subject string `json:"subject,omitempty"`
@@ -51,6 +55,8 @@ type Page struct {
 	Incidents []Row  `json:"incidents"`
 	Next      string `json:"next,omitempty"`  // empty: this is the last page. A search for words can have an empty page before that
 	Exact     bool   `json:"exact,omitempty"` // the words were taken as a name or an address
+	// Names are names and addresses in the whole store that contain the words. Only the first page has them.
+	Names []string `json:"names,omitempty"`
 }
 
 // Row is what a page says of an incident.
@@ -75,12 +81,12 @@ const (
 )
 
 const (
-	pageSize = 20
+	pageSize = 50
 	// A search for words reads the alerts of each incident. One page looks at so many incidents, and for so long.
 	searchedAtOnce = 200
 	searchTime     = 2 * time.Second
 	maxWords       = 200 // bytes
-	maxHeadlines   = 4096
+	maxNames       = 12
 )
 
 // ErrSearch says that a search cannot be understood.
@@ -102,6 +108,13 @@ func (s Search) filter() (f store.IncidentFilter, err error) {
 	case s.Verdict != "":
 		return f, fmt.Errorf("%w: verdict is one of open, true, false, benign", ErrSearch)
 	}
+	if s.Most != "" {
+		most, known := escalation.ParseAction(s.Most)
+		if !known {
+			return f, fmt.Errorf("%w: most is one of %s", ErrSearch, strings.Join(most.Choices(), ", "))
+		}
+		f.Most = &most
+	}
 	if s.Before != "" {
 		at, id, _ := strings.Cut(s.Before, ".")
 		millis, err := strconv.ParseInt(at, 10, 64)
@@ -121,6 +134,10 @@ func (b *Browser) Page(ctx context.Context, s Search, now time.Time) (p Page, er
 	if err != nil {
 		return p, err
 	}
+	since, err := terminal.ParseSince(s.Since, now)
+	if err != nil {
+		return p, fmt.Errorf("%w: %w", ErrSearch, err)
+	}
 	words := strings.TrimSpace(display.Visible(display.Clip(s.Words, maxWords)))
 	if words != "" && s.Deep == "" && s.Subject == "" {
 		if p.Exact, err = b.narrow(ctx, &f, words); err != nil {
@@ -128,9 +145,13 @@ func (b *Browser) Page(ctx context.Context, s Search, now time.Time) (p Page, er
 		}
 	}
 	if words != "" && !p.Exact {
-		return b.search(ctx, f, strings.Fields(words), now)
+		p, err = b.search(ctx, f, since, strings.Fields(words), now)
+		if err == nil && s.Before == "" {
+			p.Names, err = b.index.NamesContaining(ctx, words, maxNames)
+		}
+		return p, err
 	}
-	found, err := b.index.Browse(ctx, f)
+	found, err := b.browseSince(ctx, f, since)
 	if err != nil {
 		return p, err
 	}
@@ -140,6 +161,12 @@ func (b *Browser) Page(ctx context.Context, s Search, now time.Time) (p Page, er
 	}
 	p.Incidents, err = b.rows(ctx, found, now)
 	return p, err
+}
+
+// browseSince cuts a page at a time. Pages are in the order of the incidents' beginning, so the store needs no filter.
+func (b *Browser) browseSince(ctx context.Context, f store.IncidentFilter, since time.Time) ([]store.Judged, error) {
+	found, err := b.index.Browse(ctx, f)
+	return slices.DeleteFunc(found, func(n store.Judged) bool { return n.Opened.Before(since) }), err
 }
 
 // narrow makes a filter of words that are the name or the address of some incident.
@@ -155,9 +182,9 @@ func (b *Browser) narrow(ctx context.Context, f *store.IncidentFilter, words str
 	return len(found) > 0, err
 }
 
-func (b *Browser) search(ctx context.Context, f store.IncidentFilter, words []string, now time.Time) (p Page, err error) {
+func (b *Browser) search(ctx context.Context, f store.IncidentFilter, since time.Time, words []string, now time.Time) (p Page, err error) {
 	p.Incidents, f.Limit = []Row{}, searchedAtOnce+1
-	all, err := b.index.Browse(ctx, f)
+	all, err := b.browseSince(ctx, f, since)
 	began := time.Now()
 	for i, n := range all {
 		if i == searchedAtOnce || len(p.Incidents) == pageSize || i > 0 && time.Since(began) > searchTime {
@@ -201,31 +228,5 @@ func (b *Browser) rows(ctx context.Context, all []store.Judged, now time.Time) (
 
 func (b *Browser) row(ctx context.Context, n store.Judged, now time.Time) (Row, error) {
 	header, err := ReadHeader(ctx, b.from, n.Incident, now)
-	row := Row{State: stateOf(header), Headline: b.headline(ctx, n.Incident, now), Listed: Listed{
-		ID: n.ID, Cluster: n.Cluster, Name: n.Name, Subject: n.Subject, Asked: n.Highest, Rule: n.Rule, Alerts: n.Alerts,
-		Begin: n.Opened, End: n.Last, Verdict: string(n.Verdict),
-	}}
-	return row, err
-}
-
-// headline is the incident's sentence. One that cannot be read does not take the others off the page: its own page says why.
-func (b *Browser) headline(ctx context.Context, n incident.Incident, now time.Time) string {
-	b.mu.Lock()
-	text, known := b.headlines[n]
-	b.mu.Unlock()
-	if known {
-		return text
-	}
-	m, _, err := read(ctx, b.from, n.ID, maxBefore)
-	if err != nil {
-		return Called(n.Name, n.Subject) + ": its alerts cannot be read"
-	}
-	text = gather(m, now).Sentence
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.headlines == nil || len(b.headlines) == maxHeadlines {
-		b.headlines = make(map[incident.Incident]string)
-	}
-	b.headlines[n] = text
-	return text
+	return Row{Listed: listedOf(n.Incident, header, string(n.Verdict)), Headline: header.Title, State: stateOf(header)}, err
 }

@@ -3,9 +3,7 @@ package casefile
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"custom-vault/internal/domain/baseline"
@@ -150,25 +148,4 @@ func (b *Browser) Actor(ctx context.Context, id string) (Actor, error) {
 		return actorOf(alerts, gravest), err
 	}
 	return Actor{Name: m.row.Name}, err
-}
-
-// Offer is what custom-vault can do in place of a command of a Step.
-type Offer struct {
-	Act string // approve, revoke, seal, undo or close
-	Of  string // the approval, the accessor or entity, or the incident
-}
-
-var whose = regexp.MustCompile(`^vault (token revoke .*-accessor|write .*identity/entity/id/) ?([A-Za-z0-9._-]+)`)
-
-var ownCommand = regexp.MustCompile(`^enrich (?:incident )?(approve|undo|close) ([a-z]+-[0-9a-f]+)`)
-
-// OfferOf reads a command of a Step; ok is false if only a person can run it.
-func OfferOf(command string) (o Offer, ok bool) {
-	if own := ownCommand.FindStringSubmatch(command); own != nil {
-		return Offer{own[1], own[2]}, true
-	}
-	if about := whose.FindStringSubmatch(command); about != nil && (about[1][0] == 't' || strings.HasSuffix(command, " disabled=true")) {
-		return Offer{"revoke", about[2]}, true
-	}
-	return Offer{Act: "seal"}, command == "vault operator seal"
 }

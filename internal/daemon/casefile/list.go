@@ -8,6 +8,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/terminal"
 	"custom-vault/internal/respond/ledger"
@@ -55,10 +56,19 @@ type Listed struct {
 	End     time.Time         `json:"end"`
 	Verdict string            `json:"verdict,omitempty"` // empty: nobody has closed it
 	Found   string            `json:"found,omitempty"`   // where the words were
+	incidentview.Header
+}
+
+func listedOf(n incident.Incident, header incidentview.Header, verdict string) Listed {
+	return Listed{
+		ID: n.ID, Cluster: n.Cluster, Name: n.Name, Subject: n.Subject, Asked: n.Highest, Rule: n.Rule, Alerts: n.Alerts,
+		Begin: n.Opened.UTC(), End: n.Last.UTC(), Verdict: verdict, Header: header,
+	}
 }
 
 // List reads the incidents that are wanted.
 func List(ctx context.Context, from Store, wanted Wanted) (l Listing, err error) {
+	now := time.Now()
 	l.Incidents = []Listed{}
 	rows, err := from.Incidents(ctx, wanted.Since)
 	if err != nil {
@@ -73,7 +83,8 @@ func List(ctx context.Context, from Store, wanted Wanted) (l Listing, err error)
 		verdict[e.Incident] = e.Outcome
 	}
 	for _, n := range rows {
-		if wanted.Open && verdict[n.ID] != "" {
+		isReopened := !n.Closed.IsZero() && !n.IsClosed()
+		if wanted.Open && verdict[n.ID] != "" && !isReopened {
 			continue
 		}
 		if n.Highest < wanted.Least {
@@ -84,9 +95,16 @@ func List(ctx context.Context, from Store, wanted Wanted) (l Listing, err error)
 		if err != nil {
 			return l, err
 		}
-		if has {
-			l.Incidents = append(l.Incidents, Listed{n.ID, n.Cluster, n.Name, n.Subject, n.Highest, n.Rule, n.Alerts, n.Opened.UTC(), n.Last.UTC(), verdict[n.ID], found})
+		if !has {
+			continue
 		}
+		header, err := ReadHeader(ctx, from, n, now)
+		if err != nil {
+			return l, err
+		}
+		listed := listedOf(n, header, verdict[n.ID])
+		listed.Found = found
+		l.Incidents = append(l.Incidents, listed)
 	}
 	return l, nil
 }

@@ -59,7 +59,19 @@ func (v *visit) planAnswer(r request, yes bool) (p plan, err error) {
 		now, err := v.Service.Answer(v.ctx, v.who, service.Answer{ID: a.ID, Yes: yes, Why: r["why"]})
 		return said(pages.Answered(now), incidentPath(p.incident), err)
 	}
+	if yes && a.Proposal.Action == escalation.Seal {
+		if err := v.addImpact(&p); err != nil {
+			return p, err
+		}
+	}
 	return p, v.who.Check(access.Approving(a.Proposal.Action))
+}
+
+// addImpact says whom a seal cuts off. That is not signed: it changes with every request, which would make each signature stale.
+func (v *visit) addImpact(p *plan) error {
+	impact, err := v.Service.SealImpact(v.ctx, v.who, p.cluster)
+	p.Impact = &impact
+	return err
 }
 
 func (v *visit) planSeal(r request) (p plan, err error) {
@@ -73,6 +85,10 @@ func (v *visit) planSeal(r request) (p plan, err error) {
 		NeedsWhy: true,
 	}
 	p.do = func() (outcome, error) { return followed(v.Service.Order(v.ctx, v.who, command)) }
+	if err != nil {
+		return p, err
+	}
+	err = v.addImpact(&p)
 	return p, err
 }
 
@@ -82,8 +98,8 @@ func (v *visit) planRevoke(r request) (p plan, err error) {
 	p = plan{sum: would.Subject, cluster: would.Cluster, incident: would.Incident, Plan: pages.Plan{
 		Title: event.Capitalize(would.Act), Effects: pages.Effects(would.Action, nil), Button: event.Capitalize(would.Action.String()),
 		Grave: true, NeedsWhy: true,
-		// Not among the effects: a thief who went on making tokens would make each signature stale.
-		Notes: []string{"So far it is known to have made " + display.Count(would.Made, "token or lease"), "You have named " + r["of"]},
+		// Not among the effects: an attacker who went on making tokens would make each signature stale.
+		Notes: []string{"Tokens and leases that it is known to have created: " + strconv.Itoa(would.Made), "Target: " + r["of"]},
 	}}
 	p.do = func() (outcome, error) { return followed(v.Service.Revoke(v.ctx, v.who, asked)) }
 	return p, err
@@ -94,22 +110,22 @@ func (v *visit) inForce(kind, of string) (p plan, err error) {
 	overview, err := v.Service.Overview(v.ctx, v.who)
 	for _, m := range overview.InForce {
 		if m.Kind == kind && of != "" && (m.ID == of || m.Incident == of) {
-			p.Effects, p.incident = append(p.Effects, "Now: "+m.What), m.Incident
+			p.Effects, p.incident = append(p.Effects, "Active now: "+m.What), m.Incident
 		}
 	}
 	if err == nil && len(p.Effects) == 0 {
-		err = fmt.Errorf("%w: this is not in force any more", service.ErrUnknown)
+		err = fmt.Errorf("%w: this is no longer active", service.ErrUnknown)
 	}
 	return p, err
 }
 
 func (v *visit) planUndo(r request) (plan, error) {
 	p, err := v.inForce(service.MeasureDisabled, r["of"])
-	p.Title, p.Button = "Enable again", "Enable"
-	p.Effects = append(p.Effects, "Vault takes its logins and its remaining tokens again, also those that a thief has")
+	p.Title, p.Button = "Enable the identity", "Enable"
+	p.Effects = append(p.Effects, "Vault accepts its logins and remaining tokens again, including any that an attacker holds")
 	p.do = func() (outcome, error) {
 		done, err := v.Service.Undo(v.ctx, v.who, service.Undoing{Of: r["of"]})
-		return said(done.Text, "/", err)
+		return said(done.Text, "/status", err)
 	}
 	return p, err
 }
@@ -117,18 +133,18 @@ func (v *visit) planUndo(r request) (plan, error) {
 func (v *visit) planRelease(r request) (plan, error) {
 	p, err := v.inForce(service.MeasureSeal, r["of"])
 	p.Title, p.Button = "Release the seal", "Release"
-	p.Effects = append(p.Effects, "custom-vault no longer watches this seal, and does not repeat it",
-		"Vault stays sealed until the holders of its keys unseal it")
+	p.Effects = append(p.Effects, "custom-vault stops monitoring this seal, and will not seal again after an automatic unseal",
+		"Vault stays sealed until its key holders unseal it")
 	p.do = func() (outcome, error) {
 		list, err := v.Service.Release(v.ctx, v.who, r["of"])
-		return said(list.Released, "/", err)
+		return said(list.Released, "/status", err)
 	}
 	return p, err
 }
 
 func (v *visit) planHalt(r request) (p plan, err error) {
 	p.Plan = pages.Plan{Title: "Halt all responses", Button: "Halt", Grave: true, NeedsWhy: true, Effects: []string{
-		"custom-vault seals nothing, revokes nothing and disables nobody, until somebody resumes", "Alerts and messages go on",
+		"Stops all seals, revocations and disables until an operator resumes them", "Alerts and notifications continue",
 	}}
 	p.do = func() (outcome, error) {
 		h, err := v.Service.Halt(v.ctx, v.who, service.Reason{Why: r["why"]})
@@ -142,14 +158,14 @@ func (v *visit) planHalt(r request) (p plan, err error) {
 
 func (v *visit) planResume(r request) (p plan, err error) {
 	p.Plan = pages.Plan{Title: "Resume responses", Button: "Resume", NeedsWhy: true, Effects: []string{
-		"custom-vault may seal, revoke and disable again, as far as its configuration allows",
+		"Seals, revocations and disables run again, in their configured modes",
 	}}
 	p.do = func() (outcome, error) {
 		h, err := v.Service.Resume(v.ctx, v.who, service.Reason{Why: r["why"]})
 		if where := cmp.Or(strings.Join(h.Managers, ", "), "the manager"); err == nil && (h.Left != "" || len(h.Managers) > 0) {
 			err = fmt.Errorf("%w: responses are still stopped by a halt file: run enrich resume as root on %s", service.ErrHeld, where)
 		}
-		return said("custom-vault may respond again", "/", err)
+		return said("responses are resumed", "/", err)
 	}
 	return p, nil
 }
@@ -157,28 +173,28 @@ func (v *visit) planResume(r request) (p plan, err error) {
 func (v *visit) planSilence(r request) (p plan, err error) {
 	hours, err := strconv.ParseUint(r["hours"], 10, 8)
 	if err != nil || hours == 0 {
-		return p, fmt.Errorf("%w: say for how many hours", service.ErrHeld)
+		return p, fmt.Errorf("%w: give the number of hours", service.ErrHeld)
 	}
 	profile, err := v.Service.Profile(v.ctx, v.who, service.Whom{Cluster: r["cluster"], Subject: r["of"]})
 	p.cluster, p.Plan = profile.Cluster, pages.Plan{
 		Title:   "Silence " + casefile.Called(profile.Actor.Name, profile.Subject) + " for " + display.Count(int(hours), "hour"),
-		Effects: []string{"Its alerts call nobody meanwhile", "Incidents and responses go on"}, Button: "Silence", NeedsWhy: true,
+		Effects: []string{"Its alerts do not page during that time", "Incidents and responses continue"}, Button: "Silence", NeedsWhy: true,
 	}
 	p.do = func() (outcome, error) {
 		begun, err := v.Service.Silence(v.ctx, v.who, escalation.Silence{
 			Subject: profile.Subject, Cluster: profile.Cluster, Why: r["why"], Until: time.Now().Add(time.Duration(hours) * time.Hour),
 		})
-		return said("silenced until "+begun.Until.Format("2 Jan 15:04 UTC"), "/", err)
+		return said("silenced until "+begun.Until.Format("2 Jan 15:04 UTC"), "/status", err)
 	}
 	return p, err
 }
 
 func (v *visit) planUnsilence(r request) (plan, error) {
 	p, err := v.inForce(service.MeasureSilence, r["of"])
-	p.Title, p.Button, p.Effects = "End the silence", "End it", append(p.Effects, "Its alerts call people again")
+	p.Title, p.Button, p.Effects = "End the silence", "End the silence", append(p.Effects, "Its alerts page again")
 	p.do = func() (outcome, error) {
 		done, err := v.Service.EndSilence(v.ctx, v.who, r["of"])
-		return said(done.Text, "/", err)
+		return said(done.Text, "/status", err)
 	}
 	return p, err
 }
@@ -190,10 +206,10 @@ func (v *visit) planTeach(r request) (plan, error) {
 		return plan{}, err
 	}
 	p := plan{sum: c.Subject, cluster: c.Cluster, incident: c.ID, Plan: pages.Plan{
-		Title: "Close " + c.ID + " as harmless, and teach the baseline", Button: "Teach", NeedsWhy: true, Why: r["why"],
+		Title: "Close " + c.ID + " as benign, and train the baseline", Button: "Train", NeedsWhy: true, Why: r["why"],
 		Effects: []string{
-			"What " + casefile.Called(c.Actor.Name, c.Subject) + " did on the days of this incident is usual from now on",
-			"The same activity then raises no alert, also if an attacker repeats it",
+			"What " + casefile.Called(c.Actor.Name, c.Subject) + " did on the days of this incident becomes part of its baseline",
+			"The same activity then raises no alert, even if an attacker repeats it",
 		},
 	}}
 	p.do = func() (outcome, error) {
@@ -205,7 +221,7 @@ func (v *visit) planTeach(r request) (plan, error) {
 
 func (v *visit) planPasskey(request) (p plan, err error) {
 	p.Plan = pages.Plan{Title: "Add a passkey", Button: "Get a link", Effects: []string{
-		"You get a link that registers one more passkey for " + v.session.Account.Key(), "Whoever opens it first can sign in your name",
+		"You get a link that registers one more passkey for " + v.session.Account.Key(), "Keep it private: the first person to open it can sign as you",
 	}}
 	p.do = func() (outcome, error) {
 		issued, err := v.Service.InviteSelf(v.ctx, v.who, v.session.Account)

@@ -6,7 +6,7 @@ import (
 	"net/http"
 )
 
-const databaseDown = "the database is unavailable, so nothing is decided. enrich status, halt and seal still work on each manager"
+const databaseDown = "the database is unavailable, so no alerts are processed. enrich status, halt and seal still work on each manager"
 
 func (c *Console) isDatabaseDown(ctx context.Context) bool {
 	return c.Ping != nil && c.Ping(ctx) != nil

@@ -140,6 +140,11 @@ func (v *visit) logout() error {
 	return v.proceed("/login")
 }
 
+func (v *visit) logoutOthers() error {
+	v.gate.LogoutOthers(v.session)
+	return v.report(service.Said{Text: "your other sessions have ended"}, nil, "/access")
+}
+
 func (v *visit) account() error {
 	passkeys, err := v.gate.Passkeys(v.ctx, v.session.Account)
 	if err != nil {

@@ -42,7 +42,17 @@ func routes() []route {
 		{"POST /register", anybody, (*visit).finishRegistration},
 		{"POST /logout", access.Read, (*visit).logout},
 		{"GET /account", access.Read, (*visit).account},
-		{"GET /{$}", access.Read, (*visit).now},
+		{"GET /{$}", access.Read, (*visit).queue},
+		{"GET /status", access.Read, (*visit).status},
+		{"GET /ledger", access.Read, (*visit).ledger},
+		{"GET /access", access.Read, (*visit).accessList},
+		{"POST /logout/others", access.Read, (*visit).logoutOthers},
+		{"POST /triage", access.Close, (*visit).triageSelected},
+		{"GET /close", access.Close, (*visit).closeSeveralPage},
+		{"POST /close", access.Close, (*visit).closeSeveral},
+		{"POST /incidents/{id}/acknowledge", access.Close, (*visit).acknowledge},
+		{"POST /incidents/{id}/assign", access.Close, (*visit).assign},
+		{"POST /incidents/{id}/comments", access.Close, (*visit).comment},
 		{"GET /incidents", access.Read, (*visit).incidents},
 		{"GET /incidents/{id}", access.Read, (*visit).incident},
 		{"GET /incidents/{id}/certificate", access.Read, (*visit).certificate},
@@ -95,7 +105,7 @@ type visit struct {
 	who     access.Principal
 }
 
-var errForged = errors.New("this request did not come from a page of the console: load the page anew")
+var errForged = errors.New("this request did not come from a page of the console: reload the page")
 
 // admit finds out who it is, and whether they may. A POST has to come from one of our pages.
 func (v *visit) admit(right access.Right) (err error) {
@@ -178,6 +188,7 @@ func (v *visit) render(status int, content pages.Content) error {
 	frame := pages.Frame{Who: v.who, Path: v.r.URL.RequestURI()}
 	if v.session != nil {
 		frame.CSRF = v.session.CSRF
+		frame.Restrictions, _ = v.Service.Restrictions(v.ctx, v.who) // every session may read
 		if !v.scripted() {
 			if notice := v.session.Notice.Swap(nil); notice != nil {
 				frame.Notice, frame.Link = notice.Text, notice.Link

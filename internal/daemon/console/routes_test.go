@@ -25,7 +25,8 @@ var needs = map[string]string{
 	"/responses": "read", "/act/passkey": "read", "/incidents/{id}/close": "close", "/incidents/{id}/rotate": "close",
 	"/act/approve": "approve", "/act/deny": "approve", "/act/seal": "seal", "/act/release": "seal", "/act/revoke": "revoke",
 	"/act/undo": "revoke", "/act/halt": "halt", "/act/resume": "resume", "/act/silence": "silence", "/act/unsilence": "silence",
-	"/act/teach": "close",
+	"/act/teach": "close", "/status": "read", "/ledger": "read", "/access": "read", "/triage": "close", "/close": "close",
+	"/incidents/{id}/acknowledge": "close", "/incidents/{id}/assign": "close", "/incidents/{id}/comments": "close",
 }
 
 func (r route) needs(t *testing.T) (method, path, right string) {

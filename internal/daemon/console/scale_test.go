@@ -42,6 +42,10 @@ func filled(t testing.TB, n int) (b *browser, theft string) {
 				ID: idOf(i), Cluster: "prod", Subject: fmt.Sprint("entity:", i%40), Name: fmt.Sprint("name-", i%40), Opened: opened, Last: opened,
 				Alerts: 1, Highest: escalation.Watch + escalation.Action(i%5), Rule: "r",
 			}
+			one.Severity = incident.SeverityOf(one.Highest, 0)
+			if one.Severity > incident.Low {
+				one.Grave = opened
+			}
 			row := rows[len(rows)-1]
 			row.Key, row.At, row.Incident, row.Subject = sha256.Sum256([]byte(one.ID)), opened, one.ID, one.Subject
 			row.AlertID, row.Address = fmt.Sprint(i), fmt.Sprint("192.0.2.", i%40)
@@ -93,14 +97,15 @@ func TestPagingFindsEachIncidentOnce(t *testing.T) {
 	}
 }
 
-// BenchmarkPages fails if a page takes more than twice as long with 100,000 incidents as with 1,000. The two stores take turns, each
-// request finds the cache of headlines empty, and medians are compared.
+// BenchmarkPages fails if a page takes more than twice as long with 100,000 incidents as with 1,000. The two stores take turns, and
+// medians are compared.
 func BenchmarkPages(b *testing.B) {
 	few, theft := filled(b, 1000)
 	many, _ := filled(b, 100_000)
 	middle := url.QueryEscape(fmt.Sprint(time.Now().AddDate(0, 0, -15).UnixMilli(), ".inc"))
 	for _, page := range [][2]string{
-		{"now", "/"}, {"incidents", "/incidents"}, {"filtered", "/incidents?least=seal&verdict=false"}, {"older", "/incidents?before=" + middle},
+		{"queue", "/"}, {"queue-filtered", "/?severity=medium&since=30d"}, {"status", "/status"}, {"ledger", "/ledger"},
+		{"incidents", "/incidents"}, {"filtered", "/incidents?least=seal&verdict=false"}, {"older", "/incidents?before=" + middle},
 		{"by-name", "/incidents?q=name-7"}, {"by-address", "/incidents?q=192.0.2.7"}, {"by-words", "/incidents?q=nowhere"},
 		{"incident", "/incidents/" + idOf(3)}, {"recorded-incident", "/incidents/" + theft},
 		{"identity", "/identity?cluster=prod&subject=entity:7"}, {"trust", "/trust"},

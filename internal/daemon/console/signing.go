@@ -89,9 +89,9 @@ func (a act) challenge(v *visit) error {
 	case err != nil:
 		return err
 	case v.form("shown") != shownSum(signed):
-		return fmt.Errorf("%w: what would be done has changed since you read it: load the page anew", service.ErrHeld)
+		return fmt.Errorf("%w: the effects have changed since you read them: reload the page", service.ErrHeld)
 	case p.NeedsWhy && signed.Request["why"] == "":
-		return fmt.Errorf("%w: say why", service.ErrHeld)
+		return fmt.Errorf("%w: give a reason", service.ErrHeld)
 	}
 	options, err := v.gate.BeginProof(v.ctx, v.session, signed)
 	return answer(v, options, err)

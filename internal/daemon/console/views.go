@@ -1,11 +1,11 @@
 package console
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
 
 	"custom-vault/internal/daemon/casefile"
-	"custom-vault/internal/daemon/console/login"
 	"custom-vault/internal/daemon/console/pages"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/incident"
@@ -22,18 +22,57 @@ func incidentPath(id string) string {
 	return "/incidents/" + url.PathEscape(id)
 }
 
-func (v *visit) now() error {
+// queue still shows approvals and health checks while the store's incidents cannot be read.
+func (v *visit) queue() error {
 	overview, err := v.Service.Overview(v.ctx, v.who)
 	if err != nil {
 		return err
 	}
-	return v.show(pages.Now{Overview: overview})
+	page := pages.Queue{Overview: overview, Missing: overview.Missing}
+	page.Query = casefile.QueueQuery{Since: v.form("since"), Severity: v.form("severity"), After: v.form("after")}
+	page.Queue, err = v.Service.Queue(v.ctx, v.who, page.Query)
+	if errors.Is(err, casefile.ErrSearch) {
+		return err
+	}
+	if err != nil {
+		page.Missing = err.Error()
+	}
+	return v.show(page)
+}
+
+func (v *visit) status() error {
+	overview, err := v.Service.Overview(v.ctx, v.who)
+	if err != nil {
+		return err
+	}
+	return v.show(pages.Status{Overview: overview})
+}
+
+func (v *visit) ledger() error {
+	query := service.LedgerQuery{Incident: v.form("incident"), Before: v.form("before")}
+	page, err := v.Service.LedgerPage(v.ctx, v.who, query)
+	if err != nil {
+		return err
+	}
+	return v.show(pages.Ledger{Query: query, LedgerPage: page})
+}
+
+func (v *visit) accessList() error {
+	list, err := v.Service.AccessList(v.ctx, v.who)
+	if err != nil {
+		return err
+	}
+	sessions, err := v.gate.Sessions(v.ctx, v.session)
+	if err != nil {
+		return err
+	}
+	return v.show(pages.Access{AccessList: list, Sessions: sessions})
 }
 
 func (v *visit) incidents() error {
 	search := casefile.Search{
 		Words: v.form("q"), Deep: v.form("deep"), Least: v.form("least"), Verdict: v.form("verdict"),
-		Cluster: v.form("cluster"), Subject: v.form("subject"), Before: v.form("before"),
+		Cluster: v.form("cluster"), Subject: v.form("subject"), Before: v.form("before"), Since: v.form("since"), Most: v.form("most"),
 	}
 	page, err := v.Service.Browse(v.ctx, v.who, search)
 	if err != nil {
@@ -51,7 +90,7 @@ func (v *visit) incident() error {
 	if err != nil {
 		return err
 	}
-	return v.show(pages.Incident{Case: c, AskedVault: asked})
+	return v.show(pages.Incident{Case: c, AskedVault: asked, Dashboard: v.Config.Wazuh.Dashboard})
 }
 
 func (v *visit) certificate() error {
@@ -79,11 +118,7 @@ func (v *visit) closeIncident() error {
 		return v.proceed("/act/teach?" + url.Values{"of": {v.id()}, "why": {v.form("why")}}.Encode())
 	}
 	said, err := v.Service.CloseIncident(v.ctx, v.who, service.Closing{ID: v.id(), Verdict: verdict, Why: v.form("why"), Once: true})
-	if err != nil {
-		return err
-	}
-	v.session.Notice.Store(&login.Notice{Text: said.Text})
-	return v.proceed(incidentPath(v.id()))
+	return v.report(said, err, incidentPath(v.id()))
 }
 
 func (v *visit) rotate() error {

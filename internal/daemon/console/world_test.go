@@ -93,7 +93,7 @@ func newWorld(t testing.TB, dir string, people ...config.ConsolePerson) *world {
 		}),
 		Responder: noVault{}, Readiness: noVault{}, Vault: noVault{},
 		Status: func(context.Context) service.Status { return service.Status{} }, Vitals: func() []service.Vitals { return nil },
-		HaltLock: new(sync.Mutex), Committed: func() {}, Report: report.Nobody,
+		LedgerSize: s.LedgerSize, HaltLock: new(sync.Mutex), Committed: func() {}, Report: report.Nobody,
 	}
 	w.reload(new(Memory))
 	return w

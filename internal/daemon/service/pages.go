@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/store"
@@ -29,6 +30,36 @@ func (s *Service) Browse(ctx context.Context, who access.Principal, search casef
 		err = held(err)
 	}
 	return page, err
+}
+
+// Queue lists one page of the incidents that are not closed, the most urgent first.
+func (s *Service) Queue(ctx context.Context, who access.Principal, query casefile.QueueQuery) (casefile.Queue, error) {
+	if err := who.Check(access.Read); err != nil {
+		return casefile.Queue{}, err
+	}
+	queue, err := s.browser.Queue(ctx, query, time.Now())
+	if errors.Is(err, casefile.ErrSearch) {
+		err = held(err)
+	}
+	return queue, err
+}
+
+// Headers returns the headers of 1 to MaxClosedAtOnce incidents.
+func (s *Service) Headers(ctx context.Context, who access.Principal, ids []string) ([]incidentview.Header, error) {
+	if err := who.Check(access.Read); err != nil {
+		return nil, err
+	}
+	incidents, err := s.resolveIncidents(ctx, ids)
+	if err != nil {
+		return nil, err
+	}
+	headers := make([]incidentview.Header, len(incidents))
+	for i, n := range incidents {
+		if headers[i], err = casefile.ReadHeader(ctx, s.records, n, time.Now()); err != nil {
+			return nil, err
+		}
+	}
+	return headers, nil
 }
 
 // Case is an incident with the approvals that wait because of it.

@@ -112,6 +112,8 @@ type Deps struct {
 	Receivers   []*notify.Destination
 	Patience    *wait.Patience // bounds the reads of a manual response
 
+	Started    time.Time // of the daemon
+	LedgerSize func(context.Context) (int64, error)
 	Status     func(context.Context) Status
 	Vitals     func() []Vitals
 	OnOrder    func()      // comes before a person's order; it must not block

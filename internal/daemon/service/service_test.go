@@ -75,6 +75,7 @@ func TestEveryMethodChecksItsRightFirst(t *testing.T) {
 		access.Silence: "Silence EndSilence ResetBaseline Learn", access.Close: "CloseIncident CloseIncidents Acknowledge Assign AddComment Rotate", access.Seal: "Release Preview Conditions Order",
 		access.Revoke: "Revoke Revocable Undo", access.Drill: "SendSample",
 		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest " +
+			"Queue Headers Restrictions SealImpact LedgerPage AccessList " +
 			"Browse Case Checklist Profile Trust Overview InviteSelf RecordSignature",
 		access.Invite: "Invite IssueToken Credentials RemoveCredentials", access.Accept: "NewRules AcceptRules", access.Pin: "Pin",
 	} {

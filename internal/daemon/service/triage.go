@@ -115,22 +115,24 @@ func (s *Service) CloseIncidents(ctx context.Context, who access.Principal, c Bu
 	if err := who.Check(access.Close); err != nil {
 		return BulkClosed{}, err
 	}
-	ids, err := s.resolveIncidents(ctx, c.IDs)
+	incidents, err := s.resolveIncidents(ctx, c.IDs)
 	if err != nil {
 		return BulkClosed{}, err
 	}
-	for i, id := range ids {
-		_, err := s.CloseIncident(ctx, who, Closing{ID: id, Verdict: c.Verdict, Why: c.Why, Once: c.Once})
+	var ids []string
+	for _, n := range incidents {
+		_, err := s.CloseIncident(ctx, who, Closing{ID: n.ID, Verdict: c.Verdict, Why: c.Why, Once: c.Once})
 		if err != nil {
-			return BulkClosed{}, fmt.Errorf("%w (%d of %d incidents were closed)", err, i, len(ids))
+			return BulkClosed{}, fmt.Errorf("%w (%d of %d incidents were closed)", err, len(ids), len(incidents))
 		}
+		ids = append(ids, n.ID)
 	}
 	said := Said{fmt.Sprintf("closed %s as %s", display.Count(len(ids), "incident"), c.Verdict.Means())}
 	return BulkClosed{said, ids}, nil
 }
 
-// resolveIncidents returns the full id of each incident, once.
-func (s *Service) resolveIncidents(ctx context.Context, typed []string) (ids []string, err error) {
+// resolveIncidents finds each incident, once.
+func (s *Service) resolveIncidents(ctx context.Context, typed []string) (found []incident.Incident, err error) {
 	if len(typed) == 0 || len(typed) > MaxClosedAtOnce {
 		return nil, held(fmt.Errorf("select 1 to %d incidents", MaxClosedAtOnce))
 	}
@@ -139,11 +141,11 @@ func (s *Service) resolveIncidents(ctx context.Context, typed []string) (ids []s
 		if err != nil {
 			return nil, err
 		}
-		if !slices.Contains(ids, n.ID) {
-			ids = append(ids, n.ID)
+		if !slices.ContainsFunc(found, func(earlier incident.Incident) bool { return earlier.ID == n.ID }) {
+			found = append(found, n)
 		}
 	}
-	return ids, nil
+	return found, nil
 }
 
 func (s *Service) findIncident(ctx context.Context, id string) (incident.Incident, error) {

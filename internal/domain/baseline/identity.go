@@ -30,7 +30,8 @@ type entry struct {
 
 	cluster, subject string
 	idle             *list.Element
-	weight           int // as counted in Baselines.weight
+	lastRequest      int64 // Unix seconds, by Vault's clock
+	weight           int   // as counted in Baselines.weight
 }
 
 // Kinds of identities.

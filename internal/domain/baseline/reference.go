@@ -37,6 +37,7 @@ func (b *Baselines) ReferenceFor(cluster, subject string, record *alert.Record, 
 	r.site = b.touch(cluster, theSite)
 	r.site.wake(r.today, r.today)
 	r.identity = b.touch(cluster, subject)
+	r.identity.lastRequest = max(r.identity.lastRequest, record.Time.Unix())
 	if r.identity.wake(r.today, r.site.First) {
 		r.closeLastDay()
 	}

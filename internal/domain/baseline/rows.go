@@ -96,6 +96,7 @@ func (b *Baselines) Adopt(cluster string, rows []Row, now time.Time) (taken []Ro
 func (b *Baselines) replace(cluster, subject string, with entry) *entry {
 	e := b.touch(cluster, subject)
 	with.cluster, with.subject, with.idle, with.weight = e.cluster, e.subject, e.idle, e.weight
+	with.lastRequest = e.lastRequest
 	*e = with
 	b.account(e)
 	return e

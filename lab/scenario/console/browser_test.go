@@ -140,6 +140,12 @@ func (p *phone) sees(text string) {
 	p.until(`document.body.innerText.includes(%q)`, text)
 }
 
+// has waits for an element.
+func (p *phone) has(selector string) {
+	p.t.Helper()
+	p.until(`document.querySelector(%q)`, selector)
+}
+
 // open loads a page of the console, and returns its status.
 func (p *phone) open(address string) int {
 	p.t.Helper()

@@ -136,21 +136,21 @@ func (n *night) approve(t *testing.T) {
 	case <-time.After(patience):
 		t.Fatal("no message about the theft has a link")
 	}
-	for _, text := range []string{"payments-api read", "198.51.100.23", "Waits for approval", "2 tokens stop"} {
-		ann.sees(text)
-	}
+	ann.sees("payments-api")
+	ann.sees("198.51.100.23")
+	ann.has("main[data-status=open] #next [data-action=approve]")
 	if bottom := eval[float64](ann, control+`.getBoundingClientRect().bottom`, "Review and approve"); bottom > phoneHeight {
 		t.Errorf("the next step ends at %v, below the first screen", bottom)
 	}
 	n.trial(t)
 	ann.press("Review and approve")
 	ann.press("Register a passkey")
-	ann.sees("The question ends at")
+	ann.has("[data-seconds]")
 	if !n.alive(t, stolen) {
 		t.Fatal("the token is gone before anybody has approved it")
 	}
 	ann.sign("Approve", "this is no job of ours")
-	ann.sees("Done, and Vault confirms it") // without a reload
+	ann.has("[data-effect=active]") // without a reload
 	if n.alive(t, stolen) {
 		t.Fatal("Vault still takes the token")
 	}
@@ -197,7 +197,7 @@ func (n *night) twoApprovers(t *testing.T) {
 	ann.open("/incidents/" + incident) // her login has outlived the reload
 	ann.press("Review and approve")
 	ann.sign("Approve", "")
-	ann.sees("1 of 2 people have approved: ann")
+	ann.sees("1 of 2 approvals: ann")
 	ann.press("Review and approve")
 	if status := ann.send("/act/approve", ann.assertion("again")); status != http.StatusForbidden {
 		t.Errorf("her second yes gets %d", status)
@@ -213,7 +213,7 @@ func (n *night) twoApprovers(t *testing.T) {
 	ben.press("Review and approve")
 	ben.press("Register a passkey")
 	ben.sign("Approve", "")
-	ben.sees("Done, and Vault confirms it")
+	ben.has("[data-effect=active]")
 	if n.alive(t, stolen) {
 		t.Fatal("Vault still takes the token")
 	}
@@ -243,7 +243,8 @@ func (n *night) proofs(t *testing.T) {
 	expect("of another person", ben.send("/act/halt", with(ann.assertion("a"), "csrf", bens)), 403, false)
 	good := ann.assertion("a migration is under way")
 	expect("as it is meant", ann.send("/act/halt", good), 200, true)
-	ann.open("/")
+	ann.open("/status")
+	ann.has("[data-halted]")
 	ann.sees("a migration is under way")
 	ann.press("Resume")
 	ann.sign("Resume", "it is over")
@@ -254,8 +255,8 @@ func (n *night) proofs(t *testing.T) {
 	ann.press("Review and approve")
 	late := ann.assertion("")
 	ben.open(incident)
-	ben.press("Refuse")
-	ben.sign("Refuse", "a test of the honey path")
+	ben.press("Reject")
+	ben.sign("Reject", "a test of the honey path")
 	expect("after the question has ended", ann.send("/act/approve", late), 409, false)
 	if entries := n.enrich(t, "ledger", "show", "--json"); len(gjson.Get(entries, `..#(kind=="asserted")#`).Array()) != 7 {
 		t.Errorf("the ledger is to have four approvals, a halt, a resume and a refusal:\n%s", gjson.Get(entries, `..#(kind=="asserted")#.text`))
@@ -267,10 +268,10 @@ func (n *night) invitation(t *testing.T) {
 	ida, other := newPhone(t, n.browser, n.Console), newPhone(t, n.browser, n.Console)
 	ida.open(link)
 	ida.press("Register a passkey")
-	ida.sees("Open incidents")
+	ida.has("[data-count]")
 	other.open(link)
 	other.enter("Register a passkey")
-	other.sees("This invitation was used")
+	other.has(".error:not(:empty)")
 
 	ida.open("/account")
 	ida.press("Add a passkey")
@@ -279,7 +280,7 @@ func (n *night) invitation(t *testing.T) {
 	other.open("/login")
 	other.open(second)
 	other.press("Register a passkey")
-	other.sees("Open incidents")
+	other.has("[data-count]")
 
 	ida.press("Log out")
 	ida.open("/trust")
@@ -297,7 +298,7 @@ func (n *night) rights(t *testing.T) {
 	p.login("/", "sam")
 	p.sees("does not name you")
 	p.login("/incidents/"+n.incidentOf(t, "root"), "rita")
-	p.sees("You may not answer this")
+	p.has("[data-unauthorized]")
 	if links := eval[int](p, `document.querySelectorAll("[href^='/act/'], [href$='/close']").length`); links > 0 {
 		t.Errorf("she is offered %d acts", links)
 	}
@@ -311,7 +312,7 @@ func (n *night) rights(t *testing.T) {
 
 func (n *night) tidy(t *testing.T) {
 	ann := n.ann
-	ann.open("/")
+	ann.open("/status")
 	ann.sees("her password was guessed")
 	ann.press("Enable")
 	ann.sign("Enable", "")
@@ -331,7 +332,7 @@ func (n *night) tidy(t *testing.T) {
 	ann.press("Silence for 4 hours")
 	ann.sign("Silence", "the team is told")
 	ann.press("End") // the one that ends first
-	ann.sign("End it", "")
+	ann.sign("End the silence", "")
 	if left := gjson.Get(n.enrich(t, "silence", "list", "--json"), "#.why").Raw; left != `["the export runs until tonight"]` {
 		t.Errorf("silences: %s", left)
 	}
@@ -352,7 +353,7 @@ func (n *night) tidy(t *testing.T) {
 		}
 	}
 	ann.open("/trust")
-	ann.sees("In 1 of them that would have hit somebody innocent")
+	ann.has("[data-false-positives='1']")
 }
 
 func (n *night) hostile(t *testing.T) {
@@ -372,7 +373,7 @@ func (n *night) hostile(t *testing.T) {
 	n.enrich(t, "incident", "close", id, "--verdict", "true", "--why", markup)
 	ann.open("/incidents/" + id)
 	identity := eval[string](ann, `document.querySelector("[href^='/identity']").href`)
-	for _, page := range []string{"/", "/incidents/" + id, identity, "/incidents?deep=1&q=" + url.QueryEscape("<img"), "/incidents/inc-" + url.PathEscape(markup)} {
+	for _, page := range []string{"/status", "/ledger", "/incidents/" + id, identity, "/incidents?deep=1&q=" + url.QueryEscape("<img"), "/incidents/inc-" + url.PathEscape(markup)} {
 		ann.open(page)
 		text := eval[string](ann, `document.body.textContent`)
 		if eval[int](ann, `document.querySelectorAll(".pwned, main img, main script").length`) > 0 || strings.Contains(text, "\u202e") {
@@ -396,10 +397,11 @@ func (n *night) certified(t *testing.T) {
 	must(t, err)
 	ann := n.ann
 	ann.open("/incidents/" + incident)
-	ann.sees("All of Vault stops, on 1 node")
 	ann.press("Review and approve")
+	ann.has("[data-cut-off]")
+	ann.sees("lena")
 	ann.sign("Approve", "")
-	ann.sees("Certificate of closure")
+	ann.has("#certificate pre")
 	got := eval[string](ann, `fetch(`+control+`.href).then((r) => r.text())`, "Download")
 	if want := n.enrich(t, "incident", "certificate", incident); strings.TrimSpace(got) != want {
 		t.Errorf("the certificate is\n%s\nwant\n%s", got, want)
@@ -407,30 +409,30 @@ func (n *night) certified(t *testing.T) {
 	n.inspect(t, ann, "certified", "/incidents/"+incident)
 	must(t, n.Vault.Unseal(t.Context()))
 	must(t, n.Vault.WaitActive(t.Context()))
-	ann.open("/")
-	ann.sees("Unsealed")
+	ann.open("/status")
+	ann.has("[data-node=unsealed]")
 }
 
 func (n *night) sealed(t *testing.T) {
 	ann := n.ann
-	ann.open("/act/seal?cluster=prod")
+	n.inspect(t, ann, "seal", "/act/seal?cluster=prod")
 	ann.sign("Seal", "a root token is in other hands")
-	ann.sees("Done, and Vault confirms it")
+	ann.has("[data-state=closed]")
 	if status, err := n.Vault.SealStatus(t.Context()); err != nil || !status.Sealed {
 		t.Fatalf("Vault says %+v, %v", status, err)
 	}
 	n.Manager.Stop()
 	n.ben.open("/account")
 	n.ben.press("Log out")
-	n.ben.login("/", "ben")
-	n.ben.sees("Vault cluster prod is sealed")
+	n.ben.login("/status", "ben")
 	n.ben.sees("a root token is in other hands")
 	for _, page := range []string{"/incidents", "/incidents/" + n.theft, "/incidents/" + n.theft + "?vault=1", "/trust"} {
 		if status := n.ben.open(page); status != http.StatusOK {
 			t.Errorf("%s: %d", page, status)
 		}
+		n.ben.has("[data-sealed=prod]")
 	}
-	n.inspect(t, n.ben, "sealed", "/")
+	n.inspect(t, n.ben, "sealed", "/status")
 	n.ben.press("Release")
 	n.ben.sign("Release", "")
 	n.ben.sees("Only the key holders unseal it")

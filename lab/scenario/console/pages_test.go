@@ -22,10 +22,11 @@ func (n *night) eachPage(t *testing.T) {
 	ann.open("/incidents/" + n.incidentOf(t, "katya"))
 	identity := eval[string](ann, `document.querySelector("[href^='/identity']").href`)
 	plan := "/responses/" + gjson.Get(n.enrich(t, "ledger", "show", "--json", "--incident", n.theft), `..#(kind=="planned").act`).Str
-	ann.open("/")
-	ann.sees("Alive") // the canary
+	ann.open("/status")
+	ann.has("[data-canary=alive]")
 	for name, page := range map[string]string{
-		"now": "/", "incidents": "/incidents", "incident": "/incidents/" + waiting, "incident-closed": "/incidents/" + n.theft,
+		"queue": "/", "status": "/status", "ledger": "/ledger", "access": "/access", "close-several": "/close?id=" + waiting + "&id=" + n.theft,
+		"incidents": "/incidents", "incident": "/incidents/" + waiting, "incident-closed": "/incidents/" + n.theft,
 		"identity": identity, "trust": "/trust", "approve": approve, "close": "/incidents/" + n.incidentOf(t, "katya") + "/close",
 		"account": "/account", "response": plan, "refusal": "/nowhere",
 	} {

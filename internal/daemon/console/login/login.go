@@ -22,14 +22,14 @@ import (
 
 // Why somebody is not let in, or their proof is not taken.
 var (
-	ErrNobody     = errors.New("you are not logged in, or your login has ended")
+	ErrNobody     = errors.New("you are not logged in, or your session has expired")
 	ErrNoRights   = errors.New("console.people in the daemon's configuration does not name you")
-	ErrInvitation = errors.New("this invitation was used, or has ended: ask for another one")
-	ErrChallenge  = errors.New("this proof was used before, or took too long: try again")
-	ErrOtherAct   = errors.New("this proof is for another act")
+	ErrInvitation = errors.New("this invitation was already used, or has expired: ask for a new one")
+	ErrChallenge  = errors.New("this signature was already used, or has expired: try again")
+	ErrOtherAct   = errors.New("this signature is for another action")
 	ErrRejected   = errors.New("the passkey is not accepted")
 	ErrNoPasskey  = errors.New("you have no passkey yet")
-	ErrHasPasskey = errors.New("you have a passkey already: it takes that one to add another")
+	ErrHasPasskey = errors.New("you already have a passkey: use it to add another")
 	ErrStale      = errors.New("log in again: a first passkey needs a login at the provider within the last five minutes")
 )
 

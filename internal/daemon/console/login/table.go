@@ -1,6 +1,7 @@
 package login
 
 import (
+	"maps"
 	"sync"
 	"time"
 )
@@ -88,4 +89,10 @@ func (t *table[T]) live(key string) (none T, ok bool) {
 		return r.value, true
 	}
 	return none, false
+}
+
+func (t *table[T]) deleteFunc(matches func(T) bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	maps.DeleteFunc(t.rows, func(_ string, r row[T]) bool { return matches(r.value) })
 }

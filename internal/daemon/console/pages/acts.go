@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
@@ -18,7 +19,8 @@ type Plan struct {
 	Effects  []string
 	Because  []string
 	Notes    []string
-	Until    time.Time // when the question ends; zero: it is none
+	Until    time.Time           // when the question ends; zero: it is none
+	Impact   *service.SealImpact // nil: it is no seal
 	Button   string
 	Grave    bool
 	NeedsWhy bool
@@ -43,11 +45,11 @@ func (c Confirmation) head() head { return head{template: "confirm", Title: c.Ti
 func Effects(act escalation.Action, nodes []response.ProposedNode) []string {
 	switch act {
 	case escalation.Revoke:
-		return []string{"The token ends for good, and so do its child tokens and leases", "Its owner can log in again"}
+		return []string{"The token is revoked permanently, with its child tokens and leases", "Its owner can log in again"}
 	case escalation.Disable:
-		return []string{"Vault refuses all its tokens and logins, also those of its rightful owner", "This can be undone"}
+		return []string{"Vault denies all its tokens and logins, including those of its owner", "This can be undone"}
 	default:
-		effects := []string{"No application gets a secret until the holders of the keys unseal Vault"}
+		effects := []string{"No application can read a secret until the key holders unseal Vault"}
 		for _, node := range nodes {
 			effects = append(effects, "Node "+approval.NodeText(node))
 		}
@@ -70,17 +72,14 @@ func questionOf(f Frame, a approval.Approval) question {
 func stops(p response.Proposal) string {
 	switch p.Action {
 	case escalation.Revoke:
-		if p.Made == 0 {
-			return "1 token stops"
-		}
-		return fmt.Sprintf("%d tokens stop: this one, and %d made with it", p.Made+1, p.Made)
+		return "Revokes " + display.Count(p.Made+1, "token")
 	case escalation.Disable:
 		if p.Made == 0 {
-			return "All its tokens and logins stop"
+			return "Blocks all its tokens and logins"
 		}
-		return "All its tokens and logins stop. It has made " + display.Count(p.Made, "token")
+		return "Blocks all its tokens and logins. It has created " + display.Count(p.Made, "token")
 	default:
-		return "All of Vault stops, on " + display.Count(len(p.Nodes), "node")
+		return "Seals Vault on " + display.Count(len(p.Nodes), "node")
 	}
 }
 
@@ -93,9 +92,9 @@ func progress(a approval.Approval) string {
 		names = append(names, answer.By.Name)
 	}
 	if len(names) == 0 {
-		return fmt.Sprintf("It takes %d people", a.Needed)
+		return fmt.Sprintf("Needs %d approvals", a.Needed)
 	}
-	return fmt.Sprintf("%d of %d people have approved: %s", len(names), a.Needed, display.Words(names, 100))
+	return fmt.Sprintf("%d of %d approvals: %s", len(names), a.Needed, display.Words(names, 100))
 }
 
 // AnswerPlan is what a yes or a no to an approval would do.
@@ -104,8 +103,8 @@ func AnswerPlan(a approval.Approval, yes bool) Plan {
 	p := Plan{Title: "Approve: " + asked.Act(), Button: "Approve", Grave: true, Until: a.Deadline}
 	p.Effects = append([]string{stops(asked)}, Effects(asked.Action, asked.Nodes)...)
 	if !yes {
-		p.Title, p.Button, p.Grave, p.NeedsWhy = "Refuse: "+asked.Act(), "Refuse", false, true
-		p.Effects = []string{"Nothing is stopped, and the question ends for everybody"}
+		p.Title, p.Button, p.Grave, p.NeedsWhy = "Reject: "+asked.Act(), "Reject", false, true
+		p.Effects = []string{"The response is not carried out, and the request ends for all approvers"}
 	}
 	if asked.Deed != "" {
 		p.Because = []string{asked.Deed}
@@ -124,9 +123,9 @@ func AnswerPlan(a approval.Approval, yes bool) Plan {
 func Answered(a approval.Approval) string {
 	switch a.State {
 	case approval.Approved:
-		return "approved: custom-vault checks its guards once more, and begins"
+		return "approved: the response starts after a last check of the guards"
 	case approval.Denied:
-		return "refused: custom-vault does nothing"
+		return "rejected: the response is not carried out"
 	default:
 		return progress(a)
 	}

@@ -3,6 +3,7 @@ package pages
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/daemon/service"
@@ -37,10 +38,21 @@ type Identity struct{ service.Profile }
 func (p Identity) head() head { return head{template: "identity", Title: p.Name(), Tab: "incidents"} }
 
 // Name is what it is called.
-func (p Identity) Name() string { return actorName(p.Actor, p.Subject) }
+func (p Identity) Name() string {
+	if p.Actor.Nameless() {
+		return "Root token"
+	}
+	return casefile.Called(p.Actor.Name, p.Subject)
+}
 
-// Kind says what it is.
-func (p Identity) Kind() string { return actorKind(p.Actor) }
+// Kind says what it is, and how it logs in.
+func (p Identity) Kind() string {
+	kind := p.Actor.Kind
+	if entity := p.Actor.Identity.Entity; entity != nil && len(entity.Aliases) > 0 && entity.Aliases[0].MountType != "" {
+		kind += " (" + display.Word(entity.Aliases[0].MountType, 40) + " login)"
+	}
+	return strings.TrimSpace(kind)
+}
 
 // Hours are the columns of the day.
 func (p Identity) Hours() (blocks []block) {
@@ -65,7 +77,7 @@ func (p Identity) Groups() (groups []group) {
 		title   string
 		classes []string
 	}{
-		{"What it does", []string{"activity"}}, {"Where it comes from", []string{"network", "subnet", "address"}},
+		{"Activity", []string{"activity"}}, {"Networks and addresses", []string{"network", "subnet", "address"}},
 		{"Folders", []string{"folder"}}, {"Clients", []string{"client"}},
 	} {
 		var usual, other []baseline.Item
@@ -94,7 +106,7 @@ func (Trust) head() head { return head{template: "trust", Title: "Trust", Tab: "
 func (t Trust) Columns(a casefile.ActionTrust) (blocks []block) {
 	most := t.Most(a)
 	for i, day := range a.Days {
-		title := fmt.Sprintf("%s: %d attacks, %d harmless, %d open", t.Since.AddDate(0, 0, i).Format("2 Jan"), day.Attack, day.Wrong(), day.Open)
+		title := fmt.Sprintf("%s: %d attacks, %d false positives, %d open", t.Since.AddDate(0, 0, i).Format("2 Jan"), day.Attack, day.Wrong(), day.Open)
 		blocks = stack(blocks, i, most, title, []string{"good", "bad", "plain"}, day.Attack, day.Wrong(), day.Open)
 	}
 	return blocks
@@ -110,14 +122,14 @@ func (Trust) Most(a casefile.ActionTrust) (most int) {
 
 // Reading says the counts in a sentence.
 func (Trust) Reading(a casefile.ActionTrust) string {
-	text := "If armed, it would have acted in " + display.Count(a.Would.All(), "incident") + ". "
+	text := "If armed, it would have responded to " + display.Count(a.Would.All(), "incident") + ". "
 	switch w := a.Would; {
 	case w.All() == 0:
-		return "It would never have acted, so these days say nothing for or against arming it."
+		return "No rule asked for it in this period, so there is no evidence for or against arming it."
 	case w.Wrong() > 0:
-		return text + fmt.Sprintf("In %d of them that would have hit somebody innocent: mend that before you arm it.", w.Wrong())
+		return text + fmt.Sprintf("False positives: %d. Fix their cause before you arm it.", w.Wrong())
 	case w.Open > 0:
-		return text + fmt.Sprintf("The verdict is missing for %d of them, so the evidence is not complete.", w.Open)
+		return text + fmt.Sprintf("Without a verdict: %d. Close those to complete the evidence.", w.Open)
 	}
-	return text + "People found an attack each time."
+	return text + "Each was confirmed as an attack."
 }

@@ -43,7 +43,7 @@ type Refusal struct {
 }
 
 func (r Refusal) head() head {
-	titles := map[int]string{http.StatusForbidden: "Not permitted", http.StatusNotFound: "Not found", http.StatusConflict: "Not done"}
+	titles := map[int]string{http.StatusForbidden: "Not permitted", http.StatusNotFound: "Not found", http.StatusConflict: "Not carried out"}
 	if title, ok := titles[r.Status]; ok {
 		return head{template: "refusal", Title: title}
 	}

@@ -9,6 +9,7 @@ import (
 	"html/template"
 	"net/http"
 
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/platform/display"
 )
@@ -31,7 +32,9 @@ type head struct {
 	template string
 	Title    string
 	Tab      string
-	Live     bool // the script reads it anew every few seconds
+	Live     bool // the script reloads it every few seconds
+	Wide     bool // it is a table
+	Incident *incidentAttributes
 }
 
 // Frame is what stands around each page.
@@ -40,6 +43,7 @@ type Frame struct {
 	Path         string
 	CSRF         string // empty: nobody is logged in
 	Notice, Link string
+	service.Restrictions
 }
 
 // May reports whether the reader has a right. It only hides buttons that would be refused.

@@ -13,6 +13,8 @@ import (
 
 	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incidentview"
 )
 
 const hostile = `javascript:x"'><pwned pwned=1 style=x onclick=x></title></pre></script>{{.}}` + "\u202e\x1b[2J\xff"
@@ -60,7 +62,8 @@ func TestHostileTextInEachFieldStaysText(t *testing.T) {
 		t.Fatal(err)
 	}
 	contents := []Content{
-		new(Now), new(Incidents), new(Incident), new(Identity), new(Trust), new(Closing), new(Confirmation), new(Response), new(Login),
+		new(Queue), new(Status), new(Ledger), new(Access), new(BulkClosing),
+		new(Incidents), new(Incident), new(Identity), new(Trust), new(Closing), new(Confirmation), new(Response), new(Login),
 		new(Invitation), new(Account), new(Refusal),
 	}
 	if len(contents) != len(set.byName) {
@@ -107,33 +110,28 @@ func faultOf(page []byte) string {
 	return ""
 }
 
-func TestTheTreeHasEachTokenOnce(t *testing.T) {
+func TestTheGraphHasEachCredentialOnceBelowItsParent(t *testing.T) {
 	t.Parallel()
 	var n Incident
-	n.Incident = &casefile.Incident{Tokens: []casefile.Token{
-		{Key: "child", Parent: "root"}, {Key: "root"}, {Key: "a", Parent: "b"}, {Key: "b", Parent: "a"}, {Key: "stray", Parent: "unknown"},
-	}}
-	var draw func([]branch) string
-	draw = func(all []branch) (text string) {
-		for _, b := range all {
-			text += b.Key + "(" + draw(b.Children) + ")"
-		}
-		return text
+	n.Incident = new(casefile.Incident)
+	n.View.Credentials = []incidentview.Credential{
+		{ID: "root"}, {ID: "a", Parent: "b"}, {ID: "b", Parent: "a"}, {ID: "child", Parent: "root"}, {ID: "stray", Parent: "unknown"},
 	}
-	if got := draw(n.Tree()); got != "root(child())a(b())stray()" {
-		t.Error(got)
+	var got []string
+	for _, node := range n.Graph().Nodes {
+		got = append(got, fmt.Sprint(node.ID, node.X/nodeIndent))
+	}
+	if want := []string{"root0", "child1", "a0", "b1", "stray0"}; !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
 	}
 }
 
-func TestAStepIsAButtonOnlyForWhoeverMayTakeIt(t *testing.T) {
+func TestAStepIsAButtonOnlyForAReaderWithTheRight(t *testing.T) {
 	t.Parallel()
 	var n Incident
 	n.Incident = &casefile.Incident{ID: "inc-1", Cluster: "prod"}
-	for _, command := range []string{
-		"enrich approve apr-1", "vault token revoke -accessor A1", "vault write identity/entity/id/e-1 disabled=true",
-		"vault write identity/entity/id/e-1 disabled=false", "vault operator seal", "vault operator seal -address=https://NODE:8200", "enrich undo inc-1",
-	} {
-		n.Next = append(n.Next, casefile.Step{Text: "do", Commands: []string{command}})
+	for _, action := range []event.StepAction{event.StepRevoke, event.StepDisable, event.StepSeal, event.StepBlock, event.StepUndo} {
+		n.View.Next = append(n.View.Next, event.Step{Text: "Ask Jürgen Müller", Action: action, Target: "x", Commands: []string{string(action)}})
 	}
 	var got []string
 	for _, s := range n.Steps(Frame{Who: access.Principal{Rights: []access.Right{access.Revoke}}}) {
@@ -141,11 +139,24 @@ func TestAStepIsAButtonOnlyForWhoeverMayTakeIt(t *testing.T) {
 			got = append(got, b.Href)
 		}
 		got = append(got, s.Commands...)
+		if s.Text != n.View.Next[0].Text {
+			t.Errorf("the text became %q", s.Text)
+		}
 	}
-	if want := []string{
-		"/act/revoke?cluster=prod&of=A1", "/act/revoke?cluster=prod&of=e-1", "vault write identity/entity/id/e-1 disabled=false",
-		"vault operator seal", "vault operator seal -address=https://NODE:8200", "/act/undo?of=inc-1",
-	}; !slices.Equal(got, want) {
-		t.Errorf("%q", got)
+	want := []string{"/act/revoke?cluster=prod&of=x", "/act/revoke?cluster=prod&of=x", "seal", "block", "/act/undo?of=x"}
+	if !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestWazuhQueriesHoldOnlyIDsAndAddresses(t *testing.T) {
+	t.Parallel()
+	var n Incident
+	n.Incident = new(casefile.Incident)
+	n.View.Actor.Entity = `x" or "`
+	n.View.Origins = []incidentview.Origin{{Address: "192.0.2.7"}, {Address: `')`}, {Address: `fe80::1%"`}}
+	want := `data.request.remote_address:"192.0.2.7" or data.request.remote_address:"fe80::1"`
+	if got := n.WazuhSearches(); len(got) != 1 || got[0].Query != want || got[0].Href != "" {
+		t.Errorf("%+v", got)
 	}
 }

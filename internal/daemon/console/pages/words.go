@@ -8,17 +8,18 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/casefile"
-	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/respond/response"
 )
 
 func functions() template.FuncMap {
 	return template.FuncMap{
-		"ago": ago, "left": left, "sentence": sentence, "capital": capital, "link": link, "gravity": gravity, "state": state,
+		"ago": ago, "left": left, "sentence": sentence, "capital": capital, "link": link, "severity": severity, "status": status,
+		"need": need, "effect": effect, "liveness": liveness, "parent": parentLabel, "ranges": timeRanges,
 		"standing": standing, "share": share, "question": questionOf, "called": casefile.Called, "count": display.Count[int],
-		"many": display.Many[int], "join": strings.Join, "few": few,
+		"many": display.Many[int], "join": strings.Join,
 		"stamp": func(t time.Time) string { return t.UTC().Format("2 Jan 15:04 UTC") },
 		"clock": func(t time.Time) string { return t.UTC().Format(time.TimeOnly) },
 		"day":   func(t time.Time) string { return t.UTC().Format("2 Jan 2006") },
@@ -76,14 +77,6 @@ func link(path string, pairs ...string) string {
 	return strings.TrimSuffix(path+"?"+query.Encode(), "?")
 }
 
-// shortList is the first items of a list, and how many are left out.
-type shortList struct {
-	Items []string
-	More  int
-}
-
-func few(n int, all []string) shortList { return shortList{all[:min(n, len(all))], max(0, len(all)-n)} }
-
 // share is a width or a height in an SVG. What is there at all can be seen.
 func share(part, whole int) string {
 	if part <= 0 {
@@ -95,45 +88,56 @@ func share(part, whole int) string {
 // chip is a word with a colour: bad, warn, good, info or plain.
 type chip struct{ Text, Tone string }
 
-func gravity(asked escalation.Action) chip {
-	switch {
-	case asked >= escalation.Seal:
-		return chip{"Critical", "bad"}
-	case asked >= escalation.Revoke:
-		return chip{"Serious", "bad"}
-	case asked == escalation.Notify:
-		return chip{"Suspicious", "warn"}
-	}
-	return chip{"Low", "plain"}
+func severity(s incident.Severity) chip {
+	tones := map[incident.Severity]string{incident.Critical: "bad solid", incident.High: "bad", incident.Medium: "warn", incident.Low: "plain"}
+	return chip{capital(s.String()), tones[s]}
 }
 
-func state(s casefile.State, verdict string) chip {
-	switch s {
-	case casefile.Waiting:
-		return chip{"Waits for approval", "warn"}
-	case casefile.Responding:
-		return chip{"Responding", "info"}
-	case casefile.Partly:
-		return chip{"Response not confirmed", "bad"}
-	case casefile.Contained:
-		return chip{"Response done", "good"}
-	case casefile.Closed:
-		return chip{"Closed: " + incident.Verdict(verdict).Means(), "plain"}
-	case casefile.Watched:
-		return chip{"Only watched", "plain"}
-	default:
-		return chip{"Open", "info"}
+func status(h incidentview.Header) chip {
+	if h.Observation && h.Status == incident.StatusOpen {
+		return chip{"Observation", "plain"}
 	}
+	tones := map[incident.Status]string{
+		incident.StatusOpen: "info", incident.StatusAcknowledged: "plain", incident.StatusPartlyContained: "warn",
+		incident.StatusContained: "good", incident.StatusClosed: "plain",
+	}
+	return chip{h.Status.Label(), tones[h.Status]}
+}
+
+// need is the zero chip if the incident needs nothing.
+func need(n incidentview.Need) chip {
+	return map[incidentview.Need]chip{
+		incidentview.NeedApproval: {"Approval", "warn"}, incidentview.NeedAction: {"Action", "bad"},
+		incidentview.NeedTriage: {"Triage", "info"}, incidentview.NeedFollowUp: {"Follow-up", "plain"},
+	}[n]
+}
+
+// effect is the tone of a response. Only one that still holds is green.
+func effect(e incidentview.Effect) string {
+	return map[incidentview.Effect]string{
+		incidentview.EffectPending: "warn", incidentview.EffectRunning: "info", incidentview.EffectActive: "good",
+		incidentview.EffectPartial: "warn", incidentview.EffectFailed: "bad",
+	}[e]
+}
+
+// parentLabel names the credential that produced another; empty for a root.
+func parentLabel(all []incidentview.Credential, child incidentview.Credential) string {
+	for _, c := range all {
+		if child.Parent != "" && c.ID == child.Parent {
+			return c.Label
+		}
+	}
+	return ""
 }
 
 func standing(s response.Standing) chip {
 	switch {
 	case s.State == response.PlanClosed || s.State == response.PlanFound:
-		return chip{"Done, and Vault confirms it", "good"}
+		return chip{"Confirmed by Vault", "good"}
 	case !s.Over():
-		return chip{"Under way", "info"}
+		return chip{"In progress", "info"}
 	case s.State == response.StandingHeld || s.State == response.PlanCancelled:
-		return chip{"Not done", "warn"}
+		return chip{"Not carried out", "warn"}
 	}
 	return chip{"Not confirmed", "bad"}
 }

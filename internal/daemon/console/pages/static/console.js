@@ -1,4 +1,4 @@
-// The console's one script: passkeys, and pages that keep themselves up to date. All else works without it.
+// The console's one script: passkeys, local time, and pages that keep themselves up to date. All else works without it.
 // It makes no HTML of any text: the content security policy forbids each way to do so.
 "use strict";
 
@@ -26,9 +26,9 @@ async function ceremony(kind, { publicKey }) {
 }
 
 const browserErrors = {
-  NotAllowedError: "The passkey was not used. Nothing was done.",
-  InvalidStateError: "This device has a passkey of yours already.",
-  TypeError: "The console does not answer, or this browser has no passkeys. Load the page anew to see how things stand.",
+  NotAllowedError: "The passkey was not used. Nothing has changed.",
+  InvalidStateError: "This device already has your passkey.",
+  TypeError: "The console does not answer, or this browser has no passkeys. Reload the page to see the current state.",
 };
 
 for (const form of document.querySelectorAll("form[data-passkey]")) {
@@ -79,14 +79,39 @@ const read = () =>
     request.send();
   });
 
-// inUse: nothing is taken away while somebody types, ticks or selects there.
+// inUse keeps a region as it is while the user types, ticks or selects there.
 const inUse = (region) =>
-  region.contains(document.activeElement) && document.activeElement.matches("input") ||
+  region.contains(document.activeElement) && document.activeElement.matches("input:not([type=checkbox])") ||
+  [...region.querySelectorAll("input:not([type])")].some((field) => field.value !== field.defaultValue) ||
   [...region.querySelectorAll("input[type=checkbox]")].some((box) => box.checked !== box.defaultChecked) ||
   !getSelection().isCollapsed && getSelection().containsNode(region, true);
 
-const focusable = (region) => [...region.querySelectorAll("a, button, summary, [tabindex]")];
+const focusable = (region) => [...region.querySelectorAll("a, button, summary, input, [tabindex]")];
 const served = new Map([...document.querySelectorAll("[data-live]")].map((region) => [region.id, region.innerHTML]));
+
+// Pages come in UTC. Times are converted only after the regions were remembered as they were served.
+const clock = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
+const timeFormats = {
+  stamp: new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", ...clock, timeZoneName: "short" }),
+  clock: new Intl.DateTimeFormat("en-GB", { ...clock, second: "2-digit" }),
+  day: new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", year: "numeric" }),
+};
+
+function showLocalTime(region) {
+  for (const time of region.querySelectorAll("time[datetime]")) {
+    const at = new Date(time.dateTime);
+    if (isNaN(at)) continue;
+    if (time.dataset.format) time.textContent = timeFormats[time.dataset.format].format(at);
+    time.title = `${timeFormats.stamp.format(at)} (${time.dateTime})`;
+  }
+}
+showLocalTime(document);
+
+document.documentElement.classList.add("has-script");
+document.addEventListener("change", ({ target }) => {
+  if (!target.matches("[data-select-all]")) return;
+  for (const box of target.form.querySelectorAll("[name=id]")) box.checked = target.checked;
+});
 
 function update(page) {
   const said = document.querySelector("[data-announce]")?.textContent;
@@ -97,9 +122,12 @@ function update(page) {
     for (const open of region.querySelectorAll("details[open]")) page.getElementById(open.id)?.setAttribute("open", "");
     const focused = focusable(region).find((one) => one === document.activeElement);
     region.replaceChildren(...fresh.childNodes);
-    focusable(region).find((one) => one.href === focused?.href && one.textContent === focused?.textContent)?.focus({ preventScroll: true });
+    showLocalTime(region);
+    focusable(region).find((one) => one.href === focused?.href && one.value === focused?.value && one.textContent === focused?.textContent)
+      ?.focus({ preventScroll: true });
   }
   document.title = page.title;
+  Object.assign(document.getElementById("main").dataset, page.getElementById("main").dataset);
   const says = document.querySelector("[data-announce]")?.textContent;
   if (says !== said) document.getElementById("announce").textContent = says;
 }
@@ -120,8 +148,8 @@ if (live) {
         update(response);
         fresh = new Date();
       }
-      const why = status === 401 ? "Your login has ended: load the page anew." : "The console does not answer.";
-      const text = status === 200 ? "" : `${why} This is how it stood at ${fresh.toISOString().slice(11, 19)} UTC.`;
+      const why = status === 401 ? "Your session has expired: reload the page." : "The console does not answer.";
+      const text = status === 200 ? "" : `${why} Last updated at ${timeFormats.clock.format(fresh)}.`;
       if (offline.textContent !== text) [offline.textContent, offline.hidden] = [text, !text];
       if (status === 401) return;
     }
