@@ -120,6 +120,8 @@ func (all schemas) of(t reflect.Type) *schema {
 		return all.of(t.Elem())
 	case t == reflect.TypeFor[time.Time]():
 		return &schema{Type: "string", Format: "date-time"}
+	case t == reflect.TypeFor[[]byte]():
+		return &schema{Type: "string", Format: "byte", Nullable: true}
 	case t.Implements(reflect.TypeFor[json.Marshaler]()):
 		return &schema{Nullable: true}
 	case t.Implements(reflect.TypeFor[encoding.TextMarshaler]()):
