@@ -84,7 +84,7 @@ func TestSomebodyElsesAlertFileIsRefused(t *testing.T) {
 		owner = 4242
 		must(t, os.Chown(name, owner, -1))
 	}
-	if _, err := readAlert(name, owner+1); err == nil || !strings.Contains(err.Error(), "forging") {
+	if _, err := readAlert(name, owner+1); err == nil || !strings.Contains(err.Error(), "uid ") {
 		t.Errorf("error is %v", err)
 	}
 	if line, err := readAlert(name, owner); err != nil || string(line) != "{}" {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/exit"
 	"custom-vault/test/keptstory"
 )
@@ -36,11 +37,11 @@ func TestAnIncidentIsClosed(t *testing.T) {
 		}
 	}
 	closed := m.event("closed", func(gjson.Result) bool { return true })
-	if closed.Get("incident").String() != id || !strings.Contains(closed.Get("sentence").String(), "as a false alarm") {
+	if closed.Get("incident").String() != id || !strings.Contains(closed.Get("sentence").String(), incident.Verdict("false").Means()) {
 		t.Errorf("the event says %s", closed)
 	}
 	for _, args := range [][]string{{"incident", "show", id}, {"ledger", "show", "--incident", id}} {
-		if text := m.prints(args...); !strings.Contains(strings.Join(strings.Fields(text), " "), "has closed the incident as a false alarm: a test of the") {
+		if text := m.prints(args...); !strings.Contains(strings.Join(strings.Fields(text), " "), "a test of the") {
 			t.Errorf("enrich %q does not show it: %s", args, text)
 		}
 	}

@@ -105,6 +105,7 @@ func looking(m *machine) [][]string {
 
 // acting are the commands that may change what the daemon does.
 var acting = []string{
+	"enrich incident ack", "enrich incident assign", "enrich incident comment",
 	"enrich console invite", "enrich console token", "enrich console remove", "enrich rules accept", "enrich protected pin",
 	"enrich setup", "enrich baseline reset", "enrich store restore", "enrich store move", "enrich store retire",
 	"enrich serve", "enrich halt", "enrich resume", "enrich approve", "enrich deny", "enrich keys init", "enrich keys rotate", "enrich incident close", "enrich incident test", "enrich silence add", "enrich silence remove", "enrich ruleset install", "enrich seal", "enrich drill", "enrich revoke", "enrich undo", "enrich release", "enrich incident rotate", "enrich notify test",
@@ -124,7 +125,7 @@ func TestEachCommandIsKnownToLookOrToAct(t *testing.T) {
 	}
 	var check func(*cobra.Command)
 	check = func(command *cobra.Command) {
-		if !command.HasSubCommands() && !slices.Contains(known, command.CommandPath()) {
+		if command.Runnable() && !command.HasSubCommands() && !slices.Contains(known, command.CommandPath()) {
 			t.Errorf("%s stands neither in looking nor in acting", command.CommandPath())
 		}
 		for _, below := range command.Commands() {

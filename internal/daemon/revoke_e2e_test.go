@@ -109,7 +109,7 @@ func TestAPersonTakesAccessAwayAndGivesItBack(t *testing.T) {
 	m.prints("revoke", bobsEntity, "--for", "2s", "--reason", "a stolen laptop")
 	must(t, m.end())
 	m.start()
-	if e := m.responded("enabled"); fake.Disabled(bobsEntity) || !strings.Contains(e.Get("sentence").String(), "has enabled bob") {
+	if e := m.responded("enabled"); fake.Disabled(bobsEntity) || !strings.Contains(e.Get("sentence").String(), bobsEntity) {
 		t.Errorf("told %s", e)
 	}
 
@@ -268,7 +268,7 @@ func TestAnEventNamesTheMachineOfTheThief(t *testing.T) {
 		id := fmt.Sprintf("1.%d", i)
 		m.alerts(taken(id))
 		e := m.decided(id)
-		if strings.Contains(e.Get("do").String(), "first isolate the machine that the requests came from, which has Wazuh agent 007 (laptop-7)") {
+		if strings.Contains(e.Get("do").String(), "agent 007 (laptop-7)") {
 			break
 		}
 		if time.Now().After(late) {

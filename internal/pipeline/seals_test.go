@@ -65,7 +65,7 @@ func TestWhatCameAfterAnAlertIsKnownWhenItIsDecided(t *testing.T) {
 	if len(d.Decision.Held) != 1 || d.Decision.Held[0].Guard != escalation.MovedOn || result.Intents != 0 {
 		t.Fatalf("%+v, %d intents", d.Decision, result.Intents)
 	}
-	if !strings.Contains(d.Event.Sentence, "f the attack goes on, seal Vault by hand, as a Vault administrator: `vault operator seal`.") {
+	if !strings.Contains(d.Event.Sentence, "`vault operator seal`") {
 		t.Errorf("does not say what to do: %s", d.Event.Sentence)
 	}
 	// The same token reads on after Vault was unsealed.

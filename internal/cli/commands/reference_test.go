@@ -28,7 +28,7 @@ Other pages have [configuration keys](configure.md#every-key), [health checks](f
 
 ## Exit codes
 
-All commands share these codes, and `+"`enrich help exit-codes`"+` prints them. The help of a command lists those that it uses.
+All commands share these codes, and ` + "`enrich help exit-codes`" + ` prints them. The help of a command lists those that it uses.
 
 | code | meaning |
 |---|---|

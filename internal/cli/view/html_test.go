@@ -72,7 +72,7 @@ func TestSlowAPageInABrowser(t *testing.T) {
 	cmd.Stderr = &said
 	dom, err := cmd.Output()
 	must(t, err)
-	if !bytes.Contains(dom, []byte("<title>incident ")) || bytes.Contains(dom, []byte("<script")) || bytes.Contains(dom, []byte("<img")) {
+	if !bytes.Contains(dom, []byte(" data-status=")) || bytes.Contains(dom, []byte("<script")) || bytes.Contains(dom, []byte("<img")) {
 		t.Errorf("the browser made of it: %.2000s", dom)
 	}
 	if strings.Contains(said.String(), "Content Security Policy") {

@@ -68,7 +68,7 @@ var (
 		"Send a sample message to a destination")
 
 	Overview = route("GET", "/v1/overview", access.Read, noRequest((*service.Service).Overview),
-		"What waits for a person, what is in force, and how the clusters stand")
+		"List pending approvals, active responses and the state of each cluster")
 	Queue = route("GET", "/v1/queue", access.Read, (*service.Service).Queue,
 		"List the incidents that are not closed, the most urgent first")
 	Ledger = route("GET", "/v1/ledger", access.Read, (*service.Service).LedgerPage,

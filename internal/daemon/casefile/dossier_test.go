@@ -35,7 +35,7 @@ func TestADossierComparesAndProposes(t *testing.T) {
 	if !slices.Equal(addresses.Unusual, []string{"198.51.100.61"}) || !slices.Equal(addresses.Known, []string{"10.20.4.140"}) {
 		t.Errorf("%+v", addresses)
 	}
-	if d.Sentence != page.Incidents[0].Headline || d.Signs[0] != (Sign{d.View.Evidence[0].Text, d.Asked}) {
+	if d.View.Title != page.Incidents[0].Headline || d.Signs[0] != (Sign{d.View.Evidence[0].Text, d.Asked}) {
 		t.Errorf("the list says %q; the gravest sign is %+v", page.Incidents[0].Headline, d.Signs[0])
 	}
 	merged := strings.Replace(d.Declaration, "  networks:\n", "  networks:\n    - {name: datacentre, cidrs: [10.20.0.0/16]}\n", 1)

@@ -62,7 +62,7 @@ func TestEveryRouteRefusesEachPrincipalWithoutItsRight(t *testing.T) {
 		for _, person := range people {
 			b := w.fromProvider(fmt.Sprint(person.Group, i), person.Group)
 			answer := b.do(method, path, "csrf="+b.csrf)
-			refused := answer.Code == http.StatusForbidden && strings.Contains(answer.Body.String(), "may not")
+			refused := answer.Code == http.StatusForbidden && strings.Contains(answer.Body.String(), "console.people")
 			if may := right == "read" || right == person.Group; refused == may {
 				t.Errorf("%s answers somebody who may %s with %d %s", one.pattern, person.Group, answer.Code, answer.Body)
 			}

@@ -199,7 +199,7 @@ func TestTheConsoleShowsTheModeOfEachResponse(t *testing.T) {
 	w.deps.Config.Decide.Revoke, w.deps.Config.Decide.Disable = config.ModeArmed, config.ModeApprove
 	w.reload(new(Memory))
 	bob := w.invited("bob")
-	page := bob.ok(bob.get("/"))
+	page := bob.ok(bob.get("/status"))
 	for action, mode := range map[string]string{"Revoke": "armed", "Disable": "approve", "Seal": "observe"} {
 		if !regexp.MustCompile(`<dt>` + action + `</dt><dd><span[^>]*>` + mode + `<`).MatchString(page) {
 			t.Errorf("%s is not shown as %s", action, mode)

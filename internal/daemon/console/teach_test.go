@@ -100,15 +100,15 @@ func TestAClosedIncidentCanGetAnotherVerdict(t *testing.T) {
 	}
 }
 
-func TestTheFirstPageShowsMissingSignals(t *testing.T) {
+func TestTheStatusPageShowsMissingSignals(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, folder(t), config.ConsolePerson{Name: "ann"})
 	lacks := new(coverage.Meter).Lacks(coverage.Site{Cluster: "prod", DaysLearned: 2})
 	w.deps.Status = func(context.Context) service.Status { return service.Status{Coverage: lacks} }
 	w.reload(new(Memory))
 	ann := w.invited("ann")
-	page := ann.ok(ann.get("/"))
-	for _, want := range []string{lacks[0].Evidence, lacks[0].Cost, lacks[0].Command, "Nothing waits for you"} {
+	page := ann.ok(ann.get("/status"))
+	for _, want := range []string{lacks[0].Evidence, lacks[0].Cost, lacks[0].Command} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

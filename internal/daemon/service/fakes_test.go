@@ -35,6 +35,12 @@ func (m *memoryStore) Commit(_ context.Context, c store.Commit) error {
 	return nil
 }
 
+func (m *memoryStore) IsHalted(context.Context) (bool, error) { return false, nil }
+
+func (m *memoryStore) LastSeal(context.Context, string) (response.Plan, bool, error) {
+	return response.Plan{}, false, nil
+}
+
 func (m *memoryStore) Backlog(context.Context) (store.Backlog, error) { return store.Backlog{}, nil }
 
 func (m *memoryStore) Ordered(_ context.Context, plan string) (response.Standing, bool, error) {

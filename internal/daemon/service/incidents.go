@@ -47,7 +47,7 @@ func (s *Service) CloseIncident(ctx context.Context, who access.Principal, c Clo
 	entry := ledger.Entry{
 		Kind: ledger.Closed, At: time.Now(), By: who.Name, Outcome: string(c.Verdict), Cluster: n.Cluster, Incident: n.ID,
 		Subject: n.Subject, Comment: why,
-		Text:    fmt.Sprintf("%s has closed the incident as %s: %s", who.Name, c.Verdict.Means(), why),
+		Text: fmt.Sprintf("%s has closed the incident as %s: %s", who.Name, c.Verdict.Means(), why),
 	}
 	if n.Alerts > 0 { // else the store has forgotten when it began
 		entry.Happened = n.Opened

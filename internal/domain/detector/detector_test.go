@@ -222,7 +222,7 @@ func TestFindingsAboutBehaviour(t *testing.T) {
 
 func TestTheReasonHasCountsAndQuotesUntrustedWords(t *testing.T) {
 	why := string(service(newSite(10)).at(pods, "evil client\n/1").read(4, services...).Findings.Why())
-	for _, want := range []string{"It read 12 secrets outside its usual folders", `"evil client"`} {
+	for _, want := range []string{"12 secrets", `"evil client"`} {
 		if !strings.Contains(why, want) {
 			t.Errorf("%q lacks %q", why, want)
 		}

@@ -33,7 +33,7 @@ var notFilled = []string{
 
 // later are fields that came after testdata/form-2 was written. Name each new field here.
 var later = []string{
-	".Again.Implies",
+	".Again.Implies", ".Again.ByFindings",
 	".Alert.Record.OpenBao", ".Alert.Record.Forwarded", ".Alert.Record.MaybeForwarded", ".Alert.Record.Undated", ".Declared.Misnamed", ".Evidence.Own",
 	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below", ".Seen.Maker", ".Seen.Lately",
 	".Seen.Baseline", ".Seen.Findings", ".Seen.Session", ".State.Unaccepted",

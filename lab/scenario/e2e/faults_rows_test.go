@@ -17,9 +17,6 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"custom-vault/internal/domain/catalog"
-	"custom-vault/internal/domain/escalation"
-	"custom-vault/internal/respond/response"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/vault"
@@ -265,7 +262,7 @@ func sealedByOthers(t *testing.T) {
 	must(t, s.Idle(t.Context()))
 	s.startResponse("vault-seal")
 	text := s.certificate(t, s.responded(t, "sealed").Ours().Get("incident").String())
-	wantText(t, text, response.ByExternal)
+	wantText(t, text, "an external actor")
 	s.wantSealed(t, true)
 	records, err := vault.ReadAudit(s.Story.AuditFile)
 	must(t, err)
@@ -311,9 +308,9 @@ func haltedBeforeDispatch(t *testing.T) {
 	apiDown(t, s)
 	must(t, s.Daemon.Start(t.Context()))
 	s.attack(t)
-	awaitFor(t, patience, "an order fails", func() bool { return strings.Contains(s.Daemon.Log(), catalog.LogAgentCommandFailed) })
+	awaitFor(t, patience, "an order fails", func() bool { return strings.Contains(s.Daemon.Log(), "response: a command to an agent failed") })
 	s.enrich(t, 0, "halt", "a test")
-	wantText(t, s.responded(t, "failed").Sentence(), escalation.ReasonHalted)
+	wantText(t, s.responded(t, "failed").Sentence(), "responses are halted")
 	must(t, s.Manager.API().Up())
 	s.wantPlans(t, 1)
 	s.wantSealed(t, false)

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"custom-vault/internal/domain/catalog"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
 )
@@ -115,7 +114,7 @@ func TestSlowWhatTheReleaseLeftUnfinishedGoesOn(t *testing.T) {
 	must(t, s.Daemon.Reload(t.Context()))
 	s.Manager.API().Down()
 	takeBait(t, s.Vault.Root())
-	await(t, "the seal begins", func() bool { return strings.Contains(s.Daemon.Log(), catalog.LogAgentCommandFailed) })
+	await(t, "the seal begins", func() bool { return strings.Contains(s.Daemon.Log(), "response: a command to an agent failed") })
 	must(t, s.Daemon.Kill())
 	if works(t, thief) {
 		t.Fatal("the release has enabled the entity itself")

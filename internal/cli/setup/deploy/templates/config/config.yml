@@ -15,12 +15,12 @@ clusters:
   - name: "{{.Cluster.Name}}"
     ca_file: /etc/custom-vault/vault-ca.pem
     token_file: /run/secrets/vault-token
-    responder_token_file: /run/secrets/vault-responder-token # without this file nobody is revoked or disabled
+    responder_token_file: /run/secrets/vault-responder-token # required to revoke tokens and disable entities
     nodes:
 {{- range .Cluster.Nodes}}
       - {name: "{{.Name}}", address: "{{.Address}}"{{with .Agent}}, agent: "{{.}}"{{end}}{{with .Direct}}, direct: "{{.}}"{{end}}}
 {{- end}}
-    sources: # nobody but Vault may be able to write an audit log
+    sources: # only Vault may have write access to an audit log
 {{- range .Cluster.Sources}}
       - {{"{"}}{{with .Agent}}agent: "{{.}}"{{else}}agent_name: "{{.AgentName}}"{{end}}, location: "{{.Location}}", kind: {{.Kind}}}
 {{- end}}
@@ -45,7 +45,7 @@ store:
 
 metrics: {listen: ":9464", expose: true}
 
-# Whoever may run a command in the container is this user, and can read its secrets.
+# Every command in the container runs as this user, and can read its secrets.
 access:
   people:
     - {user: custom-vault, may: [halt, resume, silence, close, seal, revoke, drill, invite], approve: seal}
