@@ -94,6 +94,7 @@ func wantValues(t *testing.T, corrected map[string]string, path string, want, go
 		for key, field := range want.Map() {
 			wantValues(t, corrected, path+"."+key, field, fields[key])
 		}
+	case isReworded(path, want.Str, got.Str):
 	case want.Type != got.Type || want.String() != got.String():
 		t.Errorf("%s is %s, the release had %s", path, got.Raw, want.Raw)
 	}
