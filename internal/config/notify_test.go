@@ -35,9 +35,11 @@ func TestADestinationHasWhatItNeeds(t *testing.T) {
 		"{name: m, kind: mail, url: \"smtps://mail.example.com\", from: a@example.com, to: [b@example.com]}":                             "",
 		"{name: m, kind: mail, url: \"smtp://mail.example.com:587\", from: a@example.com, to: [b@example.com], user: a, token_file: /p}": "",
 		"{name: m, kind: mail, url: \"https://mail.example.com\", from: a@example.com, to: [b@example.com]}":                             "is not an address such as smtps",
-		"{name: m, kind: mail, url: \"smtps://mail.example.com\", from: a, to: [b@example.com]}":                                         "is not a mail address",
-		"{name: m, kind: mail, url: \"smtps://mail.example.com\", from: a@example.com, to: [b@example.com], user: a}":                    "user and token_file belong together",
-		"{name: t, kind: template, url_file: /u}":                                                                                        "template_file: is missing",
+		"{name: m, kind: mail, url: \"smtps://mail.example.com\", from: a, to: " +
+			"[b@example.com]}": "is not a mail address",
+		"{name: m, kind: mail, url: \"smtps://mail.example.com\", from: a@example.com, to: " +
+			"[b@example.com], user: a}": "user and token_file belong together",
+		"{name: t, kind: template, url_file: /u}": "template_file: is missing",
 	} {
 		_, err := Parse([]byte("notify: [" + text + "]\n"))
 		if says == "" && err != nil || says != "" && (err == nil || !strings.Contains(err.Error(), says)) {

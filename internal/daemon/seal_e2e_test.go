@@ -54,7 +54,8 @@ func TestAPersonSealsByHand(t *testing.T) {
 		}
 	}
 	m.prints("halt")
-	if code, said := m.quiet("seal", "--reason", "a stolen token", "--yes"); code != exit.Held || !strings.Contains(said, escalation.ReasonHalted) {
+	if code, said := m.quiet("seal", "--reason", "a stolen token", "--yes"); code != exit.Held ||
+		!strings.Contains(said, escalation.ReasonHalted) {
 		t.Errorf("halted: %d, %s", code, said)
 	}
 	m.prints("resume")

@@ -280,7 +280,8 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 	})
 	for range 2 {
 		code, said := r.statusSays()
-		if code != exit.Failed || !strings.Contains(said, "custom-vault sealed Vault cluster prod because of ") || !strings.Contains(said, "enrich texts sealed-by-us") ||
+		if code != exit.Failed || !strings.Contains(said, "custom-vault sealed Vault cluster prod because of ") ||
+			!strings.Contains(said, "enrich texts sealed-by-us") ||
 			!strings.Contains(said, "plan plan-") || !strings.Contains(said, "incident ") || strings.Contains(said, "Vault cluster prod does not answer") {
 			t.Errorf("exit code %d: %s", code, said)
 		}

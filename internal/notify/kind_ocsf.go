@@ -116,7 +116,8 @@ func OCSF(n Notice) (Message, error) {
 		Metadata: ocsfMetadata{Version: ocsfVersion, Product: ocsfProduct{source, source}, UID: t.ID, Correlation: t.Incident},
 		Unmapped: map[string]json.RawMessage{"custom_vault": t.Body},
 	}
-	finding := ocsfFinding{UID: t.ID, Title: cmp.Or(s.headline, s.text), Text: s.text, Created: e.Time, Link: s.link, Types: []string{string(t.Kind)}}
+	finding := ocsfFinding{UID: t.ID, Title: cmp.Or(s.headline, s.text), Text: s.text, Created: e.Time, Link: s.link,
+		Types: []string{string(t.Kind)}}
 	for _, o := range n.observables() {
 		kind := [...]int{aUser: 4, anAddress: 2, aResource: 10}[o.what] // User Name, IP Address, Resource UID
 		e.Observables = append(e.Observables, ocsfObservable{"unmapped.custom_vault." + o.field, kind, o.value})

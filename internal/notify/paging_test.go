@@ -187,11 +187,12 @@ func TestTheReasonOfSeveralChangesInOneNotice(t *testing.T) {
 		closed bool
 		want   reason
 	}{
-		"a theft and its revocation":   {[]event.Event{alert, responseOf("dispatched"), responseOf("proved")}, thread{}, false, reasonFirst},
-		"an approval among alerts":     {[]event.Event{alert, waiting, alert}, paged, false, reasonApproval},
-		"an approval with its answer":  {[]event.Event{waiting, question(event.ApprovalDenied)}, paged, false, reasonAcknowledged},
-		"a failure after an ack":       {[]event.Event{acknowledging, responseOf("failed")}, paged, false, reasonFailure},
-		"a failure that has passed":    {[]event.Event{responseOf("stuck"), responseOf("sealed")}, thread{At: "x", Severity: incident.High}, false, reasonUpdate},
+		"a theft and its revocation":  {[]event.Event{alert, responseOf("dispatched"), responseOf("proved")}, thread{}, false, reasonFirst},
+		"an approval among alerts":    {[]event.Event{alert, waiting, alert}, paged, false, reasonApproval},
+		"an approval with its answer": {[]event.Event{waiting, question(event.ApprovalDenied)}, paged, false, reasonAcknowledged},
+		"a failure after an ack":      {[]event.Event{acknowledging, responseOf("failed")}, paged, false, reasonFailure},
+		"a failure that has passed": {[]event.Event{responseOf("stuck"), responseOf("sealed")},
+			thread{At: "x", Severity: incident.High}, false, reasonUpdate},
 		"a failure before the verdict": {[]event.Event{responseOf("failed"), closing}, paged, true, reasonClosed},
 		"a failure after the verdict":  {[]event.Event{closing, responseOf("reopened")}, paged, true, reasonFailure},
 		"an alert after an ack":        {[]event.Event{acknowledging, alert}, paged, false, reasonSeverity},
@@ -284,7 +285,8 @@ func TestOpsgenieHasClosedAnAlertBeforeItGetsTheNext(t *testing.T) {
 func TestThreadsOfTheLastReleaseGoOn(t *testing.T) {
 	t.Parallel()
 	for kept, want := range map[string]thread{
-		"known": {At: "inc-1"}, "resolved": {At: "inc-1", Over: true, Status: incident.StatusClosed}, "1503435956.000247": {At: "1503435956.000247"}, "~4": {At: "~4"}, "": {},
+		"known": {At: "inc-1"}, "resolved": {At: "inc-1", Over: true,
+			Status: incident.StatusClosed}, "1503435956.000247": {At: "1503435956.000247"}, "~4": {At: "~4"}, "": {},
 	} {
 		if got := parseThread(kept, "inc-1"); got.String() != want.String() || parseThread(got.String(), "inc-1").String() != want.String() {
 			t.Errorf("%q: %+v", kept, got)
@@ -369,7 +371,8 @@ func TestWithoutAConsoleAMessageLinksToWazuhAndWithoutTheStoreItStillGoes(t *tes
 	}
 	body := s.requests()[0].body
 	link, _ := url.QueryUnescape(gjson.Get(body, `blocks.#(text.text%"<https*").text.text`).Str)
-	if !strings.HasPrefix(gjson.Get(body, "text").Str, "Vault allowed bob") || !strings.HasPrefix(link, "<https://wazuh.example.com/app/discover#") ||
+	if !strings.HasPrefix(gjson.Get(body, "text").Str, "Vault allowed bob") ||
+		!strings.HasPrefix(link, "<https://wazuh.example.com/app/discover#") ||
 		!strings.Contains(link, `query:'data.custom_vault.incident:"inc-1"'`) {
 		t.Errorf("%s", body)
 	}

@@ -76,7 +76,8 @@ func TestPeopleAreAskedOnceBecauseOfEachActor(t *testing.T) {
 	if err := w.answer(t, asked[0], false); err != nil {
 		t.Fatal(err)
 	}
-	if d := w.reads(t, "4", "bobs-token").Decided[0].Decision; d.Asks != escalation.Record || !strings.Contains(d.Held[0].Reason, asked[0].ID) {
+	if d := w.reads(t, "4", "bobs-token").Decided[0].Decision; d.Asks != escalation.Record ||
+		!strings.Contains(d.Held[0].Reason, asked[0].ID) {
 		t.Errorf("asked again right after a no: %+v", d)
 	}
 }

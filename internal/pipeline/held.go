@@ -59,7 +59,8 @@ func (p *Pipeline) recordHeld(j *job, d *Decided, now time.Time) {
 		Text: fmt.Sprintf("A rule asked to %s, and guards held it back: %s", d.Decision.Wanted, cmp.Or(event.Deed(d.Input), d.Identity.Name())),
 	}
 	if len(guards) == 0 {
-		e.Outcome, e.Text = "told", fmt.Sprintf("An operator was asked to %s: %s. %s", d.Decision.Wanted, cmp.Or(event.Deed(d.Input), d.Identity.Name()), d.Decision.Undone)
+		e.Outcome, e.Text = "told", fmt.Sprintf("An operator was asked to %s: %s. %s", d.Decision.Wanted,
+			cmp.Or(event.Deed(d.Input), d.Identity.Name()), d.Decision.Undone)
 	}
 	j.commit.Entries = append(j.commit.Entries, e)
 	if last {

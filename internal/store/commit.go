@@ -295,7 +295,8 @@ func (s *Store) LastIncidents(ctx context.Context, cluster string, subjects []st
 func (s *Store) GraveIncident(ctx context.Context, cluster string, since time.Time) (*incident.Incident, error) {
 	var n incident.Incident
 	ok, err := s.find(ctx, "what goes on at "+cluster, incidentFields(&n),
-		selectIncidents+`WHERE cluster=$1 AND last>=$2 AND highest IN ('notify','revoke','disable','seal') ORDER BY last DESC LIMIT 1`, cluster, millis(since))
+		selectIncidents+
+			`WHERE cluster=$1 AND last>=$2 AND highest IN ('notify','revoke','disable','seal') ORDER BY last DESC LIMIT 1`, cluster, millis(since))
 	if !ok {
 		return nil, err
 	}

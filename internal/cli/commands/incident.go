@@ -54,14 +54,15 @@ func newShow(opts *cli.Options) *cobra.Command {
 
 func newReport(opts *cli.Options) *cobra.Command {
 	var month, html string
-	command := cli.Reading(opts, "report", "Show a month's incidents and response times", cobra.NoArgs, func(ctx context.Context, history service.History, _ []string) (view.Result, error) {
-		begin, err := terminal.ParseMonth(month, time.Now())
-		if err != nil {
-			return nil, cli.Usage(err)
-		}
-		found, err := history.Month(ctx, access.StoreReader(), begin)
-		return view.Month{Month: found, HTML: html}, err
-	})
+	command := cli.Reading(opts, "report", "Show a month's incidents and response times", cobra.NoArgs,
+		func(ctx context.Context, history service.History, _ []string) (view.Result, error) {
+			begin, err := terminal.ParseMonth(month, time.Now())
+			if err != nil {
+				return nil, cli.Usage(err)
+			}
+			found, err := history.Month(ctx, access.StoreReader(), begin)
+			return view.Month{Month: found, HTML: html}, err
+		})
 	command.Flags().StringVar(&month, "month", "", "`month` in which the incidents began, such as 2026-11; by default the last one")
 	command.Flags().StringVar(&html, "html", "", "write a page into a `file`")
 	command.MarkFlagsMutuallyExclusive("json", "html")
@@ -94,11 +95,12 @@ func newIncidentSearch(opts *cli.Options) *cobra.Command {
 
 func newIncidentTest(opts *cli.Options) *cobra.Command {
 	var test casefile.Test
-	command := cli.Reading(opts, "test ID [ALERTS.json]...", "Create a rule test from an incident", cobra.MinimumNArgs(1), func(ctx context.Context, history service.History, args []string) (view.Result, error) {
-		test.Alerts = args[1:]
-		found, err := history.WriteTest(ctx, access.StoreReader(), args[0], test.Under(opts.Config))
-		return view.WrittenTest{WrittenTest: found}, err
-	})
+	command := cli.Reading(opts, "test ID [ALERTS.json]...", "Create a rule test from an incident", cobra.MinimumNArgs(1),
+		func(ctx context.Context, history service.History, args []string) (view.Result, error) {
+			test.Alerts = args[1:]
+			found, err := history.WriteTest(ctx, access.StoreReader(), args[0], test.Under(opts.Config))
+			return view.WrittenTest{WrittenTest: found}, err
+		})
 	command.Flags().StringVar(&test.To, "to", "", "`file` to write; by default ID.yml in this folder")
 	return command
 }

@@ -20,7 +20,8 @@ import (
 
 func newLedger(opts *cli.Options) *cobra.Command {
 	flags := &cli.StoreOptions{Options: opts}
-	command := cli.Group("ledger", "Show and verify the tamper-evident record of decisions and responses", newLedgerShow(flags), newLedgerVerify(flags), newLedgerHead(flags))
+	command := cli.Group("ledger", "Show and verify the tamper-evident record of decisions and responses", newLedgerShow(flags),
+		newLedgerVerify(flags), newLedgerHead(flags))
 	command.PersistentFlags().StringVar(&flags.Store, "store", "", "`folder` with a copy of the store, instead of the configured one")
 	return command
 }
@@ -88,30 +89,32 @@ func newLedgerHead(flags *cli.StoreOptions) *cobra.Command {
 }
 
 func newIncidentCertificate(opts *cli.Options) *cobra.Command {
-	return cli.Reading(opts, "certificate ID|last|PLAN", "Print the signed proof that a cluster was sealed", cobra.ExactArgs(1), func(ctx context.Context, history service.History, args []string) (view.Result, error) {
-		found, err := history.Certificate(ctx, access.StoreReader(), args[0])
-		return view.Certificate(found), err
-	})
+	return cli.Reading(opts, "certificate ID|last|PLAN", "Print the signed proof that a cluster was sealed", cobra.ExactArgs(1),
+		func(ctx context.Context, history service.History, args []string) (view.Result, error) {
+			found, err := history.Certificate(ctx, access.StoreReader(), args[0])
+			return view.Certificate(found), err
+		})
 }
 
 func newVerify(opts *cli.Options) *cobra.Command {
 	var keys []string
 	var asJSON bool
-	command := &cobra.Command{Use: "verify FILE", Short: "Verify the certificate of a seal", Args: cobra.ExactArgs(1), RunE: func(cmd *cobra.Command, args []string) error {
-		if len(keys) == 0 { // on the manager the key is at hand
-			if cfg, err := opts.Load(); err == nil {
-				keys = audit.KeyIn(cfg.Store.Dir)
+	command := &cobra.Command{Use: "verify FILE", Short: "Verify the certificate of a seal", Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(keys) == 0 { // on the manager the key is at hand
+				if cfg, err := opts.Load(); err == nil {
+					keys = audit.KeyIn(cfg.Store.Dir)
+				}
 			}
-		}
-		if len(keys) == 0 {
-			return cli.Usage(errors.New("name the public key of the manager's ledger: --key KEY (enrich ledger verify prints it there)"))
-		}
-		genuine, err := audit.OpenCertificate(args[0], keys)
-		if err != nil {
-			return cli.Coded(err)
-		}
-		return cli.Show(cmd, asJSON, genuine.Certificate, genuine.Write)
-	}}
+			if len(keys) == 0 {
+				return cli.Usage(errors.New("name the public key of the manager's ledger: --key KEY (enrich ledger verify prints it there)"))
+			}
+			genuine, err := audit.OpenCertificate(args[0], keys)
+			if err != nil {
+				return cli.Coded(err)
+			}
+			return cli.Show(cmd, asJSON, genuine.Certificate, genuine.Write)
+		}}
 	command.Flags().StringArrayVar(&keys, "key", nil, "public `key` of the manager's ledger; optional on the manager itself")
 	command.Flags().BoolVar(&asJSON, "json", false, "print the certificate's content as JSON")
 	return command

@@ -31,21 +31,22 @@ func newNotify(opts *cli.Options) *cobra.Command {
 func newTail(opts *cli.Options) *cobra.Command {
 	var what tail.What
 	var since string
-	command := &cobra.Command{Use: "tail", Short: "Follow events as they arrive", Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) (err error) {
-		if since != "" {
-			if what.Since, err = terminal.ParseSince(since, time.Now()); err != nil {
-				return cli.Usage(err)
+	command := &cobra.Command{Use: "tail", Short: "Follow events as they arrive", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if since != "" {
+				if what.Since, err = terminal.ParseSince(since, time.Now()); err != nil {
+					return cli.Usage(err)
+				}
 			}
-		}
-		if what.Alerts == "" {
-			cfg, err := opts.Load()
-			if err != nil {
-				return err
+			if what.Alerts == "" {
+				cfg, err := opts.Load()
+				if err != nil {
+					return err
+				}
+				what.Alerts = cfg.Wazuh.AlertsFile()
 			}
-			what.Alerts = cfg.Wazuh.AlertsFile()
-		}
-		return cli.Failed(tail.Show(cmd.Context(), cmd.OutOrStdout(), what))
-	}}
+			return cli.Failed(tail.Show(cmd.Context(), cmd.OutOrStdout(), what))
+		}}
 	flags := command.Flags()
 	flags.StringVar(&since, "since", "", "begin at a `time`: 2026-11-24, 2026-11-24T14:00:00Z, or 30d or 12h ago; by default now")
 	flags.IntVar(&what.Level, "level", 0, "only events of this `level` or higher")
@@ -65,22 +66,24 @@ func newSilence(opts *cli.Options) *cobra.Command {
 			found, err := api.Silences.Call(ctx, daemon, api.None{})
 			return view.Silences(found), err
 		}),
-		cli.Asking(opts, "remove ID", "End a silence early", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
-			found, err := api.EndSilence.Call(ctx, daemon, args[0])
-			return view.Said(found), err
-		}))
+		cli.Asking(opts, "remove ID", "End a silence early", cobra.ExactArgs(1),
+			func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+				found, err := api.EndSilence.Call(ctx, daemon, args[0])
+				return view.Said(found), err
+			}))
 }
 
 func newSilenceAdd(opts *cli.Options) *cobra.Command {
 	var s escalation.Silence
 	var until string
-	command := cli.Asking(opts, "add", "Silence the events of an actor or a rule", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (_ view.Result, err error) {
-		if s.Until, err = terminal.ParseUntil(until, time.Now()); err != nil {
-			return nil, cli.Usage(err)
-		}
-		found, err := api.Silence.Call(ctx, daemon, s)
-		return view.Silences{found}, err
-	})
+	command := cli.Asking(opts, "add", "Silence the events of an actor or a rule", cobra.NoArgs,
+		func(ctx context.Context, daemon *api.Client, _ []string) (_ view.Result, err error) {
+			if s.Until, err = terminal.ParseUntil(until, time.Now()); err != nil {
+				return nil, cli.Usage(err)
+			}
+			found, err := api.Silence.Call(ctx, daemon, s)
+			return view.Silences{found}, err
+		})
 	command.Flags().StringVar(&s.Subject, "subject", "", "`actor`: a login name, a role, an entity, an accessor, or the "+
 		"subject of an incident")
 	command.Flags().StringVar(&s.Rule, "rule", "", "`name` of a rule of custom-vault, or id of a rule of Wazuh")

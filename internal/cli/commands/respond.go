@@ -27,22 +27,23 @@ func newSeal(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Seal}
 	var yes, dryRun bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "seal", "Seal a Vault cluster now", cobra.NoArgs, func(ctx context.Context, running *api.Client, _ []string) (said view.Result, err error) {
-		err = orStandIn(command, opts, running, func(daemon *api.Client) (err error) {
-			if dryRun {
-				said, err = cli.CheckOrder(ctx, daemon, order)
-				return err
-			}
-			said, err = cli.CarryOut(ctx, command, daemon, order, func(view.Preview) string {
-				if yes {
-					return ""
+	command = cli.Asking(opts, "seal", "Seal a Vault cluster now", cobra.NoArgs,
+		func(ctx context.Context, running *api.Client, _ []string) (said view.Result, err error) {
+			err = orStandIn(command, opts, running, func(daemon *api.Client) (err error) {
+				if dryRun {
+					said, err = cli.CheckOrder(ctx, daemon, order)
+					return err
 				}
-				return "No application gets a secret from this cluster until key holders unseal it. Seal it? [y/N] "
+				said, err = cli.CarryOut(ctx, command, daemon, order, func(view.Preview) string {
+					if yes {
+						return ""
+					}
+					return "No application gets a secret from this cluster until key holders unseal it. Seal it? [y/N] "
+				})
+				return err
 			})
-			return err
+			return said, err
 		})
-		return said, err
-	})
 	command.Flags().StringVar(&order.Why, "reason", "", "`reason` to record in events and the ledger")
 	command.Flags().StringVar(&order.Cluster, "cluster", "", "`name` of the cluster, where the configuration has several")
 	command.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
@@ -83,17 +84,18 @@ func newDrill(opts *cli.Options) *cobra.Command {
 	order := response.Command{Action: escalation.Drill}
 	var yes bool
 	var command *cobra.Command
-	command = cli.Asking(opts, "drill", "Test every step of a seal without sealing", cobra.NoArgs, func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
-		return cli.CarryOut(ctx, command, daemon, order, func(preview view.Preview) string {
-			viaAgent := slices.ContainsFunc(preview.Nodes, func(n response.ProposedNode) bool { return n.Agent != "" || n.Ways() == "" })
-			if yes || !preview.Drilled.IsZero() || !viaAgent {
-				return ""
-			}
-			return "No drill has succeeded with these agents yet. An older package does not answer. If you have changed\n" +
-				"wazuh.api.drill_command, a vault-seal from before December 2026 takes a drill for an order to SEAL.\n" +
-				"Has each of them the present one? [y/N] "
+	command = cli.Asking(opts, "drill", "Test every step of a seal without sealing", cobra.NoArgs,
+		func(ctx context.Context, daemon *api.Client, _ []string) (view.Result, error) {
+			return cli.CarryOut(ctx, command, daemon, order, func(preview view.Preview) string {
+				viaAgent := slices.ContainsFunc(preview.Nodes, func(n response.ProposedNode) bool { return n.Agent != "" || n.Ways() == "" })
+				if yes || !preview.Drilled.IsZero() || !viaAgent {
+					return ""
+				}
+				return "No drill has succeeded with these agents yet. An older package does not answer. If you have changed\n" +
+					"wazuh.api.drill_command, a vault-seal from before December 2026 takes a drill for an order to SEAL.\n" +
+					"Has each of them the present one? [y/N] "
+			})
 		})
-	})
 	command.Flags().StringVar(&order.Why, "reason", "to see whether a seal would work", "`reason` to record in events and the ledger")
 	command.Flags().StringVar(&order.Cluster, "cluster", "", "`name` of the cluster, where the configuration has several")
 	command.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
@@ -143,25 +145,28 @@ func newRevoke(opts *cli.Options) *cobra.Command {
 }
 
 func newUndo(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "undo INCIDENT|NAME", "Re-enable entities that custom-vault disabled", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
-		found, err := api.Undo.Call(ctx, daemon, service.Undoing{Of: args[0]})
-		return view.Said(found), err
-	})
+	return cli.Asking(opts, "undo INCIDENT|NAME", "Re-enable entities that custom-vault disabled", cobra.ExactArgs(1),
+		func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+			found, err := api.Undo.Call(ctx, daemon, service.Undoing{Of: args[0]})
+			return view.Said(found), err
+		})
 }
 
 func newRelease(opts *cli.Options) *cobra.Command {
-	return cli.Asking(opts, "release INCIDENT|PLAN", "Release a seal before you unseal, and list what to rotate", cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
-		found, err := api.Release.Call(ctx, daemon, args[0])
-		return view.Checklist(found), err
-	})
+	return cli.Asking(opts, "release INCIDENT|PLAN", "Release a seal before you unseal, and list what to rotate",
+		cobra.ExactArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+			found, err := api.Release.Call(ctx, daemon, args[0])
+			return view.Checklist(found), err
+		})
 }
 
 func newIncidentRotate(opts *cli.Options) *cobra.Command {
 	var why string
-	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what to revoke or rotate, and mark items complete", cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
-		found, err := api.Rotate.Call(ctx, daemon, service.Ticks{ID: args[0], Items: args[1:], Why: why})
-		return view.Checklist(found), err
-	})
+	command := cli.Asking(opts, "rotate ID [ITEM]...", "List what to revoke or rotate, and mark items complete",
+		cobra.MinimumNArgs(1), func(ctx context.Context, daemon *api.Client, args []string) (view.Result, error) {
+			found, err := api.Rotate.Call(ctx, daemon, service.Ticks{ID: args[0], Items: args[1:], Why: why})
+			return view.Checklist(found), err
+		})
 	command.Flags().StringVar(&why, "why", "", "`text` that describes what you did about the items")
 	return command
 }

@@ -45,7 +45,8 @@ func (s Scan) summary() []fact {
 		facts = append(facts, fact{Name: "if armed", Text: text})
 	}
 	if s.AllWatched > 0 {
-		facts = append(facts, fact{Name: "also seen", Text: counted(s.AllWatched, "observation") + ": unusual activity that would not have paged."})
+		facts = append(facts, fact{Name: "also seen",
+			Text: counted(s.AllWatched, "observation") + ": unusual activity that would not have paged."})
 	}
 	return facts
 }
@@ -118,7 +119,8 @@ func caveats(n scan.Incident) (all []string) {
 
 // shortLogObservations lists the largest observations of a log without a baseline: an attack may appear only there.
 func (s Scan) shortLogObservations(most int) fact {
-	f := fact{Name: "review", Text: "The log is too short for a baseline, so an attack may appear only as an observation. These are the largest."}
+	f := fact{Name: "review",
+		Text: "The log is too short for a baseline, so an attack may appear only as an observation. These are the largest."}
 	if !coverage.Has(s.Coverage, coverage.History) {
 		return f
 	}

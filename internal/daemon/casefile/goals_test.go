@@ -66,7 +66,10 @@ func TestAnApprovedSealIsToldAsItsPlanStands(t *testing.T) {
 		plan := response.Plan{ID: "plan-1", Cluster: "prod", Action: escalation.Seal, State: state, Started: now, Detail: "{}"}
 		m.goals = goalsOf([]response.Plan{plan}, nil)
 		n := gather(m, now)
-		offersSeal := slices.ContainsFunc(n.View.Next, func(s event.Step) bool { return s.Action == event.StepApprove || s.Action == event.StepSeal })
+		offersSeal := slices.ContainsFunc(n.View.Next, func(s event.Step) bool {
+			return s.Action == event.StepApprove ||
+				s.Action == event.StepSeal
+		})
 		if n.Why.State != state || n.Requests.All != 1 || stateOf(n.View.Header) != want || offersSeal {
 			t.Errorf("%s: %+v, %d requests, %+v", state, n.Why, n.Requests.All, n.View)
 		}

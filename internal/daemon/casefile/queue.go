@@ -101,7 +101,8 @@ func compareInQueue(a, b incidentview.Header) int {
 }
 
 func (b *Browser) countQueue(ctx context.Context, since time.Time) (c QueueCounts, err error) {
-	for severity, count := range map[incident.Severity]*int{incident.Critical: &c.Critical, incident.High: &c.High, incident.Medium: &c.Medium} {
+	for severity, count := range map[incident.Severity]*int{incident.Critical: &c.Critical, incident.High: &c.High,
+		incident.Medium: &c.Medium} {
 		if *count, err = b.index.CountQueued(ctx, severity, since, MaxCounted); err != nil {
 			return c, err
 		}

@@ -221,7 +221,8 @@ func (v *visit) planTeach(r request) (plan, error) {
 
 func (v *visit) planPasskey(request) (p plan, err error) {
 	p.Plan = pages.Plan{Title: "Add a passkey", Button: "Get a link", Effects: []string{
-		"You get a link that registers one more passkey for " + v.session.Account.Key(), "Keep it private: the first person to open it can sign as you",
+		"You get a link that registers one more passkey for " +
+			v.session.Account.Key(), "Keep it private: the first person to open it can sign as you",
 	}}
 	p.do = func() (outcome, error) {
 		issued, err := v.Service.InviteSelf(v.ctx, v.who, v.session.Account)

@@ -131,7 +131,8 @@ func storeBytes() gauge {
 }
 
 func fault() gauge {
-	return gauge{"faults", "Health checks that are failing, by their code. enrich status may show one up to a minute earlier.", []string{"code", "severity"}, prometheus.GaugeValue}
+	return gauge{"faults", "Health checks that are failing, by their code. enrich status may show one up to a minute earlier.",
+		[]string{"code", "severity"}, prometheus.GaugeValue}
 }
 
 func tokenValid() gauge {

@@ -103,7 +103,8 @@ func (i *Installation) judgeAPI(clock, now time.Time) (found []catalog.Finding) 
 	}
 	bugs := slices.DeleteFunc(managerBugs(), func(b hole) bool { return !versions.Before(version, b.mended) })
 	if len(bugs) > 0 {
-		found = append(found, fault(catalog.WazuhKnownBugs, "", nil, "Wazuh %s: %s (%s, fixed in %s)", version, bugs[0].what, bugs[0].cve, bugs[0].mended)...)
+		found = append(found, fault(catalog.WazuhKnownBugs, "", nil, "Wazuh %s: %s (%s, fixed in %s)", version, bugs[0].what,
+			bugs[0].cve, bugs[0].mended)...)
 	}
 	return found
 }

@@ -29,7 +29,8 @@ func (i *Installation) daemonRuns(context.Context) ([]catalog.Finding, error) {
 	case i.statusErr != nil && sqlite.InUse(i.Config.Store.Dir):
 		return fault(catalog.NotListening, "control", nil, "the daemon runs, and does not answer: %s", firstLine(i.statusErr)), nil
 	case i.statusErr != nil:
-		return fault(catalog.DaemonDown, "", nil, "the daemon does not run: its socket does not answer, and no process is using %s", i.Config.Store.Dir), nil
+		return fault(catalog.DaemonDown, "", nil, "the daemon does not run: its socket does not answer, and no process is using %s",
+			i.Config.Store.Dir), nil
 	}
 	var found []catalog.Finding
 	if before, _, _ := strings.Cut(i.status.Version, " "); before != i.Version && i.Version != "" {

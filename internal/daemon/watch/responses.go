@@ -92,7 +92,8 @@ func ReportPlans(ctx context.Context, r *catalog.Report, cfg config.Config, plan
 		listed := func(p response.Plan) bool { return p.Cluster == cluster.Name && !p.Ended.Before(state.Closed) }
 		ours := state.Running || !state.Closed.IsZero() && !slices.ContainsFunc(last, listed) // it has ended since last was read
 		if err = errors.Join(err, failed); ours || r.Has(catalog.ResponseIncomplete, cluster.Name) && slices.ContainsFunc(last, partly) {
-			r.Add(catalog.SealedByUs, cluster.Name, "custom-vault has sent the seal command to the nodes of Vault cluster %s", cluster.Name).Since = state.Began
+			r.Add(catalog.SealedByUs, cluster.Name, "custom-vault has sent the seal command to the nodes of Vault cluster %s",
+				cluster.Name).Since = state.Began
 		}
 	}
 	return err

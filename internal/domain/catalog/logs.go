@@ -23,7 +23,8 @@ var logs = []Text{
 	log("fault event", "the daemon could not write a health check's event to the store or to analysisd, and is retrying",
 		"analysts learn of the problem late", "look at the disk of store.dir, and whether analysisd runs"),
 	log("console", "a login or a passkey confirmation was rejected, a passkey was registered, or a page failed",
-		"an attacker may be trying to log in, or a user cannot", "look at the fields client, by and why; enrich console list shows who has a passkey"),
+		"an attacker may be trying to log in, or a user cannot", "look at the fields client, by and why; "+
+			"enrich console list shows who has a passkey"),
 	log("decide", "a rule could not be applied, or a cluster has no sources",
 		"an attack may lead to no response", "check the rules and the configuration: enrich rules lint FILE, enrich config check"),
 	log("follow", "alerts.json or the hook's journal cannot be read, or has lost lines",

@@ -25,5 +25,6 @@ func holdDrill(in Input, action Action) (string, bool) {
 	if in.Now.Sub(last) <= within {
 		return "", false
 	}
-	return fmt.Sprintf("the last successful drill on this cluster was %s ago, longer than decide.drilled_within allows", in.Now.Sub(last).Round(time.Hour)), true
+	return fmt.Sprintf("the last successful drill on this cluster was %s ago, longer than decide.drilled_within allows",
+		in.Now.Sub(last).Round(time.Hour)), true
 }

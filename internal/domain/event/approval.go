@@ -119,9 +119,10 @@ func named(user string) string { return display.Clip(display.Visible(user), maxS
 // Halted makes the event about somebody who has stopped all responses, or lets them go out again.
 func Halted(halted bool, by, why string, at time.Time) Event {
 	kind, a := KindHalted, account{
-		did:  named(by) + " halted all responses of custom-vault",
-		why:  "nothing is revoked, disabled or sealed until an operator resumes them",
-		next: []Step{{Text: "If this was not expected, resume them on the Wazuh manager", Commands: []string{"enrich resume"}, Action: StepResume}},
+		did: named(by) + " halted all responses of custom-vault",
+		why: "nothing is revoked, disabled or sealed until an operator resumes them",
+		next: []Step{{Text: "If this was not expected, resume them on the Wazuh manager", Commands: []string{"enrich resume"},
+			Action: StepResume}},
 	}
 	if !halted {
 		kind, a = KindResumed, account{did: named(by) + " resumed the responses of custom-vault", next: noAction}

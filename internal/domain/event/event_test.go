@@ -222,7 +222,8 @@ func TestAMisuseSaysWhoseTokenItWasAndWhatToDo(t *testing.T) {
 		if e.Intruder.Token != c.token || e.Intruder.Requests != c.requests {
 			t.Errorf("%s: %+v", e.Sentence, e.Intruder)
 		}
-		if policy := map[Credential]string{DaemonsToken: "wazuh-lookup", SamePolicyToken: "wazuh-lookup", SealersToken: "wazuh-seal"}[c.token]; !strings.Contains(e.Do, "`vault policy read "+policy+"`") {
+		if policy := map[Credential]string{DaemonsToken: "wazuh-lookup", SamePolicyToken: "wazuh-lookup",
+			SealersToken: "wazuh-seal"}[c.token]; !strings.Contains(e.Do, "`vault policy read "+policy+"`") {
 			t.Errorf("does not say how to see what the thief can do: %s", e.Do)
 		}
 	}

@@ -71,7 +71,8 @@ func OtherManager(a *alert.Alert, plan, cluster string) Event {
 		AlertID: a.ID, Agent: AgentOf(a), Cluster: cluster, Manager: a.Node,
 	}
 	e.describe(account{
-		did: fmt.Sprintf("Another manager sends commands to the agents of these Vault nodes: agent %s reports plan %s, which this manager did not make", a.Agent.ID, display.Word(plan, maxShown)),
+		did: fmt.Sprintf("Another manager sends commands to the agents of these Vault nodes: agent %s reports plan %s, "+
+			"which this manager did not make", a.Agent.ID, display.Word(plan, maxShown)),
 		why: "two managers may seal Vault for one alert",
 		next: advise("Arm only one manager, and name it in decide.armed_node on all of them. If there is only one, it has lost its store",
 			"enrich texts store-replaced"),

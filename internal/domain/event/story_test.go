@@ -52,7 +52,8 @@ func TestAnEventHasAtLeastTheLevelOfItsAlert(t *testing.T) {
 		"an act held back": {10, escalation.Notify, escalation.Seal, 10, nil, 12},
 		"a response":       {14, escalation.Seal, escalation.Seal, 14, nil, 15},
 		"refuted":          {14, escalation.Watch, escalation.Seal, 14, func(in *escalation.Input) { in.Evidence = refuted }, 5},
-		"a declared job":   {14, escalation.Record, escalation.Record, 14, func(in *escalation.Input) { in.Declared = declared.Known{Job: "nightly"} }, 3},
+		"a declared job": {14, escalation.Record, escalation.Record, 14,
+			func(in *escalation.Input) { in.Declared = declared.Known{Job: "nightly"} }, 3},
 		"a routine":        {12, escalation.Watch, escalation.Watch, 12, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 5},
 		"a grave routine":  {14, escalation.Watch, escalation.Watch, 14, func(in *escalation.Input) { in.Seen.Baseline.Routine = true }, 14},
 		"a local rule, 16": {16, escalation.Notify, escalation.Notify, 16, nil, 15},
@@ -88,7 +89,8 @@ func TestAWrongCountDoesNotHideWhatElseWasFound(t *testing.T) {
 		decision.Besides = []string{"the token acts in two networks"}
 		decision.Reasons = decision.Besides
 		e := Enriched(in, decision, "")
-		if e.Level != 14 || !strings.HasPrefix(e.Why, decision.Besides[0]) || !strings.HasPrefix(e.Sentence, "bob") || actionsOf(e) != "revoke seal" {
+		if e.Level != 14 || !strings.HasPrefix(e.Why, decision.Besides[0]) || !strings.HasPrefix(e.Sentence, "bob") ||
+			actionsOf(e) != "revoke seal" {
 			t.Errorf("%s: level %d, %s", name, e.Level, e.Sentence)
 		}
 	}
@@ -116,7 +118,8 @@ func TestALongStoryStillSaysWhoAndWhatToDo(t *testing.T) {
 	in.Alert.Record.Path, in.Alert.Record.Namespace, in.Alert.Rule.Description = long, long, long
 	decision.Held = []escalation.Held{{Guard: "halt", Reason: strings.Repeat("x", 500)}}
 	e := Enriched(in, decision, "")
-	if len(e.Sentence) > maxSentence || !strings.HasPrefix(e.Sentence, "bob ") || !strings.Contains(e.Sentence, "vault token revoke -accessor abc") {
+	if len(e.Sentence) > maxSentence || !strings.HasPrefix(e.Sentence, "bob ") ||
+		!strings.Contains(e.Sentence, "vault token revoke -accessor abc") {
 		t.Errorf("%d bytes: %s", len(e.Sentence), e.Sentence)
 	}
 }

@@ -17,7 +17,8 @@ const (
 func Waiting(to, because string, since time.Time) Event {
 	e := undelivered(to, UndeliveredWaiting, since)
 	e.describe(account{
-		did:  "The destination " + display.Word(to, maxShown) + " has accepted no notifications since " + since.UTC().Format("15:04 UTC") + " (" + quoted(because) + ")",
+		did: "The destination " + display.Word(to, maxShown) + " has accepted no notifications since " +
+			since.UTC().Format("15:04 UTC") + " (" + quoted(because) + ")",
 		why:  "its recipients learn of events late",
 		next: advise("Notify them another way, and look for the cause on the Wazuh manager", "enrich status"),
 	})

@@ -86,7 +86,8 @@ func responseText(in escalation.Input, d escalation.Decision) string {
 	switch {
 	case d.Action <= escalation.Notify:
 	case !d.Carried():
-		said = append(said, fmt.Sprintf("Rule %s asks to %s. Do that manually, since %s.", rule, ActionText(d.Action, in.State.Cluster), in.State.NoResponder))
+		said = append(said, fmt.Sprintf("Rule %s asks to %s. Do that manually, since %s.", rule,
+			ActionText(d.Action, in.State.Cluster), in.State.NoResponder))
 	case d.Action != escalation.Seal:
 		said = append(said, fmt.Sprintf("custom-vault, the Wazuh integration for Vault, %s because of this (rule %s).", doingText(d.Action), rule))
 	case d.Alone:

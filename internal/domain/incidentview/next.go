@@ -225,7 +225,8 @@ func (b *builder) closeSteps() []event.Step {
 		return nil
 	}
 	return []event.Step{{
-		Text: "Close the incident with a verdict", Commands: []string{"enrich incident close " + b.Incident.ID + " --verdict VERDICT --why REASON"},
+		Text: "Close the incident with a verdict", Commands: []string{"enrich incident close " + b.Incident.ID +
+			" --verdict VERDICT --why REASON"},
 		Note:   "VERDICT is true (an attack), false (a false positive) or benign (real, but harmless)",
 		Action: event.StepClose, Target: b.Incident.ID,
 	}}

@@ -16,7 +16,8 @@ func responsesOf(f *Facts) []Response {
 		})
 	}
 	for _, a := range f.Approvals {
-		all = append(all, Response{ID: a.ID, Action: a.Action, Effect: EffectPending, Text: responseText(a.Action, EffectPending), At: a.Asked.UTC()})
+		all = append(all, Response{ID: a.ID, Action: a.Action, Effect: EffectPending, Text: responseText(a.Action, EffectPending),
+			At: a.Asked.UTC()})
 	}
 	return all
 }

@@ -278,7 +278,8 @@ func TestOneNoIsEnough(t *testing.T) {
 		t.Error("a response follows")
 	}
 	states, last := w.changeOf(t)
-	if states != "waiting waiting denied" || !strings.Contains(last, `bob ("a test of ours")`) || !strings.Contains(last, "vault operator seal") {
+	if states != "waiting waiting denied" || !strings.Contains(last, `bob ("a test of ours")`) ||
+		!strings.Contains(last, "vault operator seal") {
 		t.Errorf("told %s: %s", states, last)
 	}
 }
@@ -385,7 +386,8 @@ func TestOneApprovalSettlesTheOthers(t *testing.T) {
 	if got := w.waiting(t); len(got) != 0 {
 		t.Errorf("there wait %q", got)
 	}
-	if _, err := w.Answer(t.Context(), bob, eve, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Outcome(Approval{State: Settled, Ended: w.now})) {
+	if _, err := w.Answer(t.Context(), bob, eve, true, ""); !errors.Is(err, ErrOver) ||
+		!strings.Contains(err.Error(), Outcome(Approval{State: Settled, Ended: w.now})) {
 		t.Error(err)
 	}
 	if states, _ := w.changeOf(t); states != "waiting waiting approved" {
@@ -435,7 +437,8 @@ func TestWhatIsSealedNeedsNoApproval(t *testing.T) {
 	}
 	w.state.Closed.At = w.now.Add(time.Minute)
 	w.now = w.now.Add(2 * time.Minute)
-	if _, err := w.Answer(t.Context(), alice, id, true, ""); !errors.Is(err, ErrOver) || !strings.Contains(err.Error(), Outcome(Approval{State: Moot})) {
+	if _, err := w.Answer(t.Context(), alice, id, true, ""); !errors.Is(err, ErrOver) ||
+		!strings.Contains(err.Error(), Outcome(Approval{State: Moot})) {
 		t.Error(err)
 	}
 	if states, _ := w.changeOf(t); states != "waiting" || len(w.waiting(t)) != 0 {

@@ -134,7 +134,8 @@ func (c *Check) Add(row Row) {
 // Strays takes how many rows have a number that no entry can have.
 func (c *Check) Strays(rows int64) {
 	if rows > 0 {
-		c.report.Problems = append(c.report.Problems, Problem{Fault: Changed, First: -1, Last: -1, Text: display.Count(rows, "row") + " in the table cannot be from custom-vault: entries were added or renumbered"})
+		c.report.Problems = append(c.report.Problems, Problem{Fault: Changed, First: -1, Last: -1,
+			Text: display.Count(rows, "row") + " in the table cannot be from custom-vault: entries were added or renumbered"})
 	}
 }
 
@@ -228,7 +229,8 @@ func (c *Check) compare() {
 			if good := c.report.Newest; good != nil {
 				first, since = good.Size, good.At
 			}
-			c.found(Rewritten, first, a.Size-1, since, "not those that the ledger had at "+stamp(a.At)+" ("+a.Place+"): the ledger was rewritten from there on")
+			c.found(Rewritten, first, a.Size-1, since,
+				"not those that the ledger had at "+stamp(a.At)+" ("+a.Place+"): the ledger was rewritten from there on")
 		}
 	}
 }

@@ -71,7 +71,8 @@ func (s Signer) Sign(o order.Order) string {
 		text, err = o.Sign(key)
 	}
 	if err != nil {
-		s.Report(report.Failure("response: a command is sent unsigned; nodes that reject unsigned commands are not sealed", err, report.Fields{"plan": o.Plan, "agent": o.Agent}))
+		s.Report(report.Failure("response: a command is sent unsigned; nodes that reject unsigned commands are not sealed", err,
+			report.Fields{"plan": o.Plan, "agent": o.Agent}))
 	}
 	return text
 }

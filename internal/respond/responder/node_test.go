@@ -46,7 +46,8 @@ func TestWhoseWordClosesANode(t *testing.T) {
 			w.nodes["vault-2"].autoUnseal, w.agents["002"].reports, w.agents["001"].after = true, alert.ReportSuccess, 5*time.Second
 			time.AfterFunc(time.Second, func() { w.change(func() { w.nodes["vault-2"].away, w.agents["002"].reports = true, "" }) })
 		}, "partly", "unknown, connection refused"},
-		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly", "no quorum, has no agent, serves no requests until another node is unsealed, so restart or stop it"},
+		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly",
+			"no quorum, has no agent, serves no requests until another node is unsealed, so restart or stop it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -95,7 +96,8 @@ func TestPeopleAreToldAtOnceWhatOnlyTheyCanDo(t *testing.T) {
 		w.want(t, "int-1", decision())
 		_, end := w.run(t)
 		time.Sleep(5 * time.Second)
-		if last := w.last(t); last.state != "stuck" || !strings.Contains(last.sentence, "vault-2: serving, order to agent 002 refused (agent-responses-disabled)") {
+		if last := w.last(t); last.state != "stuck" ||
+			!strings.Contains(last.sentence, "vault-2: serving, order to agent 002 refused (agent-responses-disabled)") {
 			t.Errorf("%+v", last)
 		}
 		time.Sleep(time.Minute)

@@ -20,10 +20,13 @@ func TestANodeThatServesAgainIsToldAndSealedAgainOnlyAfterAKeyService(t *testing
 		told   string
 		says   string
 	}{
-		"by its keys":              {nil, time.Minute, "dispatched sealed reopened", "does not seal it again"},
-		"by recovery keys":         {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute, "dispatched sealed reopened", "its recovery keys"},
-		"by a key service":         {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute, "dispatched sealed reopened dispatched sealed reopened", "for the second time"},
-		"halted meanwhile":         {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Halted = true, true }, time.Minute, "dispatched sealed reopened held", escalation.ReasonHalted},
+		"by its keys": {nil, time.Minute, "dispatched sealed reopened", "does not seal it again"},
+		"by recovery keys": {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute, "dispatched sealed reopened",
+			"its recovery keys"},
+		"by a key service": {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute,
+			"dispatched sealed reopened dispatched sealed reopened", "for the second time"},
+		"halted meanwhile": {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Halted = true, true }, time.Minute,
+			"dispatched sealed reopened held", escalation.ReasonHalted},
 		"no longer armed":          {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Armed = true, nil }, time.Minute, "dispatched sealed reopened held", "seal is no longer armed"},
 		"more than 10 minutes ago": {nil, 11 * time.Minute, "dispatched sealed", "is sealed"},
 	} {

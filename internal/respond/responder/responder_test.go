@@ -267,19 +267,22 @@ func TestNothingIsSentThatIsHeldBackAfterTheDecision(t *testing.T) {
 		change   func(*world)
 		reason   string
 	}{
-		"halt file":              {decision(), func(w *world) { w.state.Halted = true }, escalation.ReasonHalted},
-		"halt file unreadable":   {decision(), func(w *world) { w.state.HaltUnknown = "permission denied" }, "custom-vault cannot check the halt file: permission denied"},
+		"halt file": {decision(), func(w *world) { w.state.Halted = true }, escalation.ReasonHalted},
+		"halt file unreadable": {decision(), func(w *world) { w.state.HaltUnknown = "permission denied" },
+			"custom-vault cannot check the halt file: permission denied"},
 		"observe only":           {decision(), func(w *world) { w.state.ObserveOnly = true }, "decide.observe_only is set"},
 		"not armed any more":     {decision(), func(w *world) { w.state.Armed = nil }, "the seal is not armed (decide.seal is observe)"},
 		"agent is in no cluster": {decision(), func(w *world) { w.state.Cluster = "" }, `agent "001" is in no configured cluster`},
 		"agent has moved":        {decision(), func(w *world) { w.state.Cluster = "other" }, "agent 001 belongs to cluster other now"},
-		"two reasons":            {decision(), func(w *world) { w.state.Halted, w.state.Armed = true, nil }, "the seal is not armed (decide.seal is observe); " + escalation.ReasonHalted},
-		"no api":                 {decision(), func(w *world) { w.config.Site.NoCarrier = true }, "no wazuh.api is configured"},
-		"cluster is gone":        {decision(), func(w *world) { w.config.Site.Targets = nil }, "the cluster is no longer in the configuration"},
-		"no budget":              {decision(), func(w *world) { w.config.Site.Budgets = nil }, "this cluster has reached its seal limit within 24 hours (decide.seals_per_day)"},
-		"too old":                {decision(), func(*world) { time.Sleep(16 * time.Minute) }, "the alert is 16m old, and the limit is 15m"},
-		"a held decision":        {held, nil, "the decision is held back by guard mode"},
-		"a lowered decision":     {lowered, nil, "the decision is to notify, which is no response that can be sent"},
+		"two reasons": {decision(), func(w *world) { w.state.Halted, w.state.Armed = true, nil },
+			"the seal is not armed (decide.seal is observe); " + escalation.ReasonHalted},
+		"no api":          {decision(), func(w *world) { w.config.Site.NoCarrier = true }, "no wazuh.api is configured"},
+		"cluster is gone": {decision(), func(w *world) { w.config.Site.Targets = nil }, "the cluster is no longer in the configuration"},
+		"no budget": {decision(), func(w *world) { w.config.Site.Budgets = nil },
+			"this cluster has reached its seal limit within 24 hours (decide.seals_per_day)"},
+		"too old":            {decision(), func(*world) { time.Sleep(16 * time.Minute) }, "the alert is 16m old, and the limit is 15m"},
+		"a held decision":    {held, nil, "the decision is held back by guard mode"},
+		"a lowered decision": {lowered, nil, "the decision is to notify, which is no response that can be sent"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -330,7 +333,8 @@ func TestTheHaltFileStopsAPlanThatIsUnderWay(t *testing.T) {
 		if got := w.sent(); !slices.Equal(got, []string{"001,002"}) {
 			t.Errorf("orders %q", got)
 		}
-		if last := w.last(t); last.state != "partly" || last.detail != escalation.ReasonHalted || !strings.Contains(last.sentence, escalation.ReasonHalted) {
+		if last := w.last(t); last.state != "partly" || last.detail != escalation.ReasonHalted ||
+			!strings.Contains(last.sentence, escalation.ReasonHalted) {
 			t.Errorf("%+v", last)
 		}
 		if took := time.Since(begun); took > 16*time.Second {

@@ -78,7 +78,8 @@ func TestAPlanThatAReloadInterruptsObeysTheNewConfiguration(t *testing.T) {
 				if got := w.sent(); len(got) != before {
 					t.Errorf("orders %q, %d of them before", got, before)
 				}
-				if last := w.last(t); last.state != "partly" || !strings.Contains(last.detail, c.says) || !strings.Contains(last.sentence, "vault-2: ") {
+				if last := w.last(t); last.state != "partly" || !strings.Contains(last.detail, c.says) ||
+					!strings.Contains(last.sentence, "vault-2: ") {
 					t.Errorf("%+v", last)
 				}
 			})

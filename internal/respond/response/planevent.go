@@ -120,7 +120,8 @@ func sentence(plan *Goal, state, reason string) (said, do string) {
 	const we = "custom-vault, the Wazuh integration for Vault,"
 	switch state {
 	case stateDispatched:
-		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).", plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the next event, which reports the result within seconds"
+		return fmt.Sprintf("Vault cluster %s is being sealed: applications get no secrets from it. %s seals it %s (%s).",
+			plan.Cluster, we, cause, plan.Work.OrderedBy), "wait for the next event, which reports the result within seconds"
 	case stateSealed:
 		if plan.State == PlanFound {
 			return fmt.Sprintf("Vault cluster %s is sealed (%s): applications get no secrets from it. "+SealedElsewhere+
@@ -137,7 +138,8 @@ func sentence(plan *Goal, state, reason string) (said, do string) {
 					"service. Left to do: %s.", plan.Cluster, remaining(plan)),
 				plan.closeByHand()
 		}
-		return fmt.Sprintf("Vault cluster %s may still be open%s, and the attacker may still get secrets. Seal manually: %s.", plan.Cluster, because(reason), remaining(plan)), plan.closeByHand()
+		return fmt.Sprintf("Vault cluster %s may still be open%s, and the attacker may still get secrets. Seal manually: %s.",
+			plan.Cluster, because(reason), remaining(plan)), plan.closeByHand()
 	case stateCancelled:
 		return fmt.Sprintf("custom-vault did not seal Vault cluster %s%s: no command was sent.", plan.Cluster, because(reason)),
 			"if the attack continues, seal Vault manually as a Vault administrator: `vault operator seal`"

@@ -48,7 +48,8 @@ func (i Intent) Entry() ledger.Entry {
 	e.Kind, e.ID, e.By = ledger.Decided, "decided "+i.ID, "rule "+t.Decision.Rule
 	e.Text = fmt.Sprintf("Decided to %s%s", t.Act(i.Action, i.Cluster), t.because())
 	if t.Followed {
-		e.By, e.Text = ByExternal, fmt.Sprintf("vault-seal sealed Vault on agent %s of cluster %s without a command from custom-vault", display.Word(t.Agent.Name, 100), i.Cluster)
+		e.By, e.Text = ByExternal, fmt.Sprintf("vault-seal sealed Vault on agent %s of cluster %s without a command "+
+			"from custom-vault", display.Word(t.Agent.Name, 100), i.Cluster)
 	}
 	if c := t.Command; c != nil {
 		e.By, e.Text = c.By, display.Clip(fmt.Sprintf("%s has ordered to %s: %s", c.By, t.Act(i.Action, i.Cluster), display.Visible(c.Why)), maxSentence)

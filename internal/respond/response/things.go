@@ -102,7 +102,8 @@ func actSentence(plan *Goal, state, reason string) (said, do string) {
 	}
 	switch state {
 	case stateDispatched:
-		return fmt.Sprintf("custom-vault, the Wazuh integration for Vault, begins to %s, %s (%s).", act, cause, by), isolate + "wait for the event that reports the result"
+		return fmt.Sprintf("custom-vault, the Wazuh integration for Vault, begins to %s, %s (%s).", act, cause,
+			by), isolate + "wait for the event that reports the result"
 	case stateProved:
 		do = "review what was exposed, and rotate the user's password, secret ID or key so that the attacker cannot log in again"
 		if plan.Action == escalation.Disable {

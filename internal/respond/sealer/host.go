@@ -84,11 +84,13 @@ func orders(cfg Config) Finding {
 	case err == nil:
 		f.Found = fmt.Sprintf("signatures are checked with %s, and unsigned commands: %s", display.Count(len(keys), "key"), cfg.Unsigned)
 	case cfg.Unsigned == Refuse && missing:
-		f.Verdict, f.Found, f.Remedy = Bad, "every command is rejected, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
+		f.Verdict, f.Found, f.Remedy = Bad, "every command is rejected, "+
+			"because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
 	case cfg.Unsigned == Refuse:
 		f.Verdict, f.Found = Bad, "every command is rejected: "+err.Error()
 	case missing:
-		f.Verdict, f.Found, f.Remedy = Doubtful, "commands are not authenticated, because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
+		f.Verdict, f.Found, f.Remedy = Doubtful, "commands are not authenticated, "+
+			"because there is no public key", "copy order.pub from the manager to "+cfg.OrderKeys
 	default:
 		f.Verdict, f.Found = Doubtful, "signatures cannot be checked: "+err.Error()
 	}

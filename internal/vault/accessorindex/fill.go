@@ -66,7 +66,8 @@ func (p *pass) checkCanaries(ctx context.Context) bool {
 		x.mu.Lock()
 		if x.canaries[device] != hash {
 			if x.canaries[device] != "" {
-				x.report(report.Entry{Text: fmt.Sprintf("audit device %s was enabled again: its earlier hashes are invalid (%d)", device, len(x.known[device]))})
+				x.report(report.Entry{Text: fmt.Sprintf("audit device %s was enabled again: its earlier hashes are invalid (%d)",
+					device, len(x.known[device]))})
 			}
 			for _, old := range x.known[device] {
 				delete(x.byHash, old)

@@ -373,7 +373,8 @@ func (n *night) hostile(t *testing.T) {
 	n.enrich(t, "incident", "close", id, "--verdict", "true", "--why", markup)
 	ann.open("/incidents/" + id)
 	identity := eval[string](ann, `document.querySelector("[href^='/identity']").href`)
-	for _, page := range []string{"/status", "/ledger", "/incidents/" + id, identity, "/incidents?deep=1&q=" + url.QueryEscape("<img"), "/incidents/inc-" + url.PathEscape(markup)} {
+	for _, page := range []string{"/status", "/ledger", "/incidents/" + id, identity,
+		"/incidents?deep=1&q=" + url.QueryEscape("<img"), "/incidents/inc-" + url.PathEscape(markup)} {
 		ann.open(page)
 		text := eval[string](ann, `document.body.textContent`)
 		if eval[int](ann, `document.querySelectorAll(".pwned, main img, main script").length`) > 0 || strings.Contains(text, "\u202e") {

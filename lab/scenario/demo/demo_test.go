@@ -234,7 +234,8 @@ func TestObserveModeDecidesAndDoesNothing(t *testing.T) {
 func TestBobsStoryWaitsForAPerson(t *testing.T) {
 	t.Parallel()
 	timeline := playFor(t, Approve)
-	if d := timeline.Decision; d.Action != "notify" || d.Wanted != "seal" || len(d.Held) != 1 || !strings.Contains(d.Held[0], "decide.seal is approve") {
+	if d := timeline.Decision; d.Action != "notify" || d.Wanted != "seal" || len(d.Held) != 1 ||
+		!strings.Contains(d.Held[0], "decide.seal is approve") {
 		t.Errorf("decision %+v", d)
 	}
 	if root := os.Geteuid() == 0; sealed(timeline.SealStatus.After) != root {

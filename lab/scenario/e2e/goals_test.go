@@ -132,8 +132,12 @@ func TestAllViewsTellOfAnApprovedSeal(t *testing.T) {
 	must(t, s.Daemon.Stop())
 	check()
 	must(t, s.Daemon.Start(t.Context()))
-	if said := strings.Join(strings.Fields(s.enrich(t, 0, "incident", "show", incident)), " "); strings.Contains(said, "NOT done") ||
-		strings.Contains(said, "sys/seal") || strings.Contains(said, "sealed Vault,") || !strings.Contains(said, "that is done") {
+	view := gjson.Get(s.enrich(t, 0, "incident", "show", incident, "--json"), "view")
+	effects := view.Get("responses.#.effect|@ugly").Raw
+	if view.Get("status").Str != "contained" || effects != `["active","active"]` {
+		t.Errorf("the view: %s", view)
+	}
+	if said := s.enrich(t, 0, "incident", "show", incident); strings.Contains(said, "sys/seal") {
 		t.Errorf("incident show: %s", said)
 	}
 	if said := gjson.Get(s.enrich(t, 0, "incident", "show", incident, "--json"), "paths").Raw; strings.Contains(said, "sys/seal") {

@@ -106,7 +106,8 @@ func (Trust) head() head { return head{template: "trust", Title: "Trust", Tab: "
 func (t Trust) Columns(a casefile.ActionTrust) (blocks []block) {
 	most := t.Most(a)
 	for i, day := range a.Days {
-		title := fmt.Sprintf("%s: %d attacks, %d false positives, %d open", t.Since.AddDate(0, 0, i).Format("2 Jan"), day.Attack, day.Wrong(), day.Open)
+		title := fmt.Sprintf("%s: %d attacks, %d false positives, %d open", t.Since.AddDate(0, 0, i).Format("2 Jan"), day.Attack,
+			day.Wrong(), day.Open)
 		blocks = stack(blocks, i, most, title, []string{"good", "bad", "plain"}, day.Attack, day.Wrong(), day.Open)
 	}
 	return blocks

@@ -65,7 +65,8 @@ func (n Incident) Graph() graph {
 	}
 	g.Height = len(g.Nodes)*(nodeHeight+nodeGap) - nodeGap + 2
 	g.Omitted = len(all) - len(g.Nodes)
-	g.Description = fmt.Sprintf("Credential graph: %s, %d still valid. The list below has the details.", display.Count(len(all), "credential"), live)
+	g.Description = fmt.Sprintf("Credential graph: %s, %d still valid. The list below has the details.",
+		display.Count(len(all), "credential"), live)
 	return g
 }
 
