@@ -182,8 +182,7 @@ var table = []row{
 	{
 		id: 100709, level: 8, parents: []int{100707},
 		groups: []string{"vault", "vault_detections", "vault_a4"}, techniques: []string{"T1562.006"},
-		description: "[Vault A4] Header is now logged, possibly in plaintext: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault A4] Header is now logged, possibly in plaintext: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.data.hmac", `^hmac-sha256:`},
 		},
@@ -215,8 +214,7 @@ var table = []row{
 	{
 		id: 100729, level: 12, parents: []int{100711},
 		groups: []string{"vault", "vault_detections", "vault_a8"}, techniques: []string{"T1562.006"},
-		description: "[Vault A8] Access control change with a truncated audit record: $(request.operation) $(request.path), " +
-			"by $(auth.display_name).",
+		description: "[Vault A8] Access control change with a truncated audit record: $(request.operation) $(request.path), by $(auth.display_name).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^(?:identity/(?!lookup/|oidc/(?:introspect|provider/))|auth/(?:token/(?:create|roles/)|.+/(?:roles?|users|groups|map|certs|config)(?:/|\n?$)))`},
@@ -291,8 +289,7 @@ var table = []row{
 	{
 		id: 100732, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b2"}, techniques: []string{"T1098.001"},
-		description: "[Vault B2] A root token created a wrapped token with unknown policies: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B2] A root token created a wrapped token with unknown policies: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|-orphan\n?$|\n?$)`},
 			{"auth.policies", `"root\\?"`},
@@ -382,8 +379,7 @@ var table = []row{
 	{
 		id: 100756, level: 14, parents: []int{100613, 100624, 100625},
 		groups: []string{"vault", "vault_detections", "vault_b5"}, techniques: []string{"T1552.004"},
-		description: "[Vault B5] Backup of unseal keys requested, but none exists: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B5] Backup of unseal keys requested, but none exists: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:read|delete)\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?(?:rekey/(?:recovery-key-)?|rotate/(?:root|recovery)/)backup\n?$`},
@@ -393,8 +389,7 @@ var table = []row{
 	{
 		id: 100744, level: 10, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b6"}, techniques: []string{"T1489"},
-		description: "[Vault B6] Seal requested: $(request.path), by $(auth.display_name) from $(request.remote_address). " +
-			"Vault may have denied it.",
+		description: "[Vault B6] Seal requested: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have denied it.",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?seal\n?$`},
@@ -403,8 +398,7 @@ var table = []row{
 	{
 		id: 100757, level: 12, parents: []int{100730},
 		groups: []string{"vault", "vault_detections", "vault_b6", "vault_b1"}, techniques: []string{"T1489", "T1078.001"},
-		description: "[Vault B6] Seal requested with a root token: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address). Vault may have denied it.",
+		description: "[Vault B6] Seal requested with a root token: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have denied it.",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?seal\n?$`},
@@ -422,8 +416,7 @@ var table = []row{
 	{
 		id: 100758, level: 12, parents: []int{100730},
 		groups: []string{"vault", "vault_detections", "vault_b8", "vault_b1"}, techniques: []string{"T1499", "T1078.001"},
-		description: "[Vault B8] Step-down of the active node requested with a root token, " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B8] Step-down of the active node requested with a root token, by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^sys/step-down\n?$`},
@@ -441,8 +434,7 @@ var table = []row{
 	{
 		id: 100746, level: 15, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b10"}, techniques: []string{"T1565.001"},
-		description: "[Vault B10] Restore of all data from a snapshot requested: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B10] Restore of all data from a snapshot requested: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/storage/raft/snapshot(?:-force)?\n?$`},
@@ -470,8 +462,7 @@ var table = []row{
 	{
 		id: 100749, level: 14, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_b12"}, techniques: []string{"T1555"},
-		description: "[Vault B12] Raw storage access, which bypasses all policies: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B12] Raw storage access, which bypasses all policies: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^sys/raw(?:/|\n?$)`},
 			{"auth.policy_results.allowed", `^true\n?$`},
@@ -517,8 +508,7 @@ var table = []row{
 	{
 		id: 100759, level: 7, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b13"}, techniques: []string{"T1562.001"},
-		description: "[Vault B13] Automatic rotation of the encryption key configured, possibly disabled, " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault B13] Automatic rotation of the encryption key configured, possibly disabled, by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/rotate/(?:keyring/)?config\n?$`},
@@ -537,8 +527,7 @@ var table = []row{
 	{
 		id: 100761, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c1"}, techniques: []string{"T1098"},
-		description: "[Vault C1] Default policy changed, which nearly every token has: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C1] Default policy changed, which nearly every token has: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/polic(?:y|ies/(?:detailed/)?acl)/(?i:default)\n?$`},
@@ -583,8 +572,7 @@ var table = []row{
 	{
 		id: 100766, level: 7, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c7"}, techniques: []string{"T1136", "T1098"},
-		description: "[Vault C7] Auth method user or role changed: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C7] Auth method user or role changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^auth/(?:(?!/(?:login|config)/).)+/(?:(?:roles|users|groups|map|certs)/.|role/(?![^/]+/(?:tag\n?$|(?:custom-)?secret-id(?:-accessor)?(?:/|\n?$))).)`},
@@ -639,8 +627,7 @@ var table = []row{
 	{
 		id: 100782, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token created, possibly without a parent: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token created, possibly without a parent: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|\n?$)`},
 			{"request.data.no_parent", `^hmac-sha256:`},
@@ -658,8 +645,7 @@ var table = []row{
 	{
 		id: 100773, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token created with a TTL over 32 days: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token created with a TTL over 32 days: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^auth/token/create(?:/|-orphan\n?$|\n?$)`},
 			{"response.auth.token_ttl", `^(?:276480[1-9]|27648[1-9]\d|2764[9]\d\d|276[5-9]\d{3}|27[7-9]\d{4}|2[89]\d{5}|[3-9]\d{6}|\d{8,})(?:\.\d+)?\n?$`},
@@ -668,8 +654,7 @@ var table = []row{
 	{
 		id: 100774, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token role changed, which creates orphan tokens: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token role changed, which creates orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^auth/token/roles/.`},
@@ -679,8 +664,7 @@ var table = []row{
 	{
 		id: 100783, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c10"}, techniques: []string{"T1550.001"},
-		description: "[Vault C10] Token role changed, which may create orphan tokens: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault C10] Token role changed, which may create orphan tokens: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^auth/token/roles/.`},
@@ -770,8 +754,7 @@ var table = []row{
 	{
 		id: 100800, level: 14, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_d5"}, techniques: []string{"T1555"},
-		description: "[Vault D5] Decoy secret accessed: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault D5] Decoy secret accessed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `(?:^|/)vault-canary[^/]*(?:/|\n?$)`},
 		},
@@ -779,8 +762,7 @@ var table = []row{
 	{
 		id: 100801, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_d7"}, techniques: []string{"T1098"},
-		description: "[Vault D7] Root credentials or configuration of a secrets engine changed: " +
-			"$(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault D7] Root credentials or configuration of a secrets engine changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.mount_class", `^secret\n?$`},
@@ -860,8 +842,7 @@ var table = []row{
 	{
 		id: 100830, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e1"}, techniques: []string{"T1485"},
-		description: "[Vault E1] Versions of a secret permanently destroyed: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E1] Versions of a secret permanently destroyed: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^update\n?$`},
 			{"request.mount_type", `^kv\n?$`},
@@ -872,8 +853,7 @@ var table = []row{
 	{
 		id: 100831, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e1"}, techniques: []string{"T1485"},
-		description: "[Vault E1] Secret and all its versions permanently deleted: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E1] Secret and all its versions permanently deleted: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.mount_type", `^kv\n?$`},
@@ -884,8 +864,7 @@ var table = []row{
 	{
 		id: 100832, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e1"}, techniques: []string{"T1485"},
-		description: "[Vault E1] Unversioned secret permanently deleted: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E1] Unversioned secret permanently deleted: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.mount_type", `^kv\n?$`},
@@ -949,8 +928,7 @@ var table = []row{
 	{
 		id: 100837, level: 8, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e3"}, techniques: []string{"T1490"},
-		description: "[Vault E3] Time set after which the versions of a secret are deleted. If Vault hashed it, it is not known, " +
-			"and may be 0 for never: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E3] Time set after which the versions of a secret are deleted. If Vault hashed it, it is not known, and may be 0 for never: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^kv\n?$`},
@@ -974,8 +952,7 @@ var table = []row{
 	{
 		id: 100839, level: 13, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_e5"}, techniques: []string{"T1485"},
-		description: "[Vault E5] Secrets engine removed with all its data: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault E5] Secrets engine removed with all its data: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.path", `^sys/mounts/.`},
@@ -1011,8 +988,7 @@ var table = []row{
 	{
 		id: 100853, level: 7, parents: []int{100612, 100615, 100616, 100713},
 		groups: []string{"vault", "vault_detections", "vault_f10"}, techniques: []string{"T1526", "T1069"},
-		description: "[Vault F10] Vault configuration read: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault F10] Vault configuration read: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.path", `^(?:sys/(?:capabilities-accessor\n?$|audit-hash/.|audit/?\n?$|internal/(?:counters/activity/export\n?$|inspect/.)|pprof(?:/|\n?$)|monitor/?\n?$|in-flight-req/?\n?$|host-info/?\n?$|config/state/.)|auth/token/accessors/?\n?$)`},
 		},
@@ -1074,8 +1050,7 @@ var table = []row{
 	{
 		id: 100906, level: 12, parents: []int{100612, 100615, 100616, 100713},
 		groups: []string{"vault", "vault_detections", "vault_h2"}, techniques: []string{"T1555"},
-		description: "[Vault H2] Secret read or recovered from a snapshot: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault H2] Secret read or recovered from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.request_uri", `[?\x26](?:read|recover)_snapshot_id=`},
 		},
@@ -1083,8 +1058,7 @@ var table = []row{
 	{
 		id: 100907, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_h2"}, techniques: []string{"T1565.001"},
-		description: "[Vault H2] Secret recovered from a snapshot: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault H2] Secret recovered from a snapshot: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^recover\n?$`},
 		},
@@ -1190,8 +1164,7 @@ var table = []row{
 	{
 		id: 100918, level: 11, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_i3"}, techniques: []string{"T1649"},
-		description: "[Vault I3] Role whose certificates are not stored, and so cannot be listed: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I3] Role whose certificates are not stored, and so cannot be listed: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^pki\n?$`},
@@ -1213,8 +1186,7 @@ var table = []row{
 	{
 		id: 100920, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_i4"}, techniques: []string{"T1021.004"},
-		description: "[Vault I4] Role for SSH certificates that are valid for every user: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I4] Role for SSH certificates that are valid for every user: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^ssh\n?$`},
@@ -1225,8 +1197,7 @@ var table = []row{
 	{
 		id: 100921, level: 5, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_i4"}, techniques: []string{"T1021.004"},
-		description: "[Vault I4] SSH key signed without naming users: valid for the role's default user, " +
-			"or for all if the role has none: $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault I4] SSH key signed without naming users: valid for the role's default user, or for all if the role has none: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.mount_type", `^ssh\n?$`},
@@ -1319,8 +1290,7 @@ var table = []row{
 	{
 		id: 100930, level: 9, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_j5"}, techniques: []string{"T1562.001"},
-		description: "[Vault J5] Counting of clients configured, possibly disabled: $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault J5] Counting of clients configured, possibly disabled: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/internal/counters/config\n?$`},
@@ -1375,9 +1345,8 @@ var table = []row{
 	{
 		id: 100943, level: 12, parents: []int{100940, 100941, 100942},
 		groups: []string{"vault", "vault_detections", "vault_k2"}, techniques: []string{"T1548"},
-		description: "[Vault K2] Vault authorised one path and used another: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
-		when: []condition{},
+		description: "[Vault K2] Vault authorised one path and used another: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
+		when:        []condition{},
 	},
 	{
 		id: 100944, level: 14, parents: []int{100940, 100941, 100942},
@@ -1416,8 +1385,7 @@ var table = []row{
 	{
 		id: 100952, level: 13, parents: []int{100613, 100624, 100625},
 		groups: []string{"vault", "vault_detections", "vault_k3"}, techniques: []string{"T1098"},
-		description: "[Vault K3] Policy name with path traversal denied: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault K3] Policy name with path traversal denied: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/(?:policy|policies/(?:detailed/)?(?:acl|egp|rgp|password))/.*\.\.`},
@@ -1426,8 +1394,7 @@ var table = []row{
 	{
 		id: 100948, level: 11, parents: []int{100611},
 		groups: []string{"vault", "vault_detections", "vault_k5"}, techniques: []string{"T1562.006"},
-		description: "[Vault K5] Suspicious request header: control characters, JSON, or more than 1 kB: " +
-			"$(request.operation) $(request.path), from $(request.remote_address).",
+		description: "[Vault K5] Suspicious request header: control characters, JSON, or more than 1 kB: $(request.operation) $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"", `"headers":\{(?:(?>[^"{}]+)|"(?>(?:(?>[^"\\]+)|\\.)*)")*?"(?:[^"\\]{1025}|(?>(?:(?>[^"\\{]+)|\{(?!\\")|\\(?:["\\/]|u(?!00[01])))*)(?:\\u00[01]|\\[bfnrt]|\{\\"))`},
 		},
@@ -1435,8 +1402,7 @@ var table = []row{
 	{
 		id: 100949, level: 10, parents: []int{100613, 100624, 100625},
 		groups: []string{"vault", "vault_detections", "vault_k6"}, techniques: []string{"T1098"},
-		description: "[Vault K6] Unauthorised request for a root token or new unseal keys: $(request.operation) $(request.path), " +
-			"from $(request.remote_address).",
+		description: "[Vault K6] Unauthorised request for a root token or new unseal keys: $(request.operation) $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/(?:namespaces/.+/)?(?:rekey(?:-recovery-key)?|generate-root(?:-token)?|rotate/(?:root|recovery))(?:/|\n?$)`},
@@ -1446,8 +1412,7 @@ var table = []row{
 	{
 		id: 100950, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_l1"}, techniques: []string{"T1098"},
-		description: "[Vault L1] Workflow changed, which runs with its own privileges: $(request.operation) $(request.path), " +
-			"by $(auth.display_name) from $(request.remote_address).",
+		description: "[Vault L1] Workflow changed, which runs with its own privileges: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch|delete)\n?$`},
 			{"request.path", `^sys/workflows/.`},
@@ -1499,8 +1464,7 @@ var table = []row{
 	{
 		id: 100728, level: 8, parents: []int{100850},
 		groups: []string{"vault", "vault_detections", "authentication_failed", "authentication_failures", "vault_f1"}, techniques: []string{"T1110.001"},
-		description: "[Vault F1] Login denied because the user is locked out, or else disabled or bound to other addresses: " +
-			"$(request.path), from $(request.remote_address).",
+		description: "[Vault F1] Login denied because the user is locked out, or else disabled or bound to other addresses: $(request.path), from $(request.remote_address).",
 		when: []condition{
 			{"error", `^permission denied\n?$`},
 			{"request.mount_running_version", `\+builtin\.bao\n?$`},
@@ -1561,8 +1525,7 @@ var table = []row{
 		when: []condition{
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"request.operation", `^read\n?$`},
-			{"request.path",
-				`^(?:auth/token/lookup-self|sys/(?:audit|auth|ha-status|locked-users|quotas/config|quotas/rate-limit/[^/.][^/]*)|identity/(?:entity|group)/id/[^/]+|identity/entity/name/(?!(?:.*/)?\.).+|auth/(?:[^/.][^/]*/){1,2}(?:role|certs|users)/[^/.][^/]*|sys/policies/acl/(?!.*(?:^|/)\.).+)\n?$`},
+			{"request.path", `^(?:auth/token/lookup-self|sys/(?:audit|auth|ha-status|locked-users|quotas/config|quotas/rate-limit/[^/.][^/]*)|identity/(?:entity|group)/id/[^/]+|identity/entity/name/(?!(?:.*/)?\.).+|auth/(?:[^/.][^/]*/){1,2}(?:role|certs|users)/[^/.][^/]*|sys/policies/acl/(?!.*(?:^|/)\.).+)\n?$`},
 		},
 	},
 	{
@@ -1594,14 +1557,12 @@ var table = []row{
 	},
 	{
 		id: 100884, level: 0, parents: []int{100619},
-		groups: []string{"vault", "vault_own"},
-		description: "The responder's token revokes a token, destroys a secret id, disables or enables an entity, looks at a lease, " +
-			"or is renewed.",
+		groups:      []string{"vault", "vault_own"},
+		description: "The responder's token revokes a token, destroys a secret id, disables or enables an entity, looks at a lease, or is renewed.",
 		when: []condition{
 			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-respond\\?"\s*\]\n?$`},
 			{"request.operation", `^update\n?$`},
-			{"request.path",
-				`^(?:auth/token/(?:revoke-accessor|renew-self)|identity/entity/id/[^/]+|sys/leases/lookup|auth/(?:[^/.][^/]*/){1,2}role/[^/.][^/]*/secret-id-accessor/(?:lookup|destroy))\n?$`},
+			{"request.path", `^(?:auth/token/(?:revoke-accessor|renew-self)|identity/entity/id/[^/]+|sys/leases/lookup|auth/(?:[^/.][^/]*/){1,2}role/[^/.][^/]*/secret-id-accessor/(?:lookup|destroy))\n?$`},
 		},
 	},
 	{
