@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"bytes"
 	"compress/gzip"
 	"embed"
 	"io"
@@ -20,12 +21,11 @@ var secondDefault = sync.OnceValue(func() []Rule { return readSecondRelease(Defa
 
 // readSecondRelease returns a set of 0.2.0. The files are built in, and a test checks their hashes, so errors are not reported.
 func readSecondRelease(name string) []Rule {
-	packed, err := secondSets.Open("released-0.2.0/" + name + ".yml.gz")
+	packed, err := secondSets.ReadFile("released-0.2.0/" + name + ".yml.gz")
 	if err != nil {
 		return nil
 	}
-	defer packed.Close()
-	unpacked, err := gzip.NewReader(packed)
+	unpacked, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		return nil
 	}
