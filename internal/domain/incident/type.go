@@ -64,15 +64,6 @@ var types = []typeInfo{
 	{is: Anomaly, label: "Anomalous activity"},
 }
 
-// Types returns all types, in order of precedence.
-func Types() []Type {
-	all := make([]Type, len(types))
-	for i, info := range types {
-		all[i] = info.is
-	}
-	return all
-}
-
 // rank is the type's place in the table. An empty or unknown type comes last.
 func (t Type) rank() int {
 	if i := slices.IndexFunc(types, func(info typeInfo) bool { return info.is == t }); i >= 0 {
