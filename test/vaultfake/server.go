@@ -60,7 +60,6 @@ type Server struct {
 	leases   map[string]map[string]any
 	parents  map[string]string            // accessor of a child → of the token that made it
 	deleted  map[string]bool              // entities
-	writes   int                          // of entities
 	recorded map[string]map[string]string // device → value → hash, in place of the salt
 	roles    map[string]string            // role id + "/" + secret id → token
 	always   map[string]http.HandlerFunc

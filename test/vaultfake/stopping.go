@@ -56,8 +56,7 @@ func (s *Server) writeEntity(w http.ResponseWriter, id string, body map[string]a
 	}
 	changed := maps.Clone(entity)
 	maps.Copy(changed, body)
-	s.writes++
-	changed["last_update_time"] = time.Unix(1795500000, int64(s.writes)).UTC().Format(time.RFC3339Nano)
+	changed["last_update_time"] = time.Now().UTC().Format(time.RFC3339Nano)
 	s.entities[id] = changed
 	w.WriteHeader(http.StatusNoContent)
 }
