@@ -114,7 +114,8 @@ func TestSlowWhatTheReleaseLeftUnfinishedGoesOn(t *testing.T) {
 	must(t, s.Daemon.Reload(t.Context()))
 	s.Manager.API().Down()
 	takeBait(t, s.Vault.Root())
-	await(t, "the seal begins", func() bool { return strings.Contains(s.Daemon.Log(), "response: a command to an agent failed") })
+	const orderFailed = "an order to an agent failed" // as the release logs it
+	await(t, "the seal begins", func() bool { return strings.Contains(s.Daemon.Log(), orderFailed) })
 	must(t, s.Daemon.Kill())
 	if works(t, thief) {
 		t.Fatal("the release has enabled the entity itself")
