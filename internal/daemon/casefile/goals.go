@@ -21,8 +21,9 @@ type goal struct {
 	response.Standing
 	at       time.Time // of its end, or else of its begin
 	began    time.Time
-	over     bool // the cluster serves again, or the entity is enabled again
-	recorded bool // the ledger tells of it
+	hashed   string // the accessor of its first token, as the audit log has it
+	over     bool   // the cluster serves again, or the entity is enabled again
+	recorded bool   // the ledger tells of it
 }
 
 // goalsOf reads plans. Of those that the store has forgotten, the ledger still knows how they ended.
@@ -40,9 +41,10 @@ func goalsOf(plans []response.Plan, entries []ledger.Entry) (goals []goal) {
 		}
 	}
 	for _, p := range plans {
+		trigger, _ := response.TriggerOf(p) // like the standing, it lacks what cannot be read
 		goals = append(goals, goal{
 			Standing: response.StandingOf(p), at: cmp.Or(p.Ended, p.Started), began: p.Started,
-			over: !p.Reopened.IsZero(),
+			hashed: trigger.Whom.AccessorHash, over: !p.Reopened.IsZero(),
 		})
 	}
 	for i := range goals {

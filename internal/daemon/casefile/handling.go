@@ -23,11 +23,16 @@ func ReadView(ctx context.Context, from Store, id string, now time.Time) (incide
 	return incidentview.Build(m.facts(now)), nil
 }
 
-// ReadHeader reads how an incident stands, without its alerts.
+// ReadHeader reads how an incident stands. It reads the alerts only where the status depends on them.
 func ReadHeader(ctx context.Context, from Store, n incident.Incident, now time.Time) (incidentview.Header, error) {
 	m := material{row: n}
 	if err := m.readResponses(ctx, from); err != nil {
 		return incidentview.Header{}, err
+	}
+	if incidentview.HeaderNeedsAlerts(m.facts(now)) {
+		if _, err := m.readAlerts(ctx, from, maxBefore); err != nil {
+			return incidentview.Header{}, err
+		}
 	}
 	return incidentview.BuildHeader(m.facts(now)), nil
 }
@@ -152,6 +157,9 @@ func (g goal) plan() incidentview.Plan {
 		target := incidentview.Target{Key: node.Thing.Key, Name: node.Name, Ended: node.Ended(), Note: node.Detail, Command: node.Command}
 		if node.Thing != response.EntityID(node.Thing.Key) {
 			target.Kind = node.Thing.Kind
+		}
+		if len(p.Credentials) == 0 && g.Action == escalation.Revoke {
+			target.Hashed = g.hashed
 		}
 		p.Credentials = append(p.Credentials, target)
 	}

@@ -108,7 +108,15 @@ func readAlert(ctx context.Context, from Store, id string, now time.Time) (*Inci
 	if err := m.readResponses(ctx, from); err != nil {
 		return nil, err
 	}
-	return gather(m, now), nil
+	n := gather(m, now)
+	for _, row := range whole { // one alert does not show all tokens
+		header, err := ReadHeader(ctx, from, row, now)
+		if err != nil {
+			return nil, err
+		}
+		n.View.Status, n.View.StatusText, n.View.Need = header.Status, header.StatusText, header.Need
+	}
+	return n, nil
 }
 
 // gradeAlone gives a row the type and severity of one alert.
@@ -132,13 +140,19 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 		}
 		m.certified = m.certified || text != ""
 	}
+	notes, err = m.readAlerts(ctx, from, mostBefore)
+	return m, notes, err
+}
+
+// readAlerts reads the incident's alerts and those that led up to it. The notes say what is missing.
+func (m *material) readAlerts(ctx context.Context, from Store, mostBefore int) (notes []string, err error) {
 	before, err := from.AlertsBefore(ctx, m.row, lookBack, mostBefore)
 	if err != nil {
-		return m, nil, err
+		return nil, err
 	}
 	own, err := from.AlertsOf(ctx, m.row.ID, maxAlerts)
 	if err != nil {
-		return m, nil, err
+		return nil, err
 	}
 	if len(own) == maxAlerts || len(own) >= incident.KeptFirst && len(own) < m.row.Alerts {
 		notes = append(notes, "Some routine ones of its "+display.Count(m.row.Alerts, "alert")+" are not stored. "+
@@ -146,7 +160,7 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	}
 	losses, err := from.Losses(ctx, m.row.Opened.Add(-2*lookBack))
 	if err != nil {
-		return m, nil, err
+		return nil, err
 	}
 	for _, l := range losses {
 		if l.Cluster == m.row.Cluster && l.Overlaps(m.row.Opened.Add(-lookBack), m.row.Last) {
@@ -157,7 +171,7 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	for i, row := range slices.Concat(before, own) {
 		s, err := decode(row)
 		if err != nil {
-			return m, nil, err
+			return nil, err
 		}
 		if s.in.Alert == nil {
 			old++
@@ -174,7 +188,7 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 	}
 	slices.SortStableFunc(m.alerts, func(a, b seen) int { return a.at().Compare(b.at()) })
 	leadUp(m.alerts)
-	return m, notes, nil
+	return notes, nil
 }
 
 // Find finds an incident by its id, the beginning of it, or last. One that the store has forgotten may still be in the

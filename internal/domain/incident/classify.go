@@ -10,15 +10,15 @@ import (
 	"custom-vault/internal/domain/identity"
 )
 
-// pagingLevel is the level from which a Wazuh rule, or a signal of ours, pages by itself.
-const pagingLevel = 12
+// PagingLevel is the level from which a Wazuh rule, or a signal of ours, pages by itself.
+const PagingLevel = 12
 
 // Classify returns the type that one decided alert suggests. It is empty if no rule has anything to say about the alert.
 func Classify(in *escalation.Input, d *escalation.Decision) Type {
 	if d.Wanted < escalation.Watch && len(d.Rested) == 0 {
 		return ""
 	}
-	candidates := slices.Concat(typesOfFindings(in), typesOfRows(in, d, pagingLevel))
+	candidates := slices.Concat(typesOfFindings(in), typesOfRows(in, d, PagingLevel))
 	if d.Wanted > escalation.Notify && slices.Contains(d.Implies, escalation.OtherHands) {
 		candidates = append(candidates, CompromisedCredential)
 	}

@@ -26,6 +26,7 @@ type builder struct {
 	requests    []request // all of them
 	suspect     []request
 	activities  []event.Activity
+	graph       []Credential
 	main        *Alert // about which a rule asked for most; nil if no alert is kept
 	who         identity.Identity
 }
@@ -35,7 +36,7 @@ func Build(f Facts) View {
 	b := newBuilder(&f)
 	v := View{
 		Header: headerOf(&f, &b.containment), Actor: b.actor(), Origins: b.origins(), Evidence: b.evidence(),
-		Responses: responsesOf(&f), Credentials: b.credentials(), Verdict: f.Verdict, Comments: append([]Comment{}, f.Comments...),
+		Responses: responsesOf(&f), Credentials: b.graph, Verdict: f.Verdict, Comments: append([]Comment{}, f.Comments...),
 		Activities: []string{},
 	}
 	for i := range b.activities {
@@ -59,7 +60,9 @@ func newBuilder(f *Facts) *builder {
 		}
 	}
 	b.activities, _ = event.Activities(calls)
-	b.main = mainAlert(f.Alerts)
+	b.graph = b.credentials()
+	b.containment.overlooked = b.overlookedTokens()
+	b.main = b.mainAlert()
 	if b.main == nil {
 		return b
 	}
@@ -72,8 +75,9 @@ func newBuilder(f *Facts) *builder {
 	return b
 }
 
-// mainAlert returns the alert about which a rule asked for most. Among equals it prefers one with a known actor, then the last.
-func mainAlert(alerts []Alert) (main *Alert) {
+// mainAlert returns the suspect alert about which a rule asked for most. Among equals it prefers one with a known actor,
+// then the last.
+func (b *builder) mainAlert() (main *Alert) {
 	weight := func(a *Alert) []int {
 		isKnown := 0
 		if a.Input.Identity.Subject() != "" {
@@ -81,8 +85,12 @@ func mainAlert(alerts []Alert) (main *Alert) {
 		}
 		return []int{int(a.Decision.Wanted), isKnown, a.Decision.Severity}
 	}
-	for i := range alerts {
-		if a := &alerts[i]; main == nil || slices.Compare(weight(a), weight(main)) >= 0 {
+	hasSuspect := slices.Contains(b.isSuspect, true)
+	for i := range b.Alerts {
+		if hasSuspect && !b.isSuspect[i] {
+			continue
+		}
+		if a := &b.Alerts[i]; main == nil || slices.Compare(weight(a), weight(main)) >= 0 {
 			main = a
 		}
 	}
@@ -144,10 +152,10 @@ func (b *builder) count() (Totals, []Secret) {
 
 func (b *builder) origins() []Origin {
 	origins := []Origin{}
-	index := make(map[client]int)
+	index := make(map[origin]int)
 	for i := range b.suspect {
 		r := &b.suspect[i]
-		key := client{address: r.record().From(), userAgent: r.record().UserAgent}
+		key := clientOf(r.record()).origin()
 		at, known := index[key]
 		if !known && len(origins) == maxOrigins {
 			continue

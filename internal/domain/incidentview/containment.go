@@ -21,11 +21,12 @@ type containment struct {
 	incomplete *Plan
 	undone     *Plan // the latest plan, if it was undone
 	remaining  []Target
+	overlooked int           // live tokens of the attacker that no response has traced
 	held       *HeldResponse // the strongest that no later response has made up for
 }
 
 func (c *containment) isContained() bool {
-	hasGaps := len(c.remaining) > 0 || c.incomplete != nil || c.held != nil || c.running != nil
+	hasGaps := len(c.remaining) > 0 || c.overlooked > 0 || c.incomplete != nil || c.held != nil || c.running != nil
 	wasReenabled := c.undone != nil && c.undone.Action == escalation.Disable
 	return c.sealed || ((c.revoked || c.disabled) && !hasGaps && !wasReenabled)
 }
@@ -107,6 +108,24 @@ func Remaining(plans []Plan) (alive []Target) {
 		isTraced = true
 	}
 	return alive
+}
+
+// overlookedTokens counts the attacker's tokens that are outside every revocation, such as that of a second login.
+func (b *builder) overlookedTokens() (count int) {
+	isUnknown := func(p Plan) bool { return p.hasRevoked() && len(p.Credentials) == 0 }
+	if !b.containment.revoked || slices.ContainsFunc(b.Plans, isUnknown) {
+		return 0
+	}
+	isToken := make(map[string]bool) // by ID
+	for _, c := range b.graph {
+		isToken[c.ID] = c.Kind != KindLogin
+		isRoot := c.Requests > 0 && !isToken[c.Parent]
+		isListed := slices.ContainsFunc(b.containment.remaining, c.is)
+		if isRoot && c.State == Live && !isListed {
+			count++
+		}
+	}
+	return count
 }
 
 // uncoveredResponse finds a revocation or a disable that was held back, and that no plan has made up for. A seal that

@@ -53,18 +53,25 @@ func (b *builder) credentials() []Credential {
 	for i := range b.Plans {
 		g.addPlan(&b.Plans[i])
 	}
-	for i := range g.nodes {
-		c := &g.nodes[i]
+	all := g.ordered()
+	isRevoked := make(map[string]bool) // by ID
+	for i := range all {
+		c := &all[i]
 		expires := g.expires[c.ID]
+		// A response lists each descendant that outlives its parent.
+		fellWithParent := isRevoked[c.Parent] && c.Kind != KindOrphan && !slices.ContainsFunc(b.containment.remaining, c.is)
 		switch {
 		case c.State != Live:
+		case fellWithParent:
+			c.State = Revoked
 		case !expires.IsZero() && expires.Before(b.Now):
 			c.State = Expired
 		case b.containment.disabled && c.Kind != KindOther:
 			c.State = Disabled
 		}
+		isRevoked[c.ID] = c.State == Revoked
 	}
-	return g.ordered()
+	return all
 }
 
 func (g *graph) addRequest(r *request) {
@@ -139,9 +146,15 @@ func (g *graph) addPlan(plan *Plan) {
 	}
 }
 
+// is reports whether a response's target is this credential.
+func (c Credential) is(t Target) bool {
+	key := display.Line(t.Key, maxPath)
+	return key != "" && (c.ID == key || c.Accessor == key || c.ID == t.Hashed)
+}
+
 func (g *graph) targetNode(t Target) *Credential {
 	key := display.Line(t.Key, maxPath)
-	if i := slices.IndexFunc(g.nodes, func(c Credential) bool { return c.ID == key || c.Accessor == key }); i >= 0 {
+	if i := slices.IndexFunc(g.nodes, func(c Credential) bool { return c.is(t) }); i >= 0 {
 		return &g.nodes[i]
 	}
 	root := ""

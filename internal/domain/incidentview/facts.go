@@ -56,6 +56,7 @@ type Plan struct {
 type Target struct {
 	Kind    lineage.Kind // empty for an entity
 	Key     string       // a token's accessor, or an entity's id
+	Hashed  string       // Key as the audit log has it, if that differs and is known
 	Name    string
 	Ended   bool
 	Note    string // why it has not ended

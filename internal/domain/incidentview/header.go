@@ -14,10 +14,14 @@ import (
 // maxName bounds a name in a sentence, in bytes.
 const maxName = 80
 
-// BuildHeader builds the part of a view that needs no alerts.
+// BuildHeader builds the part of a view that a list shows. The alerts may be left out, unless HeaderNeedsAlerts.
 func BuildHeader(f Facts) Header {
-	c := containmentOf(&f)
-	return headerOf(&f, &c)
+	return headerOf(&f, &newBuilder(&f).containment)
+}
+
+// HeaderNeedsAlerts reports whether the status depends on which tokens the attacker has used.
+func HeaderNeedsAlerts(f Facts) bool {
+	return !f.Incident.IsClosed() && containmentOf(&f).revoked
 }
 
 func headerOf(f *Facts, c *containment) Header {
@@ -110,8 +114,8 @@ func effectSentences(f *Facts, c *containment) []string {
 			sentences = append(sentences, responseText(plan.Action, plan.Effect)+".")
 		}
 	}
-	if len(c.remaining) > 0 && c.running == nil {
-		sentences = append(sentences, "Still usable: "+display.Count(len(c.remaining), "credential")+".")
+	if usable := len(c.remaining) + c.overlooked; usable > 0 && c.running == nil {
+		sentences = append(sentences, "Still usable: "+display.Count(usable, "credential")+".")
 	}
 	switch {
 	case len(sentences) > 0:

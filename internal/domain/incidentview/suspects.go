@@ -2,6 +2,7 @@ package incidentview
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -42,9 +43,8 @@ func isFlagged(a *Alert, severity incident.Severity) bool {
 	return a.Decision.Wanted >= escalation.Notify || slices.ContainsFunc(a.Input.Seen.Findings, pages)
 }
 
-// Suspects says for each of the alerts whether it is the attacker's: it comes from a client with a flagged request, or
-// uses a token that such a client has created. If no request is flagged, all of the incident's own are.
-func Suspects(f *Facts) []bool {
+// suspectClients returns the clients with a flagged request, other than the owner's.
+func suspectClients(f *Facts) map[client]bool {
 	clients := make(map[client]bool)
 	for i := range f.Alerts {
 		a := &f.Alerts[i]
@@ -52,6 +52,15 @@ func Suspects(f *Facts) []bool {
 			clients[clientOf(record)] = true
 		}
 	}
+	isOwners := ownersOrigins(f, clients)
+	maps.DeleteFunc(clients, func(c client, _ bool) bool { return isOwners[c.origin()] })
+	return clients
+}
+
+// Suspects says for each of the alerts whether it is the attacker's: it comes from a suspect client, or uses a token that
+// such a client has created. If no request is flagged, all of the incident's own are.
+func Suspects(f *Facts) []bool {
+	clients := suspectClients(f)
 	suspect := make([]bool, len(f.Alerts))
 	created := make(map[string]bool)
 	for i := range f.Alerts {

@@ -37,7 +37,7 @@ type View struct {
 // MaxSecrets bounds View.Secrets. Totals.SecretsRead counts them all.
 const MaxSecrets = 1000
 
-// Header is what a list shows. It can be built without the incident's alerts.
+// Header is what a list shows.
 type Header struct {
 	ID       string            `json:"id"`
 	Cluster  string            `json:"cluster"`
