@@ -3,8 +3,8 @@ package probe
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +14,10 @@ import (
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/wazuh/ossecconf"
+	"custom-vault/test/testbed"
 )
+
+var update = flag.Bool("update", false, "write the table of docs/check.md")
 
 func codes(found []catalog.Finding) string {
 	var all []string
@@ -200,16 +203,13 @@ func TestTheOptionsOfAuditDevices(t *testing.T) {
 
 func TestTheDocumentationListsEachHoleWithItsSource(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/check.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	var table strings.Builder
+	table.WriteString("| CVE | vulnerability | since | fixed in | Enterprise also in |\n|---|---|---|---|---|\n")
 	for _, h := range holes() {
-		row := fmt.Sprintf("| [%s](https://www.cve.org/CVERecord?id=%[1]s) | %s | %s | %s | %s |", h.cve, h.what, h.since, h.mended, strings.Join(h.enterprise, ", "))
-		if !strings.Contains(string(page), row) {
-			t.Errorf("docs/check.md lacks this row:\n%s", row)
-		}
+		fmt.Fprintf(&table, "| [%s](https://www.cve.org/CVERecord?id=%[1]s) | %s | %s | %s | %s |\n",
+			h.cve, h.what, h.since, h.mended, strings.Join(h.enterprise, ", "))
 	}
+	testbed.Between(t, "../../../docs/check.md", "vulnerabilities", table.String(), *update)
 }
 
 func TestWhichPolicyMaySeal(t *testing.T) {

@@ -242,23 +242,11 @@ func (d *day) ask(ctx context.Context) error {
 	}
 	d.commands++ // systemctl enable --now custom-vault
 	fmt.Fprintln(d.Out, "$ systemctl enable --now custom-vault")
-	daemon := exec.Command(d.path("manager/usr/bin/enrich"), "serve", "--config", d.config())
-	daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	log, err := os.Create(d.path("enrich.log"))
+	stop, err := d.serve(ctx)
 	if err != nil {
 		return err
 	}
-	defer log.Close()
-	if daemon.Stderr = log; daemon.Start() != nil {
-		return errors.New("enrich serve does not start")
-	}
-	defer func() {
-		_ = daemon.Process.Signal(syscall.SIGTERM)
-		_ = daemon.Wait() // what it did is in its log and in alerts.json
-	}()
-	if err := d.until(ctx, d.path("enrich.log"), func(line gjson.Result) bool { return line.Get("msg").String() == "serve: following" }); err != nil {
-		return err
-	}
+	defer stop()
 	bob, err := d.vault.Root().AddPerson(ctx, "bob", "limited-user")
 	if err != nil {
 		return err
@@ -290,6 +278,31 @@ func (d *day) ask(ctx context.Context) error {
 	out, err = d.run(ctx, d.path("agent/var/ossec/active-response/bin/vault-seal"), "check", "-config", d.path("agent/etc/vault-seal/vault-seal.yml"))
 	fmt.Fprint(d.Out, out)
 	return err
+}
+
+// serve starts the daemon, and waits until it reads alerts. stop may be called more than once.
+func (d *day) serve(ctx context.Context) (stop func(), err error) {
+	log, err := os.Create(d.path("enrich.log"))
+	if err != nil {
+		return nil, err
+	}
+	defer log.Close()
+	daemon := exec.Command(d.path("manager/usr/bin/enrich"), "serve", "--config", d.config())
+	daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	daemon.Stderr = log
+	if err := daemon.Start(); err != nil {
+		return nil, fmt.Errorf("start enrich serve: %w", err)
+	}
+	stop = func() {
+		_ = daemon.Process.Signal(syscall.SIGTERM)
+		_ = daemon.Wait() // what it did is in its log and in alerts.json
+	}
+	err = d.until(ctx, log.Name(), func(line gjson.Result) bool { return line.Get("msg").String() == "serve: following" })
+	if err != nil {
+		stop()
+		return nil, err
+	}
+	return stop, nil
 }
 
 // until waits until a file has a line of JSON that fits.
