@@ -45,6 +45,7 @@ func newSetup(opts *cli.Options) *cobra.Command {
 	flags.IntVar(&s.VaultReplicas, "vault-replicas", s.VaultReplicas, "`number` of its pods")
 	flags.StringVar(&s.VaultTLSSecret, "vault-tls-secret", s.VaultTLSSecret, "`name` of the Secret with Vault's tls.crt and tls.key")
 	flags.BoolVar(&s.ScaleToZero, "scale-to-zero", false, "let a seal scale that StatefulSet to zero, and write the role for it")
+	flags.StringVar(&s.ConsoleURL, "console-url", "", "with --deploy: expose the console, which users open at this `address`")
 	flags.StringVar(&s.StoreURL, "store-url", "", "with --deploy: `address` of your own PostgreSQL, in place of the one in the files")
 	flags.StringVar(&s.StoreCA, "store-ca", "", "PEM `file` with its CA")
 	flags.StringVar(&s.Dashboard, "dashboard", "", "`address` of Wazuh's dashboard: only import the dashboards there")

@@ -46,8 +46,9 @@ type Answers struct {
 	VaultReplicas  int    `yaml:"vault_replicas"`
 	VaultTLSSecret string `yaml:"vault_tls_secret"`
 	ScaleToZero    bool   `yaml:"scale_to_zero"`
-	StoreURL       string `yaml:"store_url"` // of the site's own PostgreSQL
-	StoreCA        string `yaml:"store_ca"`  // PEM file
+	StoreURL       string `yaml:"store_url"`   // of the site's own PostgreSQL
+	StoreCA        string `yaml:"store_ca"`    // PEM file
+	ConsoleURL     string `yaml:"console_url"` // empty: the files expose no console
 
 	Dashboard         string `yaml:"dashboard"`    // address of Wazuh's dashboard; with it setup only imports saved objects
 	DashboardCA       string `yaml:"dashboard_ca"` // PEM file; empty: the operating system's

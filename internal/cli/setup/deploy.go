@@ -177,6 +177,9 @@ func (s *Setup) deploySteps(site deploy.Site) string {
 		"scp -p %s/nodes/HOST/* root@HOST:/etc/vault-seal/\n", dir)
 	step(site.API, "Make the daemon's user at the Wazuh API:", "bash %s/wazuh-api.sh FILE-WITH-PASSWORD\n", dir)
 	step(site.StoreURL != "", "Write the password of the database into "+dir+"/secrets/store-password, with mode 0400.", "")
+	hasConsole := site.ConsoleURL != ""
+	step(hasConsole, "Add the console's certificate and key, and name its users under console.people in config/config.yml:",
+		"install -m 0400 CERTIFICATE %s/secrets/console.pem\ninstall -m 0400 KEY %[1]s/secrets/console.key\n", dir)
 	if site.Target == deploy.Kubernetes {
 		step(true, "Name this folder under \"components\" in the kustomization.yml of your environment. Then, which restarts the managers:",
 			"kubectl apply -k .\nkubectl -n wazuh exec wazuh-manager-worker-0 -c custom-vault -- enrich check\n")
@@ -188,6 +191,9 @@ func (s *Setup) deploySteps(site deploy.Site) string {
 		step(true, "Start it, which restarts the manager:",
 			"docker compose -f docker-compose.yml -f %s/compose.yml up -d\ndocker compose -f docker-compose.yml -f %[1]s/compose.yml exec custom-vault enrich check\n", dir)
 	}
+	const balance = "Only the leader serves the console. Point a load balancer, with an HTTPS health check of /healthz, at "
+	step(hasConsole && site.Target == deploy.DockerCluster, balance+"ports 8443 and 8444 of this host.", "")
+	step(hasConsole && site.Target == deploy.Kubernetes, balance+"the pods of the Service custom-vault-console.", "")
 	step(true, "For ready-made views in Wazuh's dashboard, import them:", importCommand)
 	if site.Chart == nil && !site.API {
 		out.WriteString("\nWithout --api-ca, custom-vault cannot tell the agents to seal Vault.\n")

@@ -51,11 +51,15 @@ func TestDeployComposeAcceptsTheOverride(t *testing.T) {
 	for target, folder := range map[string]string{"docker": "single-node", "docker-cluster": "multi-node"} {
 		dir := filepath.Join(wazuh, folder)
 		s := deployment(t, target, dir)
+		s.ConsoleURL = "https://console.example.com:8443"
 		noError(t, s.deploy())
 		site, err := s.site()
 		noError(t, err)
 		services := gjson.Get(tool(t, dir, "docker-compose", "-f", "docker-compose.yml", "-f", "custom-vault/compose.yml", "config", "--format", "json"), "services").Map()
 		for _, m := range site.Managers() {
+			if port := services[m.Sidecar].Get("ports.0"); port.Get("published").Str != site.PublishedPort(m) || port.Get("target").Int() != 8443 {
+				t.Errorf("%s publishes %s", m.Sidecar, port)
+			}
 			for _, path := range []string{"/var/ossec/logs", "/var/ossec/queue"} {
 				query := fmt.Sprintf("volumes.#(target==%q)", path)
 				ours, wazuhs := services[m.Sidecar].Get(query), services[m.Service].Get(query)
@@ -115,8 +119,9 @@ func TestDeployKubernetesAcceptsWhatSetupWrites(t *testing.T) {
 	fill(t, wazuh+"/wazuh", regexp.MustCompile(`certs/\S+\.pem`).FindAllString(textOf(t, wazuh, "wazuh/kustomization.yml"), -1)...)
 	env := filepath.Join(wazuh, "envs", "ours")
 	s := deployment(t, "kubernetes", env)
+	s.ConsoleURL = "https://console.example.com"
 	noError(t, s.deploy())
-	fill(t, s.Print, "secrets/vault-token", "vault/authd.pass")
+	fill(t, s.Print, "secrets/vault-token", "vault/authd.pass", "secrets/console.pem", "secrets/console.key")
 	base := "resources: [../../wazuh]\n"
 	if exists(wazuh + "/envs/local-env") {
 		base = "resources: [../local-env]\n"
@@ -136,6 +141,16 @@ func TestDeployKubernetesAcceptsWhatSetupWrites(t *testing.T) {
 	if got := k.Must("", "get", "services", "wazuh", "wazuh-workers", "wazuh-cluster", "-n", "wazuh", "-o",
 		"jsonpath={range .items[*]}{.spec.publishNotReadyAddresses},{end}"); got != ",true,true," {
 		t.Errorf("the services publish pods that are not ready: %s", got)
+	}
+	console := gjson.Get(k.Must("", "get", "service", "custom-vault-console", "-n", "wazuh", "-o", "json"), "spec")
+	var selector []string
+	for label, value := range console.Get("selector").Map() {
+		selector = append(selector, label+"="+value.Str)
+	}
+	pods := k.Must("", "get", "pods", "-n", "wazuh", "-l", strings.Join(selector, ","), "-o", "name")
+	port := worker.Get(`containers.#(name=="custom-vault").ports.#(name==` + console.Get("ports.0.targetPort").Raw + `).containerPort`)
+	if !strings.Contains(pods, "worker-0") || strings.Contains(pods, "master") || port.Int() != 8443 {
+		t.Errorf("the console's Service leads to port %s of %s", port, pods)
 	}
 
 	k.Must("", "create", "namespace", "secrets")

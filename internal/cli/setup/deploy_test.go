@@ -66,6 +66,29 @@ func TestFilesForContainersAreTakenByTheProgramsThatReadThem(t *testing.T) {
 	}
 }
 
+func TestTheConsoleIsExposedOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ target, url, file, want string }{
+		{"docker", "https://console.example.com", "compose.yml", `"443:8443"`},
+		{"docker", "https://console.example.com:9443", "compose.yml", `"9443:8443"`},
+		{"docker-cluster", "https://console.example.com", "compose.yml", `"8444:8443"`},
+		{"kubernetes", "https://console.example.com", "kustomization.yaml", "- console.yaml"},
+	} {
+		for _, url := range []string{"", c.url} {
+			s := deployment(t, c.target, t.TempDir())
+			s.ConsoleURL = url
+			noError(t, s.deploy())
+			cfg, err := config.File{Text: []byte(textOf(t, s.Print, "config/config.yml"))}.Check(nil)
+			noError(t, err)
+			listens := cfg.Console.Listen == "0.0.0.0:8443"
+			isExposed := strings.Contains(textOf(t, s.Print, c.file), c.want)
+			if wanted := url != ""; cfg.Console.URL != url || listens != wanted || isExposed != wanted {
+				t.Errorf("%s with %q: console %+v, exposed %t", c.target, url, cfg.Console, isExposed)
+			}
+		}
+	}
+}
+
 func TestASecondRunKeepsSecretsTheConfigurationAndTheIdsOfRules(t *testing.T) {
 	t.Parallel()
 	s := deployment(t, "docker-cluster", t.TempDir())
@@ -101,6 +124,8 @@ func TestWrongAnswersForContainersWriteNothing(t *testing.T) {
 		"a quote in the image":     func(s *Setup) { s.Image = `a", privileged: true` },
 		"a command in a path":      func(s *Setup) { s.AuditLog = "/$(id)" },
 		"the chart beside Docker":  func(s *Setup) { s.Nodes, s.VaultChart = nil, "vault/vault" },
+		"a quote in the console":   func(s *Setup) { s.ConsoleURL = `https://c", listen: "` },
+		"a console without a name": func(s *Setup) { s.ConsoleURL = "https://10.0.0.1" },
 		"nothing to scale":         func(s *Setup) { s.ScaleToZero = true },
 		"a password in the store":  func(s *Setup) { s.StoreURL, s.StoreCA = "postgres://u:p@db/d", s.VaultCA },
 		"an administrator's token": func(s *Setup) { s.VaultToken = "token" },

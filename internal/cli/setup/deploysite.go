@@ -20,6 +20,7 @@ var (
 	imageName  = regexp.MustCompile(`^\w[\w./:@-]*$`)
 	chartName  = regexp.MustCompile(`^([a-z][a-z0-9-]{0,62})/([a-z][a-z0-9-]{0,51})$`)
 	objectName = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,62}$`)
+	consoleURL = regexp.MustCompile(`^https://[A-Za-z0-9][A-Za-z0-9.-]*(:[1-9]\d{0,4})?$`)
 	plainURL   = regexp.MustCompile(`^\w+://[\w.@%,:/\[\]-]+$`)
 )
 
@@ -47,6 +48,7 @@ func (s *Setup) checkDeploy() error {
 	refuse(!chart && s.ScaleToZero, "--scale-to-zero needs --vault-chart")
 	refuse((s.StoreURL == "") != (s.StoreCA == ""), "--store-url and --store-ca go together")
 	refuse(s.StoreURL != "" && !plainURL.MatchString(s.StoreURL), "--store-url is not of the form postgres://USER@HOST:5432/DATABASE")
+	refuse(s.ConsoleURL != "" && !consoleURL.MatchString(s.ConsoleURL), "--console-url is not of the form https://HOST or https://HOST:PORT")
 	for _, node := range named(s.Nodes) {
 		_, err := wazuh.ParseAgentID(string(node.Agent))
 		refuse(err != nil || !plainURL.MatchString(node.Address) || !plainName.MatchString(hostOf(node.Address)),
@@ -67,6 +69,7 @@ func (s *Setup) site() (site deploy.Site, err error) {
 		Cluster: s.hostedCluster(), Responds: exists(filepath.Join(s.Print, "secrets", "vault-responder-token")),
 	}
 	site.ClaimSize = s.claimSize()
+	site.ConsoleURL = s.ConsoleURL
 	if names := chartName.FindStringSubmatch(s.VaultChart); names != nil {
 		site.Chart = &deploy.Chart{
 			Namespace: names[1], StatefulSet: names[2], Replicas: s.VaultReplicas, TLSSecret: s.VaultTLSSecret, ScaleToZero: s.ScaleToZero,

@@ -82,6 +82,7 @@ func (s *Setup) checkMode(undo bool) error {
 	refuse(true, "without --dashboard", dashboard...)
 	refuse(s.VaultChart == "", "without --vault-chart", chart...)
 	refuse(s.Print != "", "with --print, which changes nothing", "restart", "diff", "backups", "vault-token-file", "api-password-file")
+	refuse(s.Deploy == "", "without --deploy", "console-url")
 	refuse(s.Deploy != "", "with --deploy", "home", "group", "config")
 	refuse(s.Deploy != "" && s.APICA == "", "without --api-ca", "api-address", "api-user")
 	refuse(s.Deploy != "" && !s.Direct, "without --direct", "direct-cert", "direct-key")

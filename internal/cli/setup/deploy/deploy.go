@@ -29,18 +29,19 @@ const (
 // Site is what differs from one installation to the next. The caller has checked that no value can break out of YAML,
 // XML or a shell.
 type Site struct {
-	Target    Target
-	Folder    string // that will hold the files, beside Wazuh's
-	Image     string
-	Cluster   config.Cluster // its name, nodes and sources
-	AuditLog  string
-	Chart     *Chart // nil: Vault runs on hosts
-	API       bool   // orders go through the Wazuh API
-	APIName   string // in the API's certificate
-	StoreURL  string // of the site's own PostgreSQL; empty: ours, where one is needed
-	ClaimSize string // of our PostgreSQL in Kubernetes
-	Responds  bool   // there is a token that can revoke and disable
-	Rules     []manager.RuleFile
+	Target     Target
+	Folder     string // that will hold the files, beside Wazuh's
+	Image      string
+	Cluster    config.Cluster // its name, nodes and sources
+	AuditLog   string
+	Chart      *Chart // nil: Vault runs on hosts
+	API        bool   // orders go through the Wazuh API
+	APIName    string // in the API's certificate
+	StoreURL   string // of the site's own PostgreSQL; empty: ours, where one is needed
+	ClaimSize  string // of our PostgreSQL in Kubernetes
+	Responds   bool   // there is a token that can revoke and disable
+	ConsoleURL string // empty: no console is exposed
+	Rules      []manager.RuleFile
 }
 
 // File is one of the files, by its path below the folder.
@@ -100,6 +101,7 @@ func (s Site) Files() ([]File, error) {
 	add(s.Target == Kubernetes, "kustomization.yaml", "master.yaml", "worker.yaml")
 	add(s.Target == Kubernetes && s.OwnDatabase(), "database.yaml")
 	add(s.OwnDatabase(), "database/pg_hba.conf")
+	add(s.Target == Kubernetes && s.ConsoleURL != "", "console.yaml")
 	add(s.Scales(), "account.yaml")
 	add(s.Chart != nil, "vault/kustomization.yaml", "vault/values.yaml", "vault/values-tls.yaml", "vault/vault-seal.yml",
 		"vault/agent.conf", "vault/agent.sh", "vault/rotate.sh", "vault/upgrade.sh", "vault/join/Chart.yaml", helmTemplate)

@@ -21,6 +21,9 @@ services:
     tmpfs:
       - /tmp:mode=1777,size=256m
       - /run/custom-vault:mode=0700,uid=65532,gid=999,size=1m
+{{- if $.ConsoleURL}}
+    ports: ["{{$.PublishedPort .}}:8443"] # the console
+{{- end}}
     healthcheck: {test: [CMD, /usr/bin/enrich, status], interval: 1m, timeout: 20s, start_period: 2m}
     volumes:
       - ./{{$.Folder}}/config:/etc/custom-vault:ro

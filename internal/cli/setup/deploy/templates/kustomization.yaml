@@ -1,7 +1,7 @@
 # custom-vault beside wazuh-kubernetes. Name this folder under "components" in the kustomization.yml of your environment.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
-{{- if or .OwnDatabase .Scales}}
+{{- if or .OwnDatabase .Scales .ConsoleURL}}
 
 resources:
 {{- if .OwnDatabase}}
@@ -9,6 +9,9 @@ resources:
 {{- end}}
 {{- if .Scales}}
   - account.yaml
+{{- end}}
+{{- if .ConsoleURL}}
+  - console.yaml
 {{- end}}
 {{- end}}
 
@@ -50,6 +53,10 @@ secretGenerator:
       - secrets/store-password
 {{- if .API}}
       - secrets/wazuh-api-password
+{{- end}}
+{{- if .ConsoleURL}}
+      - secrets/console.pem
+      - secrets/console.key
 {{- end}}
 {{- if .Responds}}
       - secrets/vault-responder-token

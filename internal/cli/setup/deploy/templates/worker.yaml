@@ -21,6 +21,9 @@ spec:
           image: "{{.Image}}"
           ports:
             - {name: cv-metrics, containerPort: 9464}
+{{- if .ConsoleURL}}
+            - {name: cv-console, containerPort: 8443}
+{{- end}}
           # No readiness probe: it would count for Wazuh's pod.
           startupProbe: {httpGet: {path: /healthz, port: cv-metrics}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120}
           livenessProbe: {httpGet: {path: /healthz, port: cv-metrics}, periodSeconds: 20, timeoutSeconds: 5}

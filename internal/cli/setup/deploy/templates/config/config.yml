@@ -44,6 +44,16 @@ store:
 {{- end}}
 
 metrics: {listen: ":9464", expose: true}
+{{- if .ConsoleURL}}
+
+console:
+  url: "{{.ConsoleURL}}"
+  listen: 0.0.0.0:8443
+  cert_file: /run/secrets/console.pem
+  key_file: /run/secrets/console.key
+  people: # name your own users, and run: enrich console invite NAME
+    - {name: on-call, may: [close, silence, halt, resume]}
+{{- end}}
 
 # Every command in the container runs as this user, and can read its secrets.
 access:
