@@ -47,7 +47,7 @@ func (relay Relay) Handler(authenticate Authenticator) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		reply, err := relay.pass(r, authenticate)
 		if err != nil {
-			refuse(w, err)
+			refuse(w, r, err)
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
@@ -88,7 +88,7 @@ func (r Route[Req, Resp]) Is(method, path string) bool { return method == r.meth
 func Unless(failing func() error, handler http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := failing(); err != nil && r.Method != http.MethodGet && !Halt.Is(r.Method, r.URL.Path) {
-			refuse(w, err)
+			refuse(w, r, err)
 			return
 		}
 		handler.ServeHTTP(w, r)

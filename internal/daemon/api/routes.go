@@ -15,9 +15,9 @@ import (
 // changes something, the act in the request decides which right the service asks for.
 var (
 	Status = route("GET", "/v1/status", access.Look, noRequest((*service.Service).Status),
-		"How the daemon stands")
+		"Get the daemon's health and state")
 	Approvals = route("GET", "/v1/approvals", access.Look, noRequest((*service.Service).Approvals),
-		"The responses that wait for people")
+		"List the pending approvals")
 	Answer = route("POST", "/v1/approvals/{id}", access.Look, (*service.Service).Answer, socketOnly)
 	Halt   = route("POST", "/v1/halt", access.Halt, (*service.Service).Halt,
 		"Stop all responses")
@@ -34,57 +34,57 @@ var (
 	AddComment = route("POST", "/v1/incidents/{id}/comments", access.Close, (*service.Service).AddComment,
 		"Add a comment to an incident")
 	Release = route("POST", "/v1/incidents/{id}/release", access.Seal, (*service.Service).Release,
-		"End the watch over a seal")
+		"Release a seal, before Vault is unsealed")
 	Rotate = route("POST", "/v1/incidents/{id}/rotate", access.Close, (*service.Service).Rotate,
-		"Tick items of an incident's checklist off")
+		"Mark items of an incident's checklist as done")
 	Silences = route("GET", "/v1/silences", access.Look, noRequest((*service.Service).Silences),
-		"The silences that are not over")
+		"List the active silences")
 	Silence = route("POST", "/v1/silences", access.Silence, (*service.Service).Silence,
-		"Begin a silence")
+		"Add a silence")
 	EndSilence = route("DELETE", "/v1/silences/{id}", access.Silence, (*service.Service).EndSilence,
 		"End a silence")
 	Baseline = route("GET", "/v1/baselines/{id}", access.Look, (*service.Service).Baseline,
-		"What is usual for the identities of a name")
+		"Get the baselines of the identities with a name")
 	ResetBaseline = route("POST", "/v1/baselines/{id}/reset", access.Silence, (*service.Service).ResetBaseline,
-		"Forget what was learned of an identity")
+		"Reset an identity's baseline")
 	Learn   = route("POST", "/v1/baselines", access.Silence, (*service.Service).Learn, socketOnly)
 	Preview = route("POST", "/v1/previews", access.Look, (*service.Service).Preview,
-		"What a seal or a drill would lead to; takes the right to order it")
+		"Preview a seal or a drill; needs the right seal or drill")
 	Conditions = route("POST", "/v1/conditions", access.Look, (*service.Service).Conditions,
-		"Whether an order would reach the nodes; takes the right to order it")
+		"Check that a command would reach the nodes; needs the right seal or drill")
 	Order = route("POST", "/v1/responses", access.Look, (*service.Service).Order,
-		"Begin a seal or a drill; takes the right seal or drill")
+		"Start a seal or a drill; needs the right seal or drill")
 	Ordered = route("GET", "/v1/responses/{id}", access.Look, (*service.Service).Ordered,
-		"How a response stands, by the id of its plan")
+		"Get a response's state, by the id of its plan")
 	Revoke = route("POST", "/v1/revocations", access.Revoke, (*service.Service).Revoke,
-		"Begin to revoke a token or to disable an entity")
+		"Start to revoke a token or to disable an entity")
 	Revocable = route("POST", "/v1/revocable", access.Revoke, (*service.Service).Revocable,
-		"What a revocation would do")
+		"Preview a revocation or a disable")
 	Undo = route("POST", "/v1/undo", access.Revoke, (*service.Service).Undo,
 		"Enable entities again")
 	Destinations = route("GET", "/v1/notify", access.Look, noRequest((*service.Service).Destinations),
-		"How the destinations of messages stand")
+		"List the notification destinations")
 	SendSample = route("POST", "/v1/notify/{id}/test", access.Drill, (*service.Service).SendSample,
 		"Send a sample message to a destination")
 
 	Overview = route("GET", "/v1/overview", access.Read, noRequest((*service.Service).Overview),
 		"List pending approvals, active responses and the state of each cluster")
 	Queue = route("GET", "/v1/queue", access.Read, (*service.Service).Queue,
-		"List the incidents that are not closed, the most urgent first")
+		"List the incidents that are open or await an approval, the most urgent first")
 	Ledger = route("GET", "/v1/ledger", access.Read, (*service.Service).LedgerPage,
 		"List the ledger's entries, the newest first")
 	Browse = route("GET", "/v1/incidents", access.Read, (*service.Service).Browse,
-		"A page of incidents. before is the next of the page before")
+		"Search incidents and observations, the newest first")
 	Case = route("GET", "/v1/incidents/{id}", access.Read, (*service.Service).Case,
-		"An incident with all that is known of it")
+		"Get an incident")
 	Checklist = route("GET", "/v1/incidents/{id}/checklist", access.Read, (*service.Service).Checklist,
-		"What an incident leaves to revoke or replace; asks Vault")
+		"List what an incident leaves to revoke or rotate, verified in Vault")
 	Certificate = route("GET", "/v1/incidents/{id}/certificate", access.Read, (*service.Service).Certificate,
-		"The signed proof of an incident's last seal")
+		"Get the signed proof of an incident's last seal")
 	Profile = route("GET", "/v1/identity", access.Read, (*service.Service).Profile,
-		"An identity with its baseline and its last incidents")
+		"Get an identity with its baseline and its last incidents")
 	Trust = route("GET", "/v1/trust", access.Read, noRequest((*service.Service).Trust),
-		"What the rules asked for in the last 30 days, with the verdicts")
+		"Get the responses that rules asked for in the last 30 days, with the verdicts")
 
 	NewRules    = route("GET", "/v1/rules/unaccepted", access.Accept, noRequest((*service.Service).NewRules), socketOnly)
 	AcceptRules = route("POST", "/v1/rules/accept", access.Accept, (*service.Service).AcceptRules, socketOnly)

@@ -52,14 +52,14 @@ func handlerOf(endpoints []endpoint, current func() *service.Service, authentica
 		mux.HandleFunc(e.method+" "+e.path, func(w http.ResponseWriter, r *http.Request) {
 			value, err := answer(e, r)
 			if err != nil {
-				refuse(w, err)
+				refuse(w, r, err)
 				return
 			}
 			w.Header().Set("Content-Type", "application/json")
 			_ = json.NewEncoder(w).Encode(value) // a client that went away needs no answer
 		})
 	}
-	return mux
+	return withJSONErrors(mux)
 }
 
 // maxBody bounds a request, in bytes.
@@ -111,7 +111,7 @@ func Refusal(err error) (status int, text string) {
 	return statusOf(err), strings.TrimPrefix(text, service.ErrUnknown.Error()+": ")
 }
 
-func refuse(w http.ResponseWriter, err error) {
+func refuse(w http.ResponseWriter, r *http.Request, err error) {
 	status, text := Refusal(err)
-	http.Error(w, text, status)
+	WriteError(w, r, status, text)
 }

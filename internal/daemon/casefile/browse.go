@@ -39,15 +39,15 @@ func NewBrowser(from Store, index Index) *Browser { return &Browser{from: from, 
 
 // Search says which page of incidents is wanted. The zero value is the first page of all.
 type Search struct {
-	Words   string `json:"q,omitempty"`       // a name or an address; else words in ids, names, rules, paths or accessors
-	Deep    string `json:"deep,omitempty"`    // not empty: look for the words, also if they are a name or an address
-	Least   string `json:"least,omitempty"`   // the least that rules asked for: watch, notify, revoke, disable, seal
-	Most    string `json:"most,omitempty"`    // likewise the most; watch selects the observations
-	Since   string `json:"since,omitempty"`   // only those that began since then: 24h, 7d, a day or a time
-	Verdict string `json:"verdict,omitempty"` // open, true, false or benign
-	Cluster string `json:"cluster,omitempty"` // with Subject, one identity
-	Subject string `json:"subject,omitempty"`
-	Before  string `json:"before,omitempty"` // Next of the page before
+	Words   string `json:"q,omitempty" doc:"A name or an address; else words in ids, names, rules, paths or accessors."`
+	Deep    string `json:"deep,omitempty" doc:"Not empty: search all alerts, also for a name or an address."`
+	Least   string `json:"least,omitempty" doc:"The lowest action that rules asked for." enum:"watch,notify,revoke,disable,seal"`
+	Most    string `json:"most,omitempty" doc:"The highest; watch selects observations." enum:"watch,notify,revoke,disable,seal"`
+	Since   string `json:"since,omitempty" doc:"Only incidents that began since then: 24h, 7d, a day or a time."`
+	Verdict string `json:"verdict,omitempty" doc:"Only incidents with this verdict." enum:"open,true,false,benign"`
+	Cluster string `json:"cluster,omitempty" doc:"With subject, selects one identity."`
+	Subject string `json:"subject,omitempty" doc:"An identity, as incidents name it."`
+	Before  string `json:"before,omitempty" doc:"The field next of the previous page."`
 }
 
 // Page is incidents, the one that began last first. Its JSON form is a contract: fields are only ever added.

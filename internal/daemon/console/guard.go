@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/platform/report"
 )
 
@@ -47,13 +48,13 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			c.Report(report.Failure("console: a request has failed", fmt.Errorf("%v\n%s", cause, debug.Stack()), nil))
-			http.Error(w, "the console has failed: the daemon's log says why", http.StatusInternalServerError)
+			api.WriteError(w, r, http.StatusInternalServerError, "the console has failed: the daemon's log says why")
 		}
 	}()
 	viaProxy := c.isProxy(peerOf(r.RemoteAddr))
 	secure := r.TLS != nil || viaProxy && r.Header.Get("X-Forwarded-Proto") == "https"
 	if !secure || len(c.proxies) > 0 && !viaProxy {
-		http.Error(w, "the console is served at "+c.origin, http.StatusForbidden)
+		api.WriteError(w, r, http.StatusForbidden, "the console is served at "+c.origin)
 		return
 	}
 	client := clientNetwork(c.clientOf(r)).String()
@@ -62,7 +63,7 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if !strings.HasPrefix(r.URL.Path, "/static/") && !c.Memory.limits.allow(client) {
 		w.Header().Set("Retry-After", "1")
-		http.Error(w, "too many requests: wait a moment", http.StatusTooManyRequests)
+		api.WriteError(w, r, http.StatusTooManyRequests, "too many requests: wait a moment")
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), requestTime)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+
+	"custom-vault/internal/daemon/api"
 )
 
 const databaseDown = "the database is unavailable, so no alerts are processed. enrich status, halt and seal still work on each manager"
@@ -15,7 +17,7 @@ func (c *Console) isDatabaseDown(ctx context.Context) bool {
 // serveHealth tells a load balancer whether this console can serve its pages.
 func (c *Console) serveHealth(w http.ResponseWriter, r *http.Request) {
 	if c.isDatabaseDown(r.Context()) {
-		http.Error(w, "the database is unavailable", http.StatusServiceUnavailable)
+		api.WriteError(w, r, http.StatusServiceUnavailable, "the database is unavailable")
 		return
 	}
 	fmt.Fprintln(w, "ok")

@@ -19,16 +19,16 @@ import (
 // Closing is what somebody has found an incident to be.
 type Closing struct {
 	ID      string           `json:"-"` // of the incident
-	Verdict incident.Verdict `json:"verdict"`
-	Why     string           `json:"why"`
-	Once    bool             `json:"once,omitempty"` // the baseline does not learn from a benign one
+	Verdict incident.Verdict `json:"verdict" doc:"true is an attack, false a false positive, benign real but harmless."`
+	Why     string           `json:"why" doc:"The reason, for the ledger."`
+	Once    bool             `json:"once,omitempty" doc:"The baseline does not learn from a benign verdict."`
 }
 
 // Ticks are the items of a checklist that a person has done.
 type Ticks struct {
-	ID    string   `json:"-"`               // of the incident
-	Items []string `json:"items,omitempty"` // their ids
-	Why   string   `json:"why,omitempty"`
+	ID    string   `json:"-"` // of the incident
+	Items []string `json:"items,omitempty" doc:"The items' ids."`
+	Why   string   `json:"why,omitempty" doc:"What was done, for the ledger."`
 }
 
 // CloseIncident records a verdict, and ends the sessions of the incident's subject. A later verdict corrects it.

@@ -18,10 +18,10 @@ import (
 
 // Revoking is whose access to Vault somebody wants to take away.
 type Revoking struct {
-	Whom    string `json:"whom"`              // an accessor, whose token ends; or an entity, which is disabled
-	Cluster string `json:"cluster,omitempty"` // needed where there are several
-	Why     string `json:"why"`
-	ForS    int64  `json:"for_s,omitempty"` // how long the entity is disabled; 0: until a person enables it
+	Whom    string `json:"whom" doc:"An accessor to revoke, or an entity to disable."`
+	Cluster string `json:"cluster,omitempty" doc:"Required if there are several."`
+	Why     string `json:"why" doc:"The reason, for the ledger."`
+	ForS    int64  `json:"for_s,omitempty" doc:"Seconds for which the entity is disabled; 0: until it is undone."`
 }
 
 // Undoing is whose access is to be given back: all who lost it because of an incident or a plan, or an entity.

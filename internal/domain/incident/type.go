@@ -38,6 +38,15 @@ type typeInfo struct {
 	isTheft   bool
 }
 
+// Types lists all types.
+func Types() []Type {
+	all := make([]Type, len(types))
+	for i, info := range types {
+		all[i] = info.is
+	}
+	return all
+}
+
 // types is in order of precedence: how the attacker got in, then what was done, then what was only tried.
 var types = []typeInfo{
 	{is: PasswordGuessed, label: "Password guessed", isTheft: true},

@@ -39,21 +39,19 @@ const MaxSecrets = 1000
 
 // Header is what a list shows.
 type Header struct {
-	ID       string            `json:"id"`
-	Cluster  string            `json:"cluster"`
-	Type     incident.Type     `json:"type"`
-	Title    string            `json:"title"` // "Stolen token: search-indexer"
-	Severity incident.Severity `json:"severity"`
-	Status   incident.Status   `json:"status"`
-	// StatusText says what holds now, in a sentence or two: "The token is revoked."
-	StatusText string `json:"status_text"`
-	Need       Need   `json:"need"`
-	// Observation is true while no rule has asked for more than to watch. Observations stay outside the queue.
-	Observation bool      `json:"observation"`
-	Responding  bool      `json:"responding"` // a response is in progress
-	Assignee    string    `json:"assignee,omitempty"`
-	Began       time.Time `json:"began,omitzero"`
-	Last        time.Time `json:"last,omitzero"` // activity
+	ID          string            `json:"id"`
+	Cluster     string            `json:"cluster"`
+	Type        incident.Type     `json:"type"`
+	Title       string            `json:"title" doc:"The type and the identity: Stolen token: search-indexer."`
+	Severity    incident.Severity `json:"severity"`
+	Status      incident.Status   `json:"status" doc:"The present status."`
+	StatusText  string            `json:"status_text" doc:"What holds now, in a sentence or two."`
+	Need        Need              `json:"need" doc:"What the incident needs from an operator."`
+	Observation bool              `json:"observation" doc:"No rule has asked for more than to watch, so it is outside the queue."`
+	Responding  bool              `json:"responding" doc:"A response is in progress."`
+	Assignee    string            `json:"assignee,omitempty"`
+	Began       time.Time         `json:"began,omitzero"`
+	Last        time.Time         `json:"last,omitzero" doc:"The last activity."`
 }
 
 // Need says what an incident needs from an operator. It appears in JSON.
