@@ -3,6 +3,7 @@ package casefile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -27,7 +28,7 @@ type QueueQuery struct {
 	After    string `json:"after,omitempty" doc:"The field next of the previous page."`
 }
 
-// Queue is a page of the incidents that are not closed. Its JSON form is a contract: fields are only ever added.
+// Queue is a page of the incidents that are not closed, or await an approval. Its JSON form is a contract: fields are only ever added.
 type Queue struct {
 	Incidents []incidentview.Header `json:"incidents" doc:"Sorted by need, then severity, then last activity."`
 	Counts    QueueCounts           `json:"counts"`
@@ -68,8 +69,8 @@ func (q QueueQuery) filter(now time.Time) (f store.QueueFilter, err error) {
 	return f, nil
 }
 
-// Queue reads one page of the queue.
-func (b *Browser) Queue(ctx context.Context, query QueueQuery, now time.Time) (Queue, error) {
+// Queue reads one page of the queue. awaiting are the ids of the incidents with a pending approval.
+func (b *Browser) Queue(ctx context.Context, query QueueQuery, awaiting []string, now time.Time) (Queue, error) {
 	f, err := query.filter(now)
 	if err != nil {
 		return Queue{}, err
@@ -91,9 +92,48 @@ func (b *Browser) Queue(ctx context.Context, query QueueQuery, now time.Time) (Q
 		}
 		q.Incidents = append(q.Incidents, header)
 	}
+	if q.Counts, err = b.countQueue(ctx, f.Since); err != nil {
+		return Queue{}, err
+	}
+	closed, err := b.readClosed(ctx, awaiting, f.Since, now)
+	for _, header := range closed {
+		q.Counts.add(header.Severity)
+		if f.After == nil && slices.Contains(f.Severities, header.Severity) {
+			q.Incidents = append(q.Incidents, header)
+		}
+	}
 	slices.SortStableFunc(q.Incidents, compareInQueue)
-	q.Counts, err = b.countQueue(ctx, f.Since)
 	return q, err
+}
+
+// readClosed reads those of some incidents that are closed, and so missing from the queue's index.
+func (b *Browser) readClosed(ctx context.Context, ids []string, since, now time.Time) ([]incidentview.Header, error) {
+	var closed []incidentview.Header
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
+		n, err := Find(ctx, b.from, id)
+		if errors.Is(err, ErrNone) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if !n.IsClosed() || n.Last.Before(since) {
+			continue
+		}
+		header, err := ReadHeader(ctx, b.from, n, now)
+		if err != nil {
+			return nil, err
+		}
+		closed = append(closed, header)
+	}
+	return closed, nil
+}
+
+func (c *QueueCounts) add(severity incident.Severity) {
+	counts := map[incident.Severity]*int{incident.Critical: &c.Critical, incident.High: &c.High, incident.Medium: &c.Medium}
+	if count := counts[severity]; count != nil {
+		*count = min(*count+1, MaxCounted)
+	}
 }
 
 func compareInQueue(a, b incidentview.Header) int {

@@ -150,8 +150,9 @@ var forbidden = []error{
 func (v *visit) refuse(err error) {
 	status, text := api.Refusal(err)
 	fields := report.Fields{"route": v.r.Pattern, "client": v.clientOf(v.r).String(), "by": v.who.ID}
+	wantsPage := !v.scripted() && !api.WantsJSON(v.r)
 	switch {
-	case errors.Is(err, login.ErrNobody) && v.r.Method == http.MethodGet && !v.scripted():
+	case errors.Is(err, login.ErrNobody) && v.r.Method == http.MethodGet && wantsPage:
 		http.Redirect(v.w, v.r, "/login?"+url.Values{"next": {v.r.URL.RequestURI()}}.Encode(), http.StatusSeeOther)
 		return
 	case errors.Is(err, login.ErrNobody):
@@ -173,8 +174,8 @@ func (v *visit) refuse(err error) {
 			text = "the daemon's log says why"
 		}
 	}
-	if v.scripted() {
-		http.Error(v.w, display.VisibleLines(text), status)
+	if !wantsPage {
+		api.WriteError(v.w, v.r, status, display.VisibleLines(text))
 	} else if err := v.render(status, pages.Refusal{Status: status, Text: text}); err != nil {
 		http.Error(v.w, http.StatusText(status), status)
 	}
@@ -188,7 +189,8 @@ func (v *visit) render(status int, content pages.Content) error {
 	frame := pages.Frame{Who: v.who, Path: v.r.URL.RequestURI()}
 	if v.session != nil {
 		frame.CSRF = v.session.CSRF
-		frame.Restrictions, _ = v.Service.Restrictions(v.ctx, v.who) // every session may read
+		restrictions, err := v.Service.Restrictions(v.ctx, v.who)
+		frame.Restrictions, frame.RestrictionsUnknown = restrictions, err != nil
 		if !v.scripted() {
 			if notice := v.session.Notice.Swap(nil); notice != nil {
 				frame.Notice, frame.Link = notice.Text, notice.Link
@@ -236,18 +238,18 @@ func (c *Console) serveAPI(w http.ResponseWriter, r *http.Request) {
 	switch who, err := c.gate.Bearer(r.Context(), token); {
 	case errors.Is(err, login.ErrNobody) || !strings.EqualFold(scheme, "Bearer"):
 		w.Header().Set("WWW-Authenticate", "Bearer")
-		http.Error(w, "the token is missing, unknown or expired: enrich console token makes one", http.StatusUnauthorized)
+		api.WriteError(w, r, http.StatusUnauthorized, "the token is missing, unknown or expired: enrich console token makes one")
 	case err != nil:
-		http.Error(w, "the store cannot be read", http.StatusServiceUnavailable)
+		api.WriteError(w, r, http.StatusServiceUnavailable, "the store cannot be read")
 	default:
 		c.api.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), bearerKey{}, who)))
 	}
 }
 
-func (c *Console) serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
+func (c *Console) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
 	text, err := api.OpenAPI(c.origin + "/api")
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
+		api.WriteError(w, r, http.StatusInternalServerError, err.Error())
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")

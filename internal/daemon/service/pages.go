@@ -37,7 +37,17 @@ func (s *Service) Queue(ctx context.Context, who access.Principal, query casefil
 	if err := who.Check(access.Read); err != nil {
 		return casefile.Queue{}, err
 	}
-	queue, err := s.browser.Queue(ctx, query, time.Now())
+	pending, err := s.deps.Approvals.Waiting(ctx)
+	if err != nil {
+		return casefile.Queue{}, err
+	}
+	var awaiting []string
+	for _, a := range pending {
+		if a.Proposal.Incident != "" {
+			awaiting = append(awaiting, a.Proposal.Incident)
+		}
+	}
+	queue, err := s.browser.Queue(ctx, query, awaiting, time.Now())
 	if errors.Is(err, casefile.ErrSearch) {
 		err = held(err)
 	}
@@ -88,8 +98,8 @@ func (s *Service) usual(cluster, subject string) (view baseline.View, ok bool) {
 
 // Whom names an identity, as incidents do.
 type Whom struct {
-	Cluster string `json:"cluster"`
-	Subject string `json:"subject"`
+	Cluster string `json:"cluster" doc:"The Vault cluster's name."`
+	Subject string `json:"subject" doc:"An identity, as incidents name it."`
 }
 
 // Profile is what is known of an identity.

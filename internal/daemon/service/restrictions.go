@@ -15,19 +15,21 @@ type Restrictions struct {
 	Halted bool
 }
 
-// Restrictions reads neither the store nor the network, so that every page can show it.
+// Restrictions reads neither the store nor the network, so that every page can show it. With an error, the result
+// still has what is known.
 func (s *Service) Restrictions(_ context.Context, who access.Principal) (Restrictions, error) {
 	if err := who.Check(access.Read); err != nil {
 		return Restrictions{}, err
 	}
 	var r Restrictions
-	r.Halted, _ = halt.On(s.deps.Config.HaltFiles()...) // a health check reports a file that cannot be read
+	var err error
+	r.Halted, err = halt.On(s.deps.Config.HaltFiles()...)
 	for _, cluster := range s.deps.Vitals() {
 		if cluster.Sealed {
 			r.Sealed = append(r.Sealed, cluster.Name)
 		}
 	}
-	return r, nil
+	return r, err
 }
 
 const (

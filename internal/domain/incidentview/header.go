@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/incident"
@@ -154,7 +153,7 @@ func heldText(held *HeldResponse) string {
 
 func approvalSentences(f *Facts) (sentences []string) {
 	for _, a := range f.Approvals {
-		expires := display.Age(a.Due.Sub(f.Now).Round(time.Second))
+		expires := display.Span(a.Due.Sub(f.Now))
 		sentences = append(sentences, "Approval needed to "+wordsOf[a.Action].verb+"; expires in "+expires+".")
 	}
 	return sentences

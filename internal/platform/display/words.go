@@ -71,6 +71,19 @@ func Age(passed time.Duration) string {
 	return fmt.Sprintf("%d days", int(passed.Hours()/24))
 }
 
+// Span is a duration in its largest unit, rounded down: "59 min".
+func Span(d time.Duration) string {
+	switch {
+	case d < time.Minute:
+		return "under a minute"
+	case d < time.Hour:
+		return fmt.Sprintf("%d min", int(d.Minutes()))
+	case d < 48*time.Hour:
+		return fmt.Sprintf("%d h", int(d.Hours()))
+	}
+	return fmt.Sprintf("%d days", int(d.Hours()/24))
+}
+
 // Shorten cuts a text that is safe to show to at most most characters, not bytes. A cut is marked.
 func Shorten(text string, most int) string {
 	if utf8.RuneCountInString(text) <= most {

@@ -53,6 +53,9 @@ func (n Incident) Steps(reader Frame) []step {
 		case b.Href != "" && reader.May(right):
 			s.Buttons = []button{b}
 			s.Commands = nil
+			if next.Action == event.StepClose {
+				s.Note = "" // it explains the command's placeholder
+			}
 		}
 		steps[i] = s
 	}

@@ -44,6 +44,7 @@ type Frame struct {
 	CSRF         string // empty: nobody is logged in
 	Notice, Link string
 	service.Restrictions
+	RestrictionsUnknown bool // there may be a seal or halt that Restrictions lacks
 }
 
 // May reports whether the reader has a right. It only hides buttons that would be refused.

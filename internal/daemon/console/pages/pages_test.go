@@ -149,6 +149,18 @@ func TestAStepIsAButtonOnlyForAReaderWithTheRight(t *testing.T) {
 	}
 }
 
+func TestTheCloseButtonHasNoNoteAboutTheCommand(t *testing.T) {
+	t.Parallel()
+	var n Incident
+	n.Incident = &casefile.Incident{ID: "inc-1"}
+	n.View.Next = []event.Step{{Action: event.StepClose, Target: "inc-1", Commands: []string{"command"}, Note: "note"}}
+	withButton := n.Steps(Frame{Who: access.Principal{Rights: []access.Right{access.Close}}})[0]
+	withCommand := n.Steps(Frame{})[0]
+	if withButton.Note != "" || withCommand.Note == "" {
+		t.Errorf("the note is %q beside the button, and %q beside the command", withButton.Note, withCommand.Note)
+	}
+}
+
 func TestWazuhQueriesHoldOnlyIDsAndAddresses(t *testing.T) {
 	t.Parallel()
 	var n Incident

@@ -27,29 +27,14 @@ func functions() template.FuncMap {
 	}
 }
 
-func span(d time.Duration) string {
-	switch {
-	case d < time.Hour:
-		return fmt.Sprintf("%d min", int(d.Minutes()))
-	case d < 48*time.Hour:
-		return fmt.Sprintf("%d h", int(d.Hours()))
-	}
-	return fmt.Sprintf("%d days", int(d.Hours()/24))
-}
-
 func ago(t time.Time) string {
 	if time.Since(t) < time.Minute {
 		return "just now"
 	}
-	return span(time.Since(t)) + " ago"
+	return display.Span(time.Since(t)) + " ago"
 }
 
-func left(t time.Time) string {
-	if time.Until(t) < time.Minute {
-		return "under a minute"
-	}
-	return span(time.Until(t))
-}
+func left(t time.Time) string { return display.Span(time.Until(t)) }
 
 // capital is for our own words only: a name that begins a text keeps its letters.
 func capital(text string) string {
