@@ -11,14 +11,18 @@ func (o Outcome) Report(r *catalog.Report) {
 	if o.Actor != "" {
 		actor = display.Visible(o.Actor)
 	}
+	ids := "plan " + o.Plan
+	if o.Incident != "" { // a manual seal has none
+		ids += ", incident " + o.Incident
+	}
 	if o.Closed && !o.Found && o.Reopened.IsZero() {
-		r.Add(catalog.SealedByUs, o.Cluster, "custom-vault sealed Vault cluster %s because of %s (%s, plan %s, incident %s)",
-			o.Cluster, actor, o.OrderedBy, o.Plan, o.Incident).Since = o.Ended
+		r.Add(catalog.SealedByUs, o.Cluster, "custom-vault sealed Vault cluster %s because of %s (%s, %s)",
+			o.Cluster, actor, o.OrderedBy, ids).Since = o.Ended
 	}
 	if !o.Closed && r.Recent(o.Ended) {
 		r.Add(catalog.ResponseIncomplete, o.Cluster,
-			"Vault cluster %s had to be sealed because of %s, and not every node has confirmed it. Left to do: %s (plan %s, incident %s)",
-			o.Cluster, actor, o.Remaining, o.Plan, o.Incident).Since = o.Ended
+			"Vault cluster %s had to be sealed because of %s, and not every node has confirmed it. Left to do: %s (%s)",
+			o.Cluster, actor, o.Remaining, ids).Since = o.Ended
 	}
 }
 

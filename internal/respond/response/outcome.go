@@ -31,7 +31,7 @@ func OutcomeOf(kept Plan) Outcome {
 	}
 	o.Actor, o.OrderedBy, o.Incident = plan.Work.Trigger.Name, plan.Work.OrderedBy, plan.Work.Trigger.Incident
 	if c := plan.Work.Trigger.Command; c != nil {
-		o.Actor = "an order: " + c.Why
+		o.Actor = "a manual command: " + c.Why
 	}
 	if !o.Closed {
 		o.Remaining = remaining(plan)
