@@ -161,7 +161,7 @@ func TestTheExamplesInTheDocumentationAreGood(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, page := range append(pages, configure) {
+	for _, page := range append(pages, configure, "../../docs/console.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
