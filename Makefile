@@ -341,7 +341,7 @@ SCREENSHOT = chromium --headless $(if $(filter 0,$(shell id -u)),--no-sandbox) -
 screenshots: demo ## the pages of incidents in a real browser, for README.md and docs/incidents.md; needs chromium
 	@command -v chromium >/dev/null || { echo 'this needs a browser: apt-get install chromium' >&2; exit 1; }
 	@rm -rf $(BIN)/pages && mkdir -p $(BIN)/pages
-	@$(SCREENSHOT) --window-size=1000,672 --screenshot=docs/incident-demo.png file://$(CURDIR)/build/demo-theft/incident.html 2>/dev/null
+	@$(SCREENSHOT) --window-size=1000,648 --screenshot=docs/incident-demo.png file://$(CURDIR)/build/demo-theft/incident.html 2>/dev/null
 	@$(MAKE) --no-print-directory decide-report ARGS='-keep $(BIN)/pages -case stolen*,root*,insider*' >/dev/null
 	@for story in stolen-approle-two-networks root-reminted-after-revoke insider-list-then-read; do \
 		$(BIN)/enrich incident show last --store $(BIN)/pages/$$story --html $(BIN)/pages/$$story.html && \
