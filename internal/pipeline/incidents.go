@@ -35,7 +35,7 @@ func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) er
 	for i := range j.identified {
 		if in := &j.identified[i]; !in.own() {
 			snap.needIncident(in.incidentKey())
-			snap.needIncident(in.linkedKey())
+			snap.needIncident(p.linkedKeyAhead(*in))
 		}
 	}
 	for _, e := range p.pending.List(pending.Proof) { // the batch may prove it

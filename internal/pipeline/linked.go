@@ -24,6 +24,14 @@ func (in *Identified) linkedKey() subjectKey {
 	return subjectKey{}
 }
 
+// linkedKeyAhead is linkedKey for an alert that is not observed yet, and so does not know the owner of its dead token.
+func (p *Pipeline) linkedKeyAhead(in Identified) subjectKey {
+	if record := in.Alert.Record; record != nil && record.Actor().Acting == alert.ActingInvalidToken {
+		in.Identity.Owner = p.windows.OwnerOf(in.Cluster, record, in.Identity)
+	}
+	return in.linkedKey()
+}
+
 // joinLinked keeps one attack in one incident when its subject changes. It returns nil if the alert continues no other
 // subject's incident.
 func (snap *snapshot) joinLinked(d *Decided) *incident.Incident {
