@@ -404,7 +404,7 @@ parity: ## take a company's log through enrich scan, and through the lab's analy
 	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)" -restart $(or $(SEED),$(shell date +%s))'
 
 .PHONY: pages
-pages: ## take a company's log through the daemon to a mock pager, and count the pages for each incident: COMPANY=DIR
+pages: ## take a company's log through the daemon to a mock pager, count the pages for each incident, and look at the queue: COMPANY=DIR
 	@test -n "$(COMPANY)" || { echo 'usage: make pages COMPANY=DIR' >&2; exit 2; }
 	@$(MAKE) --no-print-directory decide-report ARGS='-pages "$(COMPANY)"'
 

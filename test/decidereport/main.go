@@ -76,7 +76,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	flags.IntVar(&opts.few, "few", 0, "with -duel: only so many stories for each mutator")
 	flags.IntVar(&opts.noise, "noise", 0, "count the alerts of so many `requests` of innocent people and machines")
 	flags.StringVar(&opts.article, "article", "lab/snippets/testdata/article", "with -noise: the published article's decoders and rules")
-	flags.StringVar(&opts.keep, "keep", "", "`folder` in which each story leaves a store; with -parity: the daemon's store")
+	flags.StringVar(&opts.keep, "keep", "", "`folder` in which each story leaves a store; with -parity or -pages: the daemon's store")
 	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
 	paged := flags.String("pages", "", "count the pages for each incident of the audit log in this `folder`")
 	flags.BoolVar(&opts.busy, "busy", false, "with -parity: Wazuh has the rules of the profile for busy sites, in place of -pack")

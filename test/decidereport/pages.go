@@ -19,6 +19,8 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
+	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/scan"
 	"custom-vault/internal/platform/wait"
@@ -37,6 +39,8 @@ type mockPager struct {
 	open  map[string]bool
 	pages map[string][]string // summaries, by key
 	keys  []string            // in the order of their first page
+
+	queue casefile.Queue // the console's first page, after the whole log
 }
 
 func (p *mockPager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -64,7 +68,8 @@ func (p *mockPager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusAccepted)
 }
 
-// reportPages returns 0 if a pager gets at most maxPagesPerIncident for the log in a folder, 1 if more, and 2 on an error.
+// reportPages returns 0 if a pager gets at most maxPagesPerIncident for the log in a folder, and the queue's first page has
+// each incident that has paged. It returns 1 if not, and 2 on an error.
 func reportPages(ctx context.Context, opts options, folder string, stdout, stderr io.Writer) int {
 	pager := &mockPager{open: make(map[string]bool), pages: make(map[string][]string)}
 	opts.several = pager.serve
@@ -72,7 +77,7 @@ func reportPages(ctx context.Context, opts options, folder string, stdout, stder
 		fmt.Fprintln(stderr, "decidereport:", err)
 		return 2
 	}
-	var incidents, pages, others int
+	var incidents, pages, others, queued int
 	for _, key := range pager.keys {
 		fmt.Fprintf(stdout, "%s: %q\n", key, pager.pages[key])
 		if isIncident, _ := filepath.Match("inc-*", key); !isIncident {
@@ -80,6 +85,9 @@ func reportPages(ctx context.Context, opts options, folder string, stdout, stder
 			continue
 		}
 		incidents++
+		if slices.ContainsFunc(pager.queue.Incidents, func(h incidentview.Header) bool { return h.ID == key }) {
+			queued++
+		}
 		pages += len(pager.pages[key])
 	}
 	if incidents == 0 {
@@ -88,7 +96,9 @@ func reportPages(ctx context.Context, opts options, folder string, stdout, stder
 	}
 	ratio := float64(pages) / float64(incidents)
 	fmt.Fprintf(stdout, "incidents %d, pages %d, pages per incident %.2f; pages without an incident %d\n", incidents, pages, ratio, others)
-	if ratio > maxPagesPerIncident {
+	fmt.Fprintf(stdout, "on the queue's first page: %d of them, in %d rows; observations outside the queue: %d\n",
+		queued, len(pager.queue.Incidents), pager.queue.Counts.Observations)
+	if ratio > maxPagesPerIncident || queued < incidents {
 		return 1
 	}
 	return 0
@@ -104,6 +114,7 @@ func (p *mockPager) serve(
 	cfg.Notify = []config.Notify{{Name: pagerName, Kind: "pagerduty", URL: server.URL, CAFile: ca, TokenFile: cfg.Clusters[0].TokenFile}}
 	cfg.Decide.Seal, cfg.Decide.Revoke, cfg.Decide.Disable = config.ModeObserve, config.ModeObserve, config.ModeObserve
 	cfg.Publish.NotificationsPerDay = 0 // weeks come within one day of the budget
+	cfg.Store.Keep += time.Since(since) // or an old log's incidents are deleted at once
 	whole, err := os.ReadFile(cfg.Wazuh.AlertsFile())
 	err = errors.Join(err, os.Truncate(cfg.Wazuh.AlertsFile(), 0),
 		os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600))
@@ -129,7 +140,11 @@ func (p *mockPager) serve(
 	go func() { ended <- d.Run(ctx); stop() }()
 	err = feed(ctx, cfg.Wazuh.AlertsFile(), alerts, bytes.NewReader(whole), state, &committed)
 	stop()
-	return nil, errors.Join(err, <-ended, d.Close())
+	if err := errors.Join(err, <-ended, d.Close()); err != nil {
+		return nil, err
+	}
+	p.queue, err = firstPageOfQueue(context.WithoutCancel(ctx), cfg.Store.Dir)
+	return nil, err
 }
 
 // feed writes alerts.json in parts, and lets the pager get all that is due after each. So only alerts that the log has

@@ -63,7 +63,11 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	}
 	before := begins.Add(-time.Hour)
 	if opts.several != nil {
-		return opts.several(ctx, cfg, alerts, before, opts.revoked)
+		decisions, err := opts.several(ctx, cfg, alerts, before, opts.revoked)
+		if err != nil {
+			return nil, err
+		}
+		return decisions, keepStore(opts, cfg)
 	}
 	if err := backdate(ctx, cfg, before); err != nil {
 		return nil, err
@@ -87,12 +91,20 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 			return nil, err
 		}
 	}
-	if opts.keep != "" {
-		if err := os.CopyFS(opts.keep, os.DirFS(cfg.Store.Dir)); err != nil {
-			return nil, fmt.Errorf("keep the store: %w", err)
-		}
+	if err := keepStore(opts, cfg); err != nil {
+		return nil, err
 	}
 	return decisions, cost.measure(context.WithoutCancel(ctx), cfg, fake, alerts)
+}
+
+func keepStore(opts options, cfg config.Config) error {
+	if opts.keep == "" {
+		return nil
+	}
+	if err := os.CopyFS(opts.keep, os.DirFS(cfg.Store.Dir)); err != nil {
+		return fmt.Errorf("keep the store: %w", err)
+	}
+	return nil
 }
 
 // revocations are all that a scan has modelled. One counts only for tokens issued after it, so a daemon may know it early.
