@@ -19,7 +19,8 @@ type containment struct {
 	running  *Plan
 	// incomplete is the latest response, if it has failed or has left access.
 	incomplete *Plan
-	undone     *Plan // the latest plan, if it was undone
+	unsealed   *Plan // the latest plan, if it is a seal that was undone
+	reenabled  *Plan // a disable that was undone, unless another one holds
 	remaining  []Target
 	overlooked int           // live tokens of the attacker that no response has traced
 	held       *HeldResponse // the strongest that no later response has made up for
@@ -27,8 +28,7 @@ type containment struct {
 
 func (c *containment) isContained() bool {
 	hasGaps := len(c.remaining) > 0 || c.overlooked > 0 || c.incomplete != nil || c.held != nil || c.running != nil
-	wasReenabled := c.undone != nil && c.undone.Action == escalation.Disable
-	return c.sealed || ((c.revoked || c.disabled) && !hasGaps && !wasReenabled)
+	return c.sealed || ((c.revoked || c.disabled) && !hasGaps && c.reenabled == nil)
 }
 
 func (c *containment) isPartlyContained() bool {
@@ -48,6 +48,9 @@ func containmentOf(f *Facts) containment {
 			sealedSince = plan.Ended
 		}
 	}
+	if c.disabled {
+		c.reenabled = nil
+	}
 	c.sealed = !sealedSince.IsZero() && f.Incident.Grave.Sub(sealedSince) < sealEcho
 	return c
 }
@@ -61,13 +64,14 @@ func (c *containment) add(plan *Plan) {
 	endsAccess := plan.Action != escalation.Seal
 	c.revoked = c.revoked || (endsAccess && plan.hasRevoked())
 	c.disabled = c.disabled || plan.keepsDisabled()
-	c.incomplete, c.undone = nil, nil
-	switch plan.Effect {
-	case EffectPartial, EffectFailed:
+	c.incomplete, c.unsealed = nil, nil
+	switch {
+	case plan.Effect == EffectPartial, plan.Effect == EffectFailed:
 		c.incomplete = plan
-	case EffectUndone:
-		c.undone = plan
-	default:
+	case plan.Effect == EffectUndone && plan.Action == escalation.Disable:
+		c.reenabled = plan
+	case plan.Effect == EffectUndone:
+		c.unsealed = plan
 	}
 }
 

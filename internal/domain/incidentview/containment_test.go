@@ -15,8 +15,11 @@ func TestAnIncidentIsContainedWhenNoTokenOfTheAttackerWorks(t *testing.T) {
 	theft := read("t", attacker, "a", replayed)
 	secondLogin := read("second", attacker, "b", pages)
 	makesChild := step{token: "t", from: attacker, path: "auth/token/create", child: "child"}
-	unresolved := func(a *incidentview.Alert) { a.Input.Identity.Accessor, a.Input.Identity.AccessorHash = "", "hmac-sha256:ab" }
+	unresolved := func(a *incidentview.Alert) {
+		a.Input.Identity.Accessor, a.Input.Identity.AccessorHash = "", "hmac-sha256:ab"
+	}
 	disable := incidentview.Plan{Action: escalation.Disable, Effect: incidentview.EffectActive}
+	undone := incidentview.Plan{Action: escalation.Disable, Effect: incidentview.EffectUndone}
 	for name, c := range map[string]struct {
 		story  []step
 		plans  []incidentview.Plan
@@ -32,6 +35,12 @@ func TestAnIncidentIsContainedWhenNoTokenOfTheAttackerWorks(t *testing.T) {
 		},
 		"the identity is disabled, too": {
 			[]step{theft, secondLogin}, []incidentview.Plan{revocationOf(ended("t")), disable}, incident.StatusContained, nil,
+		},
+		"it is enabled again": {
+			[]step{theft}, []incidentview.Plan{revocationOf(ended("t")), undone}, incident.StatusPartlyContained, nil,
+		},
+		"it is enabled again, and the revocation came in between": {
+			[]step{theft}, []incidentview.Plan{undone, revocationOf(ended("t"))}, incident.StatusPartlyContained, nil,
 		},
 		"the other token is the owner's": {
 			[]step{read("own", owner, "own", earlier), theft, read("own", owner, "own", pages)},

@@ -108,7 +108,7 @@ func effectSentences(f *Facts, c *containment) []string {
 	if c.revoked {
 		sentences = append(sentences, "The token is revoked.")
 	}
-	for _, plan := range []*Plan{c.undone, c.incomplete, c.running} {
+	for _, plan := range []*Plan{c.reenabled, c.unsealed, c.incomplete, c.running} {
 		if plan != nil {
 			sentences = append(sentences, responseText(plan.Action, plan.Effect)+".")
 		}
@@ -145,7 +145,7 @@ func heldText(held *HeldResponse) string {
 	switch {
 	case len(held.Guards) == 0:
 		return what + " is not set up."
-	case slices.Contains(held.Guards, "observe-only"):
+	case slices.ContainsFunc(held.Guards, escalation.MeansUnarmed):
 		return what + " is not armed."
 	}
 	return what + " was held back (" + display.Words(held.Guards, maxName) + ")."
