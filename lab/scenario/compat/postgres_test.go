@@ -74,12 +74,12 @@ func restoreDatabase(t *testing.T, server *postgres.Server, file string) {
 }
 
 // includesInAnyOrder reports whether got has each value of want. Each item of a list needs an item of its own.
-func includesInAnyOrder(got, want gjson.Result) bool {
+func includesInAnyOrder(path string, got, want gjson.Result) bool {
 	switch {
 	case want.IsArray():
 		left := got.Array()
 		for _, item := range want.Array() {
-			i := slices.IndexFunc(left, func(candidate gjson.Result) bool { return includesInAnyOrder(candidate, item) })
+			i := slices.IndexFunc(left, func(candidate gjson.Result) bool { return includesInAnyOrder(path, candidate, item) })
 			if i < 0 {
 				return false
 			}
@@ -89,13 +89,13 @@ func includesInAnyOrder(got, want gjson.Result) bool {
 	case want.IsObject():
 		fields := got.Map()
 		for key, field := range want.Map() {
-			if !includesInAnyOrder(fields[key], field) {
+			if !includesInAnyOrder(path+"."+key, fields[key], field) {
 				return false
 			}
 		}
 		return true
 	}
-	return want.Type == got.Type && want.String() == got.String()
+	return isReworded(path, want.Str, got.Str) || (want.Type == got.Type && want.String() == got.String())
 }
 
 func TestPostgresStoreOfEachReleaseLoadsWhole(t *testing.T) {

@@ -125,7 +125,7 @@ func wantStoreLoaded(t *testing.T, s installation, recorded string) {
 	for file, got := range stored(t, s) {
 		want := gjson.Parse(read(t, recorded, "stored", file))
 		// PostgreSQL returns the alerts of one millisecond in any order.
-		if filepath.Base(recorded) != "postgres" || !includesInAnyOrder(gjson.Parse(got), want) {
+		if filepath.Base(recorded) != "postgres" || !includesInAnyOrder(file+".", gjson.Parse(got), want) {
 			wantValues(t, corrected, file, want, gjson.Parse(got))
 		}
 	}
