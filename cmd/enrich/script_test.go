@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/pem"
 	"errors"
-	"flag"
 	"net"
 	"os"
 	"os/exec"
@@ -18,11 +17,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/test/golden"
 	"custom-vault/test/keptstory"
 	"custom-vault/test/vaultfake"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files that the sessions compare with cmp")
 
 func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"enrich": main}) }
 
@@ -33,15 +31,19 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"enrich": mai
 //	received REGEXP      waits for a datagram that matches
 //	status N COMMAND...  runs a command that must end with exit code N
 //	keep DIR STORY       fills a store as the daemon would have, when the alerts of the story came
+//	golden STREAM LABEL [DATUM | -numbers]
+//	                     compares stdout or stderr with testdata/wording.golden: all of it, the lines that have
+//	                     DATUM, or all of it with its numbers masked
 //	own DIR              takes the store's lock, as the daemon does, until the session ends
 func TestSessions(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir:           "testdata",
 		Setup:         setUp,
-		UpdateScripts: *update,
+		UpdateScripts: golden.Updating(),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"here": here, "listen": listen, "received": received, "own": own, "keep": keep, "status": status,
+			"golden": compareWording,
 		},
 	})
 }
@@ -136,6 +138,33 @@ func keep(ts *testscript.TestScript, _ bool, args []string) {
 	alerts, err := keptstory.Read(ts.MkAbs(args[1]))
 	ts.Check(err)
 	ts.Check(keptstory.Keep(context.Background(), ts.MkAbs(args[0]), alerts, "../../internal/daemon/casefile/testdata/rules.yml"))
+}
+
+// scriptT lets package golden fail a script.
+type scriptT struct{ *testscript.TestScript }
+
+func (scriptT) Helper() {}
+
+func (s scriptT) Errorf(format string, args ...any) { s.Fatalf(format, args...) }
+
+var wordWithDigit = regexp.MustCompile(`[\w-]*\d\w*`)
+
+func compareWording(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: golden STREAM LABEL [DATUM | -numbers]")
+	}
+	output := ts.ReadFile(args[0])
+	label := args[1] + " (" + args[0] + ")"
+	switch {
+	case output == "":
+		ts.Fatalf("%s is empty", args[0])
+	case len(args) == 2:
+		golden.Check(scriptT{ts}, label, golden.MaskTimes(output))
+	case args[2] == "-numbers":
+		golden.Check(scriptT{ts}, label, wordWithDigit.ReplaceAllString(golden.MaskTimes(output), "N"))
+	default:
+		golden.CheckLines(scriptT{ts}, label, output, args[2])
+	}
 }
 
 func status(ts *testscript.TestScript, _ bool, args []string) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 // check runs "vault-seal check" as a person does, somewhere else than in the agent's home.
@@ -33,29 +34,25 @@ func TestACheckSaysWhetherItWouldWork(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*testing.T, *agent)
 		code    int
-		says    []string
 	}{
-		"all is well": {func(*testing.T, *agent) {}, exit.Done, []string{
-			"ok    this host: orders: ", "1 key", ": warn", "ok    this host: report: ", "ok    this host: memory: ",
-			"ok    vault-1: vault: it answers, and is not sealed", "ok    vault-1: permission: the token may seal", "would seal 1 of 1 node."}},
-		"a standby": {func(_ *testing.T, a *agent) { a.vault.Standby(true) }, exit.Done, []string{"look  vault-1: role: it is a standby"}},
+		"all is well": {func(*testing.T, *agent) {}, exit.Done},
+		"a standby":   {func(_ *testing.T, a *agent) { a.vault.Standby(true) }, exit.Done},
 		"a peer that does not answer": {func(t *testing.T, a *agent) {
 			a.reconfigure(t, "timeout: 5s", "timeout: 5s\npeers: [{address: \""+a.vault.URL+"\"}, {address: \"https://127.0.0.1:1\"}]")
-		}, exit.Done, []string{"ok    this host: peer https://127.0.0.1:", "look  this host: peer https://127.0.0.1:1: unreachable, is it stopped?"}},
-		"sealed": {func(_ *testing.T, a *agent) { a.vault.Seal(true) }, exit.Done, []string{"it is sealed already", "look  vault-1: token: whether it is valid cannot be seen now"}},
-		"without a key": {func(t *testing.T, a *agent) { a.remove(t, "order.pub") }, exit.Done, []string{
-			"look  this host: orders: ", "order.pub"}},
+		}, exit.Done},
+		"sealed":        {func(_ *testing.T, a *agent) { a.vault.Seal(true) }, exit.Done},
+		"without a key": {func(t *testing.T, a *agent) { a.remove(t, "order.pub") }, exit.Done},
 		"no key, and unsigned orders are refused": {func(t *testing.T, a *agent) {
 			a.remove(t, "order.pub")
 			a.reconfigure(t, "timeout: 5s", "timeout: 5s\nunsigned: refuse")
-		}, exit.Failed, []string{"FAULT this host: orders: ", "would seal 0 of 1 node."}},
-		"an agent without its id": {func(t *testing.T, a *agent) { a.remove(t, "etc/client.keys") }, exit.Failed, []string{"FAULT this host: orders: which agent this host has is not known"}},
+		}, exit.Failed},
+		"an agent without its id": {func(t *testing.T, a *agent) { a.remove(t, "etc/client.keys") }, exit.Failed},
 		"no place for reports and memory": {func(t *testing.T, a *agent) {
 			a.remove(t, "logs")
 			a.write(t, "var", "", 0o600)
-		}, exit.Done, []string{"look  this host: report: report to logs/active-responses.log: ", "look  this host: memory: memory of obeyed orders: "}},
-		"a Vault that does not run": {func(t *testing.T, a *agent) { a.reconfigure(t, a.vault.URL, "https://127.0.0.1:1") }, exit.Failed, []string{"FAULT vault-1: vault: unreachable, is it stopped?"}},
-		"no configuration":          {func(t *testing.T, a *agent) { a.remove(t, "vault-seal.yml") }, exit.Usage, []string{"vault-seal.yml: no such file or directory"}},
+		}, exit.Done},
+		"a Vault that does not run": {func(t *testing.T, a *agent) { a.reconfigure(t, a.vault.URL, "https://127.0.0.1:1") }, exit.Failed},
+		"no configuration":          {func(t *testing.T, a *agent) { a.remove(t, "vault-seal.yml") }, exit.Usage},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -67,11 +64,7 @@ func TestACheckSaysWhetherItWouldWork(t *testing.T) {
 			if code != c.code {
 				t.Errorf("exit code %d, want %d", code, c.code)
 			}
-			for _, want := range c.says {
-				if !strings.Contains(said, want) {
-					t.Errorf("it does not say %q:\n%s", want, said)
-				}
-			}
+			golden.Check(t, "", golden.MaskTimes(said))
 		})
 	}
 }

@@ -28,7 +28,7 @@ func TestAFullDiskLeavesNothingHalfWritten(t *testing.T) {
 	filler := filepath.Join(h.journal, "filler")
 	must(t, os.WriteFile(filler, make([]byte, 96<<10), 0o640)) // what is free holds a part of the big alert
 
-	h.run(t, alertFile(t, big)).refused(t, h.journal, "free space")
+	h.run(t, alertFile(t, big)).refusedInWords(t, "", h.journal)
 	if got := h.journalled(t); got != small {
 		t.Errorf("left behind: %d bytes, want %q", len(got), small)
 	}
@@ -50,8 +50,8 @@ func TestAFileSizeLimitLeavesNothingHalfWritten(t *testing.T) {
 		return run1(t, cmd)
 	}
 	limited("8", small).taken(t)
-	limited("8", big).refused(t, h.journal, "file size limit")
-	limited("0", small).refused(t, h.journal, "file size limit") // the kernel sends SIGXFSZ as well
+	limited("8", big).refusedInWords(t, "in part", h.journal)
+	limited("0", small).refusedInWords(t, "not at all", h.journal) // the kernel sends SIGXFSZ as well
 	if got := h.journalled(t); got != small {
 		t.Errorf("left behind: %.300q, want %q", got, small)
 	}

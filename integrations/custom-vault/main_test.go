@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 // program is the hook, built as it ships; TestMain sets it.
@@ -131,6 +133,13 @@ func (o outcome) refused(t testing.TB, says ...string) {
 	if o.took > time.Minute { // on any machine, however busy: it waits for nothing but the lock
 		t.Errorf("took %v", o.took)
 	}
+}
+
+// refusedInWords is refused, and compares the message with the golden file.
+func (o outcome) refusedInWords(t testing.TB, label, datum string) {
+	t.Helper()
+	o.refused(t, datum)
+	golden.Check(t, label, regexp.MustCompile(`\d{10}\.jsonl`).ReplaceAllString(o.stderr, "HOUR.jsonl"))
 }
 
 // journalled is what the journal holds: one file, or two when the hour has just changed.

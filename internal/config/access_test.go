@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/test/golden"
 )
 
 func TestPeopleBecomeTheirNumbers(t *testing.T) {
@@ -52,20 +53,18 @@ func TestWhoIsNotThereIsNamed(t *testing.T) {
 
 func TestWhatNobodyMayDoIsRefused(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]string{
-		"people: [{may: [halt]}]":                                   "wants either user or group",
-		"people: [{user: a, group: b}]":                             "wants either user or group",
-		"people: [{user: a, may: [approve]}]":                       `"approve" is none of`,
-		"people: [{user: a, approve: notify}]":                      `"notify" is none of`,
-		"people: [{user: a, approves: seal}]":                       "approve",
-		"approvers: {seal: 0}":                                      "0 is not between 1 and 10",
-		"approve_within: 48h":                                       "48h0m0s is not between 10s and 24h0m0s",
-		"people: [{user: a, may: halt, approve: x}]":                "may",
-		"people: [{user: [a], may: [halt]}, {user: b, may: [hlt]}]": `"hlt" is none of`,
+	for _, text := range []string{
+		"people: [{may: [halt]}]",
+		"people: [{user: a, group: b}]",
+		"people: [{user: a, may: [approve]}]",
+		"people: [{user: a, approve: notify}]",
+		"people: [{user: a, approves: seal}]",
+		"approvers: {seal: 0}",
+		"approve_within: 48h",
+		"people: [{user: a, may: halt, approve: x}]",
+		"people: [{user: [a], may: [halt]}, {user: b, may: [hlt]}]",
 	} {
 		_, err := parse([]byte("access: {"+text+"}"), nil)
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %s", text, err, want)
-		}
+		golden.CheckError(t, text, err)
 	}
 }

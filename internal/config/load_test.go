@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"custom-vault/test/golden"
 )
 
 func written(t *testing.T, text string, mode os.FileMode) string {
@@ -53,15 +55,14 @@ func TestWhatIsNoFileOfOurSizeIsRefused(t *testing.T) {
 	if err := unix.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for path, want := range map[string]string{
-		filepath.Join(t.TempDir(), "none"): "no such file",
-		t.TempDir():                        "not a regular file",
-		fifo:                               "not a regular file",
-		written(t, strings.Repeat("#", maxFile+1), 0o600): "larger than",
+	for name, path := range map[string]string{
+		"missing":   filepath.Join(t.TempDir(), "none"),
+		"a folder":  t.TempDir(),
+		"a FIFO":    fifo,
+		"too large": written(t, strings.Repeat("#", maxFile+1), 0o600),
 	} {
-		if _, err := Load(path); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v", path, err)
-		}
+		_, err := Load(path)
+		golden.CheckError(t, name, err)
 	}
 	if _, err := Load(written(t, strings.Repeat("#", maxFile), 0o600)); err != nil {
 		t.Errorf("of the largest size: %v", err)

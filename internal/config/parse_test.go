@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/wazuh"
+	"custom-vault/test/golden"
 )
 
 const whole = `# A whole configuration, as on a manager with one cluster of two nodes.
@@ -117,77 +118,76 @@ func TestMistakesAreToldWithTheirPlace(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		text string
-		says string
 		at   string // line:column of the caret
 	}{
-		"unknown key":        {edited(t, "  what: all", "  waht: all"), `did you mean "what"?`, "31:3"},
-		"unknown section":    {"publsh: {}\n", `did you mean "publish"?`, "1:1"},
-		"nothing like it":    {"x: 1\n", `unknown field "x"`, "1:1"},
-		"key of another":     {edited(t, "  what: all", "  level: debug"), `"level" does not belong here: it is a key of notify[] and of log`, "31:3"},
-		"doubled key":        {edited(t, "  what: all", "  what: all\n  what: all"), `is there twice: it already stands at`, "32:3"},
-		"doubled section":    {whole + "lookup: {}\n", `is there twice: it already stands at`, "34:1"},
-		"text for a number":  {edited(t, "seals_per_day: 2", "seals_per_day: two"), `decide.seals_per_day: "two" is not a whole number`, "28:18"},
-		"a broken number":    {edited(t, "seals_per_day: 2", "seals_per_day: 1.5"), `decide.seals_per_day: "1.5" is not a whole number`, "28:18"},
-		"a quoted fraction":  {edited(t, "seals_per_day: 2", `seals_per_day: "2.5"`), `is not a whole number`, "28:18"},
-		"no boolean":         {edited(t, "hashed: true", "hashed: yep"), `clusters[0].audit_devices[0].hashed: "yep" is neither true nor false`, "23:31"},
-		"true for text":      {edited(t, "user: vault-seal", "user: true"), `wazuh.api.user: true is not text: put it in quotes`, "8:11"},
-		"bad duration":       {edited(t, "timeout: 20s", "timeout: soon"), `wazuh.api.timeout: "soon" is not a duration such as 30s, 5m or 2d`, "10:14"},
-		"number as duration": {edited(t, "timeout: 20s", "timeout: 20"), `"20" is not a duration`, "10:14"},
-		"duration too long":  {edited(t, "{timeout: 500ms}", "{timeout: 31s}"), `lookup.timeout: 31s is not between 50ms and 30s`, "24:19"},
-		"list for a section": {"wazuh: [1]\n", `wazuh: a list stands here where a mapping (key: value) is expected`, "1:8"},
-		"section for a list": {"clusters: {name: x}\n", `a mapping stands here where a list is expected`, "1:11"},
-		"text for a list":    {edited(t, `["https://localhost:55000"]`, `https://localhost:55000`), `a single value stands here where a list is expected`, "6:16"},
-		"not a mapping":      {"hello\n", `a single value stands here where a mapping (key: value) is expected`, "1:1"},
-		"a tab":              {"publish:\n\twhat: all\n", `the line begins with a tab`, "2:1"},
-		"plain http":         {edited(t, "https://10.0.0.2:8200", "http://10.0.0.2:8200"), `plain http is never used`, "17:34"},
-		"no host":            {edited(t, "https://10.0.0.2:8200", "https://:8200"), `is not an address`, "17:34"},
-		"no port":            {edited(t, "https://10.0.0.2:8200", "https://10.0.0.2:82000"), `"82000" is not a port`, "17:34"},
-		"user in address":    {edited(t, "https://10.0.0.2:8200", "https://u:p@10.0.0.2:8200"), `is not an address`, "17:34"},
-		"path in address":    {edited(t, "https://10.0.0.2:8200", "https://10.0.0.2:8200/v1"), `is not an address`, "17:34"},
-		"api over http":      {edited(t, "https://localhost:55000", "http://localhost:55000"), `wazuh.api.addresses[0]`, "6:17"},
-		"agent 000":          {edited(t, `"002"}`, `"000"}`), `000 is the manager itself`, "17:100"},
-		"agent of no digits": {edited(t, `"002"}`, `"vault-2"}`), `clusters[0].nodes[1].agent: "vault-2" is no agent id`, "17:100"},
-		"agent cut short":    {edited(t, `"002"}`, `2}`), `write "002"`, "17:100"},
-		"agent filled up":    {edited(t, `"002"}`, `0002}`), `clusters[0].nodes[1].agent: "0002" is no agent id as Wazuh writes it: write "002"`, "17:100"},
-		"agent of 10 digits": {edited(t, `"002"}`, `"1234567890"}`), `at most 9 digits`, "17:100"},
-		"every agent":        {edited(t, `"002"}`, `all}`), `"all" is no agent id`, "17:100"},
-		"relative path":      {edited(t, "home: /var/ossec", "home: var/ossec"), `wazuh.home: "var/ossec" is not an absolute path`, "3:9"},
-		"bad version":        {edited(t, "version: 4.10", "version: 5.0"), `"5.0" is not a version`, "4:12"},
-		"unknown rules":      {edited(t, "rules: article", "rules: mine"), `decide.rules: "mine" is neither default nor article, nor the absolute path of a file`, "26:10"},
-		"unknown mode":       {edited(t, "seal: armed", "seal: on"), `decide.seal: "on" is none of`, "27:9"},
-		"anchor and alias":   {edited(t, "what: all", "what: &a all"), `anchors, aliases and tags are not taken`, "31:9"},
-		"merge key":          {"log: {<<: {level: debug}}\n", `anchors, aliases and tags are not taken`, "1:7"},
-		"tag":                {edited(t, "what: all", "what: !!str all"), `anchors, aliases and tags are not taken`, "31:9"},
-		"two documents":      {whole + "---\nlog: {}\n", `more than one YAML document`, ""},
-		"cluster twice":      {edited(t, "lookup:", "  - {name: prod, ca_file: /c, nodes: [{name: n, address: \"https://n\"}]}\nlookup:"), `clusters[1].name: cluster "prod" is there twice`, "24:12"},
+		"unknown key":        {edited(t, "  what: all", "  waht: all"), "31:3"},
+		"unknown section":    {"publsh: {}\n", "1:1"},
+		"nothing like it":    {"x: 1\n", "1:1"},
+		"key of another":     {edited(t, "  what: all", "  level: debug"), "31:3"},
+		"doubled key":        {edited(t, "  what: all", "  what: all\n  what: all"), "32:3"},
+		"doubled section":    {whole + "lookup: {}\n", "34:1"},
+		"text for a number":  {edited(t, "seals_per_day: 2", "seals_per_day: two"), "28:18"},
+		"a broken number":    {edited(t, "seals_per_day: 2", "seals_per_day: 1.5"), "28:18"},
+		"a quoted fraction":  {edited(t, "seals_per_day: 2", `seals_per_day: "2.5"`), "28:18"},
+		"no boolean":         {edited(t, "hashed: true", "hashed: yep"), "23:31"},
+		"true for text":      {edited(t, "user: vault-seal", "user: true"), "8:11"},
+		"bad duration":       {edited(t, "timeout: 20s", "timeout: soon"), "10:14"},
+		"number as duration": {edited(t, "timeout: 20s", "timeout: 20"), "10:14"},
+		"duration too long":  {edited(t, "{timeout: 500ms}", "{timeout: 31s}"), "24:19"},
+		"list for a section": {"wazuh: [1]\n", "1:8"},
+		"section for a list": {"clusters: {name: x}\n", "1:11"},
+		"text for a list":    {edited(t, `["https://localhost:55000"]`, `https://localhost:55000`), "6:16"},
+		"not a mapping":      {"hello\n", "1:1"},
+		"a tab":              {"publish:\n\twhat: all\n", "2:1"},
+		"plain http":         {edited(t, "https://10.0.0.2:8200", "http://10.0.0.2:8200"), "17:34"},
+		"no host":            {edited(t, "https://10.0.0.2:8200", "https://:8200"), "17:34"},
+		"no port":            {edited(t, "https://10.0.0.2:8200", "https://10.0.0.2:82000"), "17:34"},
+		"user in address":    {edited(t, "https://10.0.0.2:8200", "https://u:p@10.0.0.2:8200"), "17:34"},
+		"path in address":    {edited(t, "https://10.0.0.2:8200", "https://10.0.0.2:8200/v1"), "17:34"},
+		"api over http":      {edited(t, "https://localhost:55000", "http://localhost:55000"), "6:17"},
+		"agent 000":          {edited(t, `"002"}`, `"000"}`), "17:100"},
+		"agent of no digits": {edited(t, `"002"}`, `"vault-2"}`), "17:100"},
+		"agent cut short":    {edited(t, `"002"}`, `2}`), "17:100"},
+		"agent filled up":    {edited(t, `"002"}`, `0002}`), "17:100"},
+		"agent of 10 digits": {edited(t, `"002"}`, `"1234567890"}`), "17:100"},
+		"every agent":        {edited(t, `"002"}`, `all}`), "17:100"},
+		"relative path":      {edited(t, "home: /var/ossec", "home: var/ossec"), "3:9"},
+		"bad version":        {edited(t, "version: 4.10", "version: 5.0"), "4:12"},
+		"unknown rules":      {edited(t, "rules: article", "rules: mine"), "26:10"},
+		"unknown mode":       {edited(t, "seal: armed", "seal: on"), "27:9"},
+		"anchor and alias":   {edited(t, "what: all", "what: &a all"), "31:9"},
+		"merge key":          {"log: {<<: {level: debug}}\n", "1:7"},
+		"tag":                {edited(t, "what: all", "what: !!str all"), "31:9"},
+		"two documents":      {whole + "---\nlog: {}\n", ""},
+		"cluster twice": {
+			edited(t, "lookup:", "  - {name: prod, ca_file: /c, nodes: [{name: n, address: \"https://n\"}]}\nlookup:"), "24:12",
+		},
 		"agent in two clusters": {
-			edited(t, "lookup:", "  - {name: b, ca_file: /c, nodes: [{name: n, address: \"https://n\", agent: \"002\"}]}\nlookup:"),
-			`clusters[1].nodes[0].agent: agent 002 is already in cluster "prod"`, "24:75",
+			edited(t, "lookup:", "  - {name: b, ca_file: /c, nodes: [{name: n, address: \"https://n\", agent: \"002\"}]}\nlookup:"), "24:75",
 		},
-		"source of no agent":   {edited(t, "agent: 001, location", "agent: 1, location"), `sources[0].agent: "1" is no agent id as Wazuh writes it: write "001"`, "19:17"},
-		"source of no kind":    {edited(t, "kind: audit", "kind: Audit"), `"Audit" is none of ["audit" "server"]`, "19:64"},
-		"source without kind":  {edited(t, ", kind: audit", ""), `"" is none of ["audit" "server"]`, ""},
-		"source of everywhere": {edited(t, `"/var/log/vault/*.log"`, `"*"`), `"*" names no place`, "20:34"},
-		"source of nowhere":    {edited(t, `"/var/log/vault/*.log"`, `""`), `"" names no place`, "20:34"},
-		"source of a folder":   {edited(t, `"/var/log/vault/*.log"`, `/var/log/vault/`), `name the files in it, such as /var/log/vault/*.log`, "20:34"},
-		"source with a space":  {edited(t, `"/var/log/vault/*.log"`, `" /a"`), `begins or ends with a space`, "20:34"},
+		"source of no agent":   {edited(t, "agent: 001, location", "agent: 1, location"), "19:17"},
+		"source of no kind":    {edited(t, "kind: audit", "kind: Audit"), "19:64"},
+		"source without kind":  {edited(t, ", kind: audit", ""), ""},
+		"source of everywhere": {edited(t, `"/var/log/vault/*.log"`, `"*"`), "20:34"},
+		"source of nowhere":    {edited(t, `"/var/log/vault/*.log"`, `""`), "20:34"},
+		"source of a folder":   {edited(t, `"/var/log/vault/*.log"`, `/var/log/vault/`), "20:34"},
+		"source with a space":  {edited(t, `"/var/log/vault/*.log"`, `" /a"`), "20:34"},
 		"source in two clusters": {
-			edited(t, "lookup:", "  - {name: b, ca_file: /c, nodes: [{name: n, address: \"https://n\", agent: \"003\"}], sources: [{agent: \"002\", location: /var/log/*/b.log, kind: server}]}\nlookup:"),
-			`clusters[1].sources[0].location: agent 002's /var/log/vault/*.log is already a source of cluster "prod"`, "24:119",
+			edited(t, "lookup:", "  - {name: b, ca_file: /c, nodes: [{name: n, address: \"https://n\", agent: \"003\"}], "+
+				"sources: [{agent: \"002\", location: /var/log/*/b.log, kind: server}]}\nlookup:"), "24:119",
 		},
-		"device of no name": {edited(t, "name: file/", "name: /"), `clusters[0].audit_devices[0].name: is missing`, ""},
-		"peer of nothing":   {edited(t, "accessor: hQUD1bE9nVHvNqK0lFbC4gwT", ""), `peers[0]: wants either accessor or entity`, ""},
-		"peer of both":      {edited(t, "{entity:", "{accessor: abcdefgh, entity:"), `peers[1]: wants either accessor or entity`, ""},
-		"peer of a name":    {edited(t, "hQUD1bE9nVHvNqK0lFbC4gwT", `"the other"`), `"the other" is neither an accessor nor`, ""},
-		"armed nowhere":     {edited(t, "wazuh-1", "wazuh 1"), `decide.armed_node: "wazuh 1" is not the name`, "29:15"},
-		"node twice":        {edited(t, "name: vault-2,", "name: vault-1,"), `node "vault-1" is there twice`, "17:16"},
-		"cluster of none":   {"clusters: [{name: a, ca_file: /c, nodes: []}]\n", `a cluster needs at least one node`, "1:42"},
-		"cluster without":   {"clusters: [{name: a, ca_file: /c}]\n", `clusters[0].nodes: a cluster needs at least one node`, ""},
+		"device of no name": {edited(t, "name: file/", "name: /"), ""},
+		"peer of nothing":   {edited(t, "accessor: hQUD1bE9nVHvNqK0lFbC4gwT", ""), ""},
+		"peer of both":      {edited(t, "{entity:", "{accessor: abcdefgh, entity:"), ""},
+		"peer of a name":    {edited(t, "hQUD1bE9nVHvNqK0lFbC4gwT", `"the other"`), ""},
+		"armed nowhere":     {edited(t, "wazuh-1", "wazuh 1"), "29:15"},
+		"node twice":        {edited(t, "name: vault-2,", "name: vault-1,"), "17:16"},
+		"cluster of none":   {"clusters: [{name: a, ca_file: /c, nodes: []}]\n", "1:42"},
+		"cluster without":   {"clusters: [{name: a, ca_file: /c}]\n", ""},
 		"armed without an agent": {"wazuh: {api: {addresses: [\"https://h:1\"], ca_file: /a, user: u, password_file: /b}}\n" +
-			"clusters:\n  - {name: p, ca_file: /c, nodes: [{name: n, address: \"https://n:8200\"}]}\ndecide: {seal: armed}\n",
-			`no node of cluster "p" has an agent`, "3:35"},
-		"armed without api": {"decide: {seal: armed}\n", `sealing is armed, but wazuh.api.addresses is empty`, "1:16"},
-		"api without user":  {edited(t, "    user: vault-seal\n", ""), `wazuh.api.user: is missing`, ""},
+			"clusters:\n  - {name: p, ca_file: /c, nodes: [{name: n, address: \"https://n:8200\"}]}\ndecide: {seal: armed}\n", "3:35"},
+		"armed without api": {"decide: {seal: armed}\n", "1:16"},
+		"api without user":  {edited(t, "    user: vault-seal\n", ""), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -195,9 +195,7 @@ func TestMistakesAreToldWithTheirPlace(t *testing.T) {
 			if err == nil {
 				t.Fatal("it was taken")
 			}
-			if !strings.Contains(err.Error(), c.says) {
-				t.Errorf("does not say %q:\n%v", c.says, err)
-			}
+			golden.CheckError(t, "", err)
 			if got := caret(err.Error()); c.at != "" && got != c.at {
 				t.Errorf("points at %s, want %s:\n%v", got, c.at, err)
 			}
@@ -226,7 +224,7 @@ func TestAllMistakesAreToldAtOnce(t *testing.T) {
 		t.Fatal("it was taken")
 	}
 	_, both := Parse([]byte("store: {dir: state}\npublish: {pace: 0, waht: some}\n"))
-	if both == nil || !strings.Contains(both.Error(), "store.dir:") || !strings.Contains(both.Error(), `did you mean "what"`) {
+	if both == nil || !strings.Contains(both.Error(), "store.dir:") || !strings.Contains(both.Error(), `"waht"`) {
 		t.Errorf("an unknown key hides what else is wrong: %v", both)
 	}
 	for _, want := range []string{"store.dir:", "publish.pace:", "publish.what:"} {

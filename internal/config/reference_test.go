@@ -2,7 +2,6 @@ package config
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,6 +12,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"custom-vault/test/golden"
 )
 
 // Every field is a key with a name and a meaning, and every key is in the reference, with the default that holds.
@@ -64,20 +65,21 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 func TestTheReferenceSaysWhatHolds(t *testing.T) {
 	t.Parallel()
 	want := map[string]Key{
-		"wazuh.home":                 {Type: "text", Default: "/var/ossec"},
-		"wazuh.api.addresses":        {Type: "list of texts"},
-		"wazuh.api.timeout":          {Type: "duration", Default: (15 * time.Second).String()},
-		"clusters":                   {Type: "list"},
-		"clusters[].name":            {Type: "text", Required: true},
-		"clusters[].nodes[].address": {Type: "text", Required: true},
-		"decide":                     {Type: "section"},
-		"decide.observe_only":        {Type: "true or false", Default: "false"},
-		"decide.seal":                {Type: "text", Default: "observe"},
-		"publish.pace":               {Type: "number", Default: "1500"},
+		"wazuh.home":                 {Default: "/var/ossec"},
+		"wazuh.api.addresses":        {},
+		"wazuh.api.timeout":          {Default: (15 * time.Second).String()},
+		"clusters":                   {},
+		"clusters[].name":            {Required: true},
+		"clusters[].nodes[].address": {Required: true},
+		"decide":                     {},
+		"decide.observe_only":        {Default: "false"},
+		"decide.seal":                {Default: "observe"},
+		"publish.pace":               {Default: "1500"},
 	}
 	for _, key := range Reference() {
 		if w, ok := want[key.Path]; ok {
-			if key.Type != w.Type || key.Default != w.Default || key.Required != w.Required {
+			golden.Check(t, key.Path, key.Type)
+			if key.Default != w.Default || key.Required != w.Required {
 				t.Errorf("%+v, want %+v", key, w)
 			}
 			delete(want, key.Path)
@@ -89,8 +91,6 @@ func TestTheReferenceSaysWhatHolds(t *testing.T) {
 }
 
 const configure = "../../docs/configure.md"
-
-var update = flag.Bool("update", false, "write the reference into docs/configure.md")
 
 // docs/configure.md holds the reference between two marks; go test ./internal/config -update puts it there.
 func TestTheDocumentationHoldsTheReference(t *testing.T) {
@@ -109,7 +109,7 @@ func TestTheDocumentationHoldsTheReference(t *testing.T) {
 	if err := WriteReference(&want); err != nil {
 		t.Fatal(err)
 	}
-	if *update {
+	if golden.Updating() {
 		if err := os.WriteFile(configure, []byte(before+begin+want.String()+end+after), 0o644); err != nil {
 			t.Fatal(err)
 		}

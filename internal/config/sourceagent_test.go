@@ -2,11 +2,11 @@ package config
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/wazuh"
+	"custom-vault/test/golden"
 )
 
 const (
@@ -53,18 +53,17 @@ func TestASourceNamesItsAgentsInOneWay(t *testing.T) {
 	one := func(name, agents string) string {
 		return aCluster + "name: " + name + ", sources: [{" + agents + "location: /vault.log, kind: audit}]}\n"
 	}
-	for clusters, want := range map[string]string{
-		one("a", ""): "wants one of",
-		one("a", "agent: '001', agent_name: v, "):                         "wants only one",
-		one("a", "agent_name: '**', "):                                    "sources[0]: agent ** ",
-		one("a", "agent_group: default, "):                                "sources[0]: group default ",
-		one("a", "agent_name: 'v 1', "):                                   "is not the name",
-		one("a", "agent_group: vault, "):                                  "only the Wazuh API knows",
-		one("a", "agent_name: 'v-*', ") + one("b", "agent_name: '*-1', "): "already a source",
+	for name, clusters := range map[string]string{
+		"no way":               one("a", ""),
+		"two ways":             one("a", "agent: '001', agent_name: v, "),
+		"every name":           one("a", "agent_name: '**', "),
+		"the default group":    one("a", "agent_group: default, "),
+		"no name":              one("a", "agent_name: 'v 1', "),
+		"a group without API":  one("a", "agent_group: vault, "),
+		"overlapping patterns": one("a", "agent_name: 'v-*', ") + one("b", "agent_name: '*-1', "),
 	} {
-		if _, err := parse([]byte("clusters:\n"+clusters), nil); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", clusters, err, want)
-		}
+		_, err := parse([]byte("clusters:\n"+clusters), nil)
+		golden.CheckError(t, name, err)
 	}
 }
 

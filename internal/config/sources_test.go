@@ -3,6 +3,8 @@ package config
 import (
 	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 func TestAuditRecordsFromEverybodysPlacesAreDoubtful(t *testing.T) {
@@ -24,7 +26,7 @@ func TestAStarThatTakesInEverybodysPlacesIsDoubtful(t *testing.T) {
 	} {
 		cfg := Config{Clusters: []Cluster{{Sources: []Source{{Agent: "001", Location: location, Kind: SourceAudit}}}}}
 		doubts := strings.Join(cfg.Doubts(), "\n")
-		if (doubts == "") != (place == "") || !strings.Contains(doubts, "can write to "+place) && place != "" {
+		if (doubts == "") != (place == "") || !strings.Contains(doubts, " "+place) && place != "" {
 			t.Errorf("%s: %q", location, doubts)
 		}
 	}
@@ -38,8 +40,12 @@ func TestALogWithoutVaultsNameIsDoubtful(t *testing.T) {
 		"/data/*.log": false, "10.0.0.1": false,
 	} {
 		cfg := Config{Clusters: []Cluster{{Sources: []Source{{Agent: "001", Location: location, Kind: SourceAudit}}}}}
-		if doubts := strings.Join(cfg.Doubts(), "\n"); strings.Contains(doubts, "as a word") != doubtful {
+		doubts := cfg.Doubts()
+		if (len(doubts) > 0) != doubtful {
 			t.Errorf("%s: %q", location, doubts)
+		}
+		if doubtful {
+			golden.Check(t, location, doubts...)
 		}
 	}
 }
@@ -49,17 +55,25 @@ func TestANodeThatWasForgottenIsDoubtful(t *testing.T) {
 	nodes := []Node{{Name: "a", Agent: "001"}, {Name: "b", Agent: "002"}, {Name: "c"}}
 	for name, c := range map[string]struct {
 		sources []Source
-		want    string // empty: no doubt
+		doubts  int
 	}{
-		"one of two":            {[]Source{{Agent: "001", Location: "/a/vault", Kind: SourceAudit}, {Agent: "002", Location: "/s/vault", Kind: SourceServer}}, "agent 002 of node b"},
-		"both":                  {[]Source{{Agent: "001", Location: "/a/vault", Kind: SourceAudit}, {Agent: "002", Location: "/a/vault", Kind: SourceAudit}}, ""},
-		"collected by a third":  {[]Source{{Agent: "010", Location: "/a/vault", Kind: SourceAudit}}, ""},
-		"nothing was said yet":  {nil, ""},
-		"only their server log": {[]Source{{Agent: "001", Location: "/s/vault", Kind: SourceServer}}, "none of kind audit"},
+		"one of two": {
+			[]Source{{Agent: "001", Location: "/a/vault", Kind: SourceAudit}, {Agent: "002", Location: "/s/vault", Kind: SourceServer}}, 1,
+		},
+		"both": {
+			[]Source{{Agent: "001", Location: "/a/vault", Kind: SourceAudit}, {Agent: "002", Location: "/a/vault", Kind: SourceAudit}}, 0,
+		},
+		"collected by a third":  {[]Source{{Agent: "010", Location: "/a/vault", Kind: SourceAudit}}, 0},
+		"nothing was said yet":  {nil, 0},
+		"only their server log": {[]Source{{Agent: "001", Location: "/s/vault", Kind: SourceServer}}, 1},
 	} {
 		cfg := Config{Clusters: []Cluster{{Nodes: nodes, Sources: c.sources}}}
-		if doubts := strings.Join(cfg.Doubts(), "\n"); (doubts == "") != (c.want == "") || !strings.Contains(doubts, c.want) || strings.Contains(doubts, "\n") {
+		doubts := cfg.Doubts()
+		if len(doubts) != c.doubts {
 			t.Errorf("%s: %q", name, doubts)
+		}
+		if c.doubts > 0 {
+			golden.Check(t, name, doubts...)
 		}
 	}
 }

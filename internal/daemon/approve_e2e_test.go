@@ -18,6 +18,7 @@ import (
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 // newAsking is a daemon that asks people before it seals. The user of this test may answer; orders counts what the
@@ -215,9 +216,7 @@ func TestOthersMayOnlyWhatIsWritten(t *testing.T) {
 		}
 	}
 	r.until("it is halted", func(s service.Status) bool { return s.Halted })
-	if code, said := r.quiet("resume"); code != exit.Done || !strings.Contains(said, "may respond again") {
-		t.Errorf("root resumes: exit code %d: %s", code, said)
-	}
+	golden.Check(t, "root resumes", golden.MaskTimes(r.enrich(exit.Done, "resume")))
 	r.until("it is not halted", func(s service.Status) bool { return !s.Halted })
 	r.ends()
 }

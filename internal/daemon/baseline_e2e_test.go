@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 // nightlyLog is a job that reads fifty secrets on each of the last ten days.
@@ -45,9 +46,9 @@ func TestWhatAScanHasLearnedOutlivesARestartUntilItIsReset(t *testing.T) {
 	if _, s := m.status(); len(s.Learning) != 1 || s.Learning[0] != want {
 		t.Errorf("the status has %+v", s.Learning)
 	}
-	if said := m.prints("baseline", "show", "backup"); !strings.Contains(said, "10.3.0.0/16") || !strings.Contains(said, "at most 50") {
-		t.Errorf("told %s", said)
-	}
+	shown := m.prints("baseline", "show", "backup")
+	golden.CheckLines(t, "the network", shown, "10.3.0.0/16")
+	golden.CheckLines(t, "the volume", shown, " 50")
 	m.prints("baseline", "reset", "backup", "--why", "a new task")
 	must(t, m.end())
 	m.start()

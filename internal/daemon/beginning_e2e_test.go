@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -171,15 +172,14 @@ func TestALostOrRestoredStoreIsNoticed(t *testing.T) {
 	for name, c := range map[string]struct {
 		spoil func(*past)
 		since time.Duration
-		says  string
 	}{
-		"deleted":                          {remove, 0, "deleted or moved away"},
-		"deleted, and read again":          {remove, time.Hour, "deleted or moved away"},
-		"the database alone":               {func(p *past) { must(p.t, os.Remove(p.path("state/state.db"))) }, 0, "deleted or moved away"},
-		"an old copy":                      {restore, 0, "an old copy"},
-		"an old copy over the newer store": {func(p *past) { copyOver(p, "copy", "state") }, 0, "an old copy"},
-		"an old copy, and no mark of it":   {func(p *past) { restore(p); must(p.t, os.Remove(p.path(markFile))) }, 0, "may be an old copy"},
-		"an old copy, with rotated alerts": {func(p *past) { restore(p); rotate(p) }, 0, "an old copy"},
+		"deleted":                          {remove, 0},
+		"deleted, and read again":          {remove, time.Hour},
+		"the database alone":               {func(p *past) { must(p.t, os.Remove(p.path("state/state.db"))) }, 0},
+		"an old copy":                      {restore, 0},
+		"an old copy over the newer store": {func(p *past) { copyOver(p, "copy", "state") }, 0},
+		"an old copy, and no mark of it":   {func(p *past) { restore(p); must(p.t, os.Remove(p.path(markFile))) }, 0},
+		"an old copy, with rotated alerts": {func(p *past) { restore(p); rotate(p) }, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -193,9 +193,7 @@ func TestALostOrRestoredStoreIsNoticed(t *testing.T) {
 			c.spoil(p)
 			p.alerts(alertAt("1.4", 12, time.Now().Add(-2*time.Second))) // while nobody looks
 			p.start(func(o *daemon.Options) { o.Since = c.since })
-			if says := p.untilEvent("about the store", ofKind("store")).Get("sentence").String(); !strings.Contains(says, c.says) {
-				t.Errorf("it says %s", says)
-			}
+			golden.Check(t, "", golden.MaskTimes(p.untilEvent("about the store", ofKind("store")).Get("sentence").String()))
 			p.untilEvent("about what came meanwhile", aboutAlert("1.4", "before-start"))
 			p.ordered(orders)
 			p.hasFault("store-replaced")

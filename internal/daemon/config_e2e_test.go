@@ -3,8 +3,9 @@ package daemon_test
 import (
 	"os"
 	"os/exec"
-	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 // Root can read every file. It has to find what the daemon cannot read.
@@ -16,21 +17,22 @@ func TestRootChecksWithTheRightsOfTheDaemon(t *testing.T) {
 	const daemon = 64321 // nobody has that id
 	r := newReloading(t)
 	must(t, os.Chmod(r.dir, 0o755))
-	check := func(says string, good bool) {
+	check := func(label string, good bool) {
 		t.Helper()
 		said, err := exec.CommandContext(t.Context(), "enrich", "-c", r.path("config.yml"), "config", "check").CombinedOutput()
-		if (err == nil) != good || !strings.Contains(string(said), says) {
-			t.Errorf("%v, want %q: %s", err, says, said)
+		if (err == nil) != good {
+			t.Errorf("%s: %v: %s", label, err, said)
 		}
+		golden.Check(t, label, withoutExcerpts(string(said)))
 	}
 	must(t, os.Chmod(r.path("config.yml"), 0o644))
-	check("is good", true) // all is root's
+	check("all is root's", true)
 	must(t, os.Chown(r.path("state"), daemon, daemon))
-	check("let user id 64321 read it", false)
+	check("the secrets are root's", false)
 	for _, name := range []string{"token", "password", "secret-id"} {
 		must(t, os.Chown(r.path(name), daemon, daemon))
 	}
-	check("is good", true)
+	check("the secrets are the daemon's", true)
 	must(t, os.Chmod(r.path("config.yml"), 0o640))
-	check("the daemon's user cannot read the configuration", true)
+	check("only root reads the configuration", true)
 }

@@ -383,14 +383,15 @@ func TestStatusSaysWhatIsWrong(t *testing.T) {
 	if code, s := m.status(); code != exit.Failed || s.Healthy || codesOf(s.Faults) != "halted" || !s.Halted || s.Seal != "observe" {
 		t.Errorf("exit code %d: %+v", code, s)
 	}
-	if _, said := m.statusSays(); !strings.Contains(said, m.hasFault("halted").Do) {
+	halted := m.hasFault("halted")
+	if _, said := m.statusSays(); !strings.Contains(said, halted.Do) {
 		t.Errorf("the text does not say what to do: %s", said)
 	}
 	must(t, os.Remove(m.path("halt")))
 	if code, said := m.statusSays(); code != exit.Done {
 		t.Errorf("exit code %d once it is over: %s", code, said)
 	}
-	if !strings.Contains(m.said.String(), "health: the halt file exists") || !strings.Contains(m.said.String(), "health: over: ") {
+	if !strings.Contains(m.said.String(), "health: "+halted.Text) || !strings.Contains(m.said.String(), "health: over: ") {
 		t.Error("the log does not tell of the fault and its end")
 	}
 	must(t, os.Chmod(m.path("control"), 0o600))

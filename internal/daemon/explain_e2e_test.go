@@ -1,6 +1,7 @@
 package daemon_test
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 // What the daemon knew, and by which rules it decided, is explained later, also when the rules are others.
@@ -18,33 +20,37 @@ func TestAnAlertIsExplainedAsTheDaemonSawIt(t *testing.T) {
 	lines := alertLine("1792507940.1", 12) + alertLine("1792507940.2", 12)
 	m.alerts(lines)
 	m.receives(2)
-	explained := func(want ...string) {
+	explain := func(args ...string) string {
 		t.Helper()
-		code, said := m.quiet("explain", "1792507940.2")
-		for _, text := range want {
-			if code != exit.Done || !strings.Contains(said, text) {
-				t.Errorf("exit code %d, without %q:\n%s", code, text, said)
-			}
+		return m.enrich(exit.Done, append([]string{"explain", "1792507940.2"}, args...)...)
+	}
+	said := explain()
+	for _, want := range []string{"  notable (watch)\n      rule.level >= 8: true ", "  seal\n      mode: "} {
+		if !strings.Contains(said, want) {
+			t.Errorf("without %q:\n%s", want, said)
 		}
 	}
-	explained("\nrules that matched:\n  notable (watch)\n      rule.level >= 8: true (rule.level is 12)\n", "\nseen ", "  seal\n      mode: ")
-	if _, said := m.quiet("explain", "1792507940.2"); strings.Contains(said, "since") {
-		t.Errorf("something is said to have changed:\n%s", said)
+	golden.CheckLines(t, "what was seen", said, " 2 ")
+	if notes := gjson.Get(explain("--json"), "notes").Array(); len(notes) != 0 {
+		t.Errorf("something is said to have changed: %v", notes)
 	}
-	if code, said := m.quiet("explain", "--why-not", "seal", "1792507940.2"); code != exit.Done || !strings.Contains(said, "mode: the seal is not armed") {
-		t.Errorf("exit code %d:\n%s", code, said)
-	}
+	golden.CheckLines(t, "why not seal", explain("--why-not", "seal"), "mode: ")
 
 	// What the daemon has decided, a replay decides again.
 	must(t, os.WriteFile(m.path("alerts"), []byte(lines), 0o600))
-	if code, said := m.quiet("replay", "--as-set", m.path("alerts")); code != exit.Done || !strings.Contains(said, "the daemon had decided the same about 2 alerts, and something else about 0") {
-		t.Errorf("exit code %d:\n%s", code, said)
-	}
+	golden.CheckLines(t, "replay", m.enrich(exit.Done, "replay", "--as-set", m.path("alerts")), " 0")
 	if err := m.end(); err != nil {
 		t.Error(err)
 	}
 	m.configure("decide: {rules: article}")
-	explained("\nrules that matched:\n  notable (watch)\n", "the rules have changed since", "the configuration has changed since")
+	said = explain()
+	notes := gjson.Get(explain("--json"), "notes").Array()
+	if len(notes) != 2 || !strings.Contains(said, "  notable (watch)\n") {
+		t.Errorf("want the old rule, and a note each on the rules and the configuration:\n%s", said)
+	}
+	for i, note := range notes {
+		golden.CheckLines(t, fmt.Sprint("note ", i), said, note.Str)
+	}
 }
 
 func TestARoutineAlertIsExplainedFromWazuhsFile(t *testing.T) {
@@ -55,10 +61,10 @@ func TestARoutineAlertIsExplainedFromWazuhsFile(t *testing.T) {
 	m.alerts(alertLine("1792507940.1", 3) + alertLine("1792507940.2", 3) + alertLine("1792507940.3", 12))
 	m.receives(2) // the first of the day, and the notable one
 	code, said := m.quiet("explain", "--json", "1792507940.2")
-	if code != exit.Done || gjson.Get(said, "alert_id").Str != "1792507940.2" || gjson.Get(said, "decision.action").Str != "record" ||
-		!strings.Contains(gjson.Get(said, "notes.0").Str, "alerts.json and the 1 alert before it") {
+	if code != exit.Done || gjson.Get(said, "alert_id").Str != "1792507940.2" || gjson.Get(said, "decision.action").Str != "record" {
 		t.Errorf("exit code %d:\n%s", code, said)
 	}
+	golden.CheckLines(t, "the note", gjson.Get(said, "notes.0").Str, "alerts.json")
 	if code, said := m.quiet("explain", "1792507940.4"); code != exit.Unknown {
 		t.Errorf("exit code %d:\n%s", code, said)
 	}

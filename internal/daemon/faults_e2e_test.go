@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -146,9 +147,11 @@ func TestWhatIsUnsealedAgain(t *testing.T) {
 			first := m.responded("sealed").Get("response.plan").String()
 			node.Restart()
 			sealed.Store(false)
-			if e := m.responded("reopened"); e.Get("response.plan").String() != first || auto != strings.Contains(e.Get("sentence").String(), "seals the cluster again, once") {
+			e := m.responded("reopened")
+			if e.Get("response.plan").String() != first {
 				t.Errorf("told %s", e)
 			}
+			golden.Check(t, "", golden.MaskTimes(e.Get("sentence").String()))
 			if auto {
 				m.event("response", func(e gjson.Result) bool {
 					return e.Get("response.state").String() == "sealed" && e.Get("response.plan").String() != first

@@ -21,7 +21,7 @@ func TestForeignFilesInTheJournalAreToldAndHideNoAlert(t *testing.T) {
 	m.journal(alertLine("1.1", 12))
 	m.receives(1)
 	code, said := m.statusSays()
-	for _, want := range []string{"journal-foreign", `x1b[2Jx`, "2099010100.jsonl", "58 more", "→ remove the files"} {
+	for _, want := range []string{"journal-foreign", `x1b[2Jx`, "2099010100.jsonl", " 58 ", m.hasFault("journal-foreign").Do} {
 		if !strings.Contains(said, want) {
 			t.Errorf("status does not say %s", want)
 		}

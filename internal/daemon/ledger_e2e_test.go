@@ -15,6 +15,8 @@ import (
 	"custom-vault/internal/platform/exit"
 
 	"github.com/tidwall/gjson"
+
+	"custom-vault/test/golden"
 )
 
 // enrich runs a command on the machine, and holds its exit code.
@@ -64,9 +66,7 @@ func TestADayInTheLedger(t *testing.T) {
 		head("halted")
 		must(t, os.Remove(p.path(file)))
 		head("resumed")
-		if said := p.enrich(exit.Done, "ledger", "show"); !strings.Contains(said, p.path(file)+" exists. It says: exercise\n") {
-			t.Errorf("of %s the ledger says:\n%s", file, said)
-		}
+		golden.CheckLines(t, file, p.enrich(exit.Done, "ledger", "show"), p.path(file)+" ")
 	}
 	must(t, p.end())
 
@@ -91,7 +91,8 @@ func TestADayInTheLedger(t *testing.T) {
 	must(t, err)
 	p.enrich(exit.Done, "ledger", "verify")
 	for _, file := range []string{heads, p.path("head")} {
-		if got := p.enrich(exit.Failed, "ledger", "verify", "--anchors", file); !strings.Contains(got, "missing at the end") {
+		got := p.enrich(exit.Failed, "ledger", "verify", "--json", "--anchors", file)
+		if gjson.Get(got, "problems.#.fault").Raw != `["cut"]` {
 			t.Errorf("verify says:\n%s", got)
 		}
 	}

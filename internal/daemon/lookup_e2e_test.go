@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -44,11 +45,12 @@ func TestASealedVaultIsAnsweredForByTheStore(t *testing.T) {
 	must(t, s.Commit(t.Context(), store.Commit{At: time.Now().Add(-time.Hour), Alerts: []store.Alert{known(1, bob)}}))
 	must(t, s.Commit(t.Context(), store.Commit{At: time.Now(), Alerts: []store.Alert{known(2, eve)}}))
 	fake.Seal(true)
-	for accessor, says := range map[string]string{"bobs": "This is what was known 3h0m ago", "nobodys": "has learned nothing about this one"} {
+	for _, accessor := range []string{"bobs", "nobodys"} {
 		code, said := lookUp(t.Context(), m, accessor)
-		if code != exit.Unreachable || !strings.Contains(said, says) || strings.Contains(said, "userpass-bob") != (accessor == "bobs") || strings.Contains(said, "eve") {
+		if code != exit.Unreachable || strings.Contains(said, "userpass-bob") != (accessor == "bobs") || strings.Contains(said, "eve") {
 			t.Errorf("%s: exit code %d: %s", accessor, code, said)
 		}
+		golden.Check(t, accessor, golden.MaskTimes(said))
 	}
 	must(t, s.Close())
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 	"custom-vault/test/postgrestest"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
@@ -151,9 +153,14 @@ func TestPostgresManagersShareTheHalt(t *testing.T) {
 
 	must(t, os.WriteFile(a.path("halt"), nil, 0o644))
 	b.awaits("the halt file of another manager", halted(true))
-	if code, said := b.tries("resume"); code != exit.Held || !strings.Contains(said, "as root on a") {
+	code, said := b.tries("resume")
+	if code != exit.Held {
 		t.Errorf("resume elsewhere ends with %d: %s", code, said)
 	}
+	if !regexp.MustCompile(`\ba\b`).MatchString(said) {
+		t.Errorf("the manager with the halt file is not named: %s", said)
+	}
+	golden.Check(t, "resume elsewhere", golden.MaskTimes(said))
 	a.enrich(exit.Done, "resume")
 	b.awaits("its end", halted(false))
 

@@ -14,6 +14,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 // Somebody sets a destination up, tries it, and sees how it stands.
@@ -33,23 +34,30 @@ func TestADestinationIsTriedByHand(t *testing.T) {
 	must(t, os.WriteFile(m.path("siem.pem"), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o644))
 	m.configure(fmt.Sprintf("access: {people: [{user: %q, may: [drill]}]}\nnotify: [{name: siem, kind: webhook, url: %q, ca_file: %s}]", fmt.Sprint(os.Getuid()), server.URL, m.path("siem.pem")))
 	m.start()
-	if text := m.prints("notify", "test", "siem"); !strings.Contains(text, "siem has taken the sample") || !strings.Contains(text, "status 202: thank") || strings.Contains(text, "\x1b") {
+	text := m.prints("notify", "test", "siem")
+	if !strings.Contains(text, "202: thank") || strings.Contains(text, "\x1b") {
 		t.Errorf("it says %q", text)
 	}
-	if e := gjson.Parse(<-bodies); e.Get("type").String() != "custom-vault.sample" || !strings.HasPrefix(e.Get("data.sentence").String(), "TEST: nothing has happened. ") {
-		t.Errorf("sent %s", e)
+	golden.Check(t, "taken", golden.MaskTimes(text))
+	sample := gjson.Parse(<-bodies)
+	if sample.Get("type").String() != "custom-vault.sample" {
+		t.Errorf("sent %s", sample)
 	}
+	golden.Check(t, "the sample", withoutUser(t, sample.Get("data.sentence").String()))
 	status.Store(http.StatusForbidden)
-	if code, said := m.quiet("notify", "test", "siem"); code != exit.Failed || !strings.Contains(said, "has not taken the sample (unauthorized)") {
+	code, said := m.quiet("notify", "test", "siem")
+	if code != exit.Failed || !strings.Contains(said, "(unauthorized)") {
 		t.Errorf("ends with %d: %s", code, said)
 	}
+	golden.Check(t, "not taken", golden.MaskTimes(said))
 	<-bodies
 	if code, said := m.quiet("notify", "test", "chat"); code != exit.Unknown {
 		t.Errorf("ends with %d: %s", code, said)
 	}
-	if text := m.prints("notify", "list"); !strings.Contains(text, "siem (webhook): takes nothing") || !strings.Contains(text, "status 403") {
-		t.Errorf("it says %q", text)
+	if list := m.prints("notify", "list", "--json"); !gjson.Get(list, "0.away").Bool() {
+		t.Errorf("it stands %s", list)
 	}
+	golden.Check(t, "the list", golden.MaskTimes(m.prints("notify", "list")))
 	status.Store(http.StatusOK)
 	m.prints("notify", "test", "siem")
 	<-bodies

@@ -18,6 +18,7 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/catalog"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -144,7 +145,7 @@ func (r *reloading) ends() {
 	}
 }
 
-// brokenFiles are the ways in which a file that is named can be broken, with a piece of what is said about it.
+// brokenFiles are the ways in which a file that is named can be broken.
 func brokenFiles(name string, secret bool) map[string]refusal {
 	mode := os.FileMode(0o644)
 	if secret {
@@ -160,33 +161,29 @@ func brokenFiles(name string, secret bool) map[string]refusal {
 		return func(r *reloading) { r.writes(name, text, mode) }
 	}
 	ways := map[string]refusal{
-		"is missing":          {made(func(string) error { return nil }), "no such file"},
-		"is empty":            {written("", mode), "is empty"},
-		"is a folder":         {made(func(path string) error { return os.Mkdir(path, 0o700) }), "but a folder"},
-		"is a FIFO":           {made(func(path string) error { return syscall.Mkfifo(path, 0o600) }), "but a FIFO"},
-		"is a link to naught": {made(func(path string) error { return os.Symlink(path+".gone", path) }), "symbolic link"},
-		"is a link to a device": {made(func(path string) error { return os.Symlink("/dev/zero", path) }),
-			map[bool]string{true: "symbolic link", false: "but a device"}[secret]},
-		"is huge":       {written(strings.Repeat("x", 5<<20), mode), "larger than"},
-		"is cut UTF-16": {written("\xff\xfet", mode), "UTF-16"},
+		"is missing":            made(func(string) error { return nil }),
+		"is empty":              written("", mode),
+		"is a folder":           made(func(path string) error { return os.Mkdir(path, 0o700) }),
+		"is a FIFO":             made(func(path string) error { return syscall.Mkfifo(path, 0o600) }),
+		"is a link to naught":   made(func(path string) error { return os.Symlink(path+".gone", path) }),
+		"is a link to a device": made(func(path string) error { return os.Symlink("/dev/zero", path) }),
+		"is huge":               written(strings.Repeat("x", 5<<20), mode),
+		"is cut UTF-16":         written("\xff\xfet", mode),
 	}
 	if secret {
-		ways["others may read"] = refusal{written("t\n", 0o644), "mode 0644"}
-		ways["others may change"] = refusal{written("t\n", 0o602), "mode 0602"}
-		ways["has two lines"] = refusal{written("t\nt\n", mode), "one line is wanted"}
+		ways["others may read"] = written("t\n", 0o644)
+		ways["others may change"] = written("t\n", 0o602)
+		ways["has two lines"] = written("t\nt\n", mode)
 	} else {
-		ways["has no certificate"] = refusal{written("nothing", mode), "no certificate"}
-		ways["has a key alone"] = refusal{written("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", mode), "private key"}
-		ways["is cut"] = refusal{written("-----BEGIN CERTIFICATE-----\nMIIB", mode), "cut or damaged"}
+		ways["has no certificate"] = written("nothing", mode)
+		ways["has a key alone"] = written("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n", mode)
+		ways["is cut"] = written("-----BEGIN CERTIFICATE-----\nMIIB", mode)
 	}
 	return ways
 }
 
-// refusal is a change that must be refused, and a piece of the reason.
-type refusal struct {
-	change func(*reloading)
-	says   string
-}
+// refusal is a change that must be refused.
+type refusal func(*reloading)
 
 func changed(oldnew ...string) func(*reloading) {
 	return func(r *reloading) { r.changes(oldnew...) }
@@ -195,33 +192,33 @@ func changed(oldnew ...string) func(*reloading) {
 // refusals are all ways in which a configuration is refused.
 func refusals() map[string]refusal {
 	all := map[string]refusal{
-		"configuration is missing": {func(r *reloading) { must(r.t, os.Remove(r.path("config.yml"))) }, "no such file"},
-		"configuration is a folder": {func(r *reloading) {
+		"configuration is missing": func(r *reloading) { must(r.t, os.Remove(r.path("config.yml"))) },
+		"configuration is a folder": func(r *reloading) {
 			must(r.t, os.Remove(r.path("config.yml")))
 			must(r.t, os.Mkdir(r.path("config.yml"), 0o700))
-		}, "not a regular file"},
-		"configuration is a FIFO": {func(r *reloading) {
+		},
+		"configuration is a FIFO": func(r *reloading) {
 			must(r.t, os.Remove(r.path("config.yml")))
 			must(r.t, syscall.Mkfifo(r.path("config.yml"), 0o600))
-		}, "not a regular file"},
-		"configuration can be changed by others": {func(r *reloading) { must(r.t, os.Chmod(r.path("config.yml"), 0o666)) }, "chmod 0640"},
-		"configuration is empty":                 {func(r *reloading) { r.replace("") }, "takes a restart"},
-		"configuration is no YAML":               {func(r *reloading) { r.replace("a: [\x00") }, "configuration"},
-		"unknown key":                            {changed("decide: {", "decide: {sael: armed, "), `unknown field "sael"`},
-		"unknown value":                          {changed("seal: observe", "seal: armde"), "armde"},
-		"another store":                          {changed("@/state", "@/ossec"), "takes a restart"},
-		"no manager there":                       {changed("home: @/ossec", "home: @/nowhere"), "wazuh.home"},
-		"token that is none":                     {func(r *reloading) { r.writes("token", "a b\n", 0o400) }, "not a token"},
-		"control socket is a file":               {changed("socket: @/control", "socket: @/token"), "is no socket"},
-		"control socket has no folder":           {changed("socket: @/control", "socket: @/nowhere/control"), "control socket"},
-		"control socket is another's":            {changed("socket: @/control", "socket: @/taken"), "another process listens"},
-		"metrics socket is another's":            {changed("unix:@/metrics", "unix:@/taken"), "another process listens"},
-		"metrics port is another's": {func(r *reloading) {
+		},
+		"configuration can be changed by others": func(r *reloading) { must(r.t, os.Chmod(r.path("config.yml"), 0o666)) },
+		"configuration is empty":                 func(r *reloading) { r.replace("") },
+		"configuration is no YAML":               func(r *reloading) { r.replace("a: [\x00") },
+		"unknown key":                            changed("decide: {", "decide: {sael: armed, "),
+		"unknown value":                          changed("seal: observe", "seal: armde"),
+		"another store":                          changed("@/state", "@/ossec"),
+		"no manager there":                       changed("home: @/ossec", "home: @/nowhere"),
+		"token that is none":                     func(r *reloading) { r.writes("token", "a b\n", 0o400) },
+		"control socket is a file":               changed("socket: @/control", "socket: @/token"),
+		"control socket has no folder":           changed("socket: @/control", "socket: @/nowhere/control"),
+		"control socket is another's":            changed("socket: @/control", "socket: @/taken"),
+		"metrics socket is another's":            changed("unix:@/metrics", "unix:@/taken"),
+		"metrics port is another's": func(r *reloading) {
 			listener, err := net.Listen("tcp", "127.0.0.1:0")
 			must(r.t, err)
 			r.t.Cleanup(func() { listener.Close() })
 			r.changes("unix:@/metrics", listener.Addr().String(), "socket: @/control", "socket: @/elsewhere")
-		}, "address already in use"},
+		},
 	}
 	for name, secret := range map[string]bool{"ca.pem": false, "api.pem": false, "token": true, "password": true, "secret-id": true} {
 		for way, refused := range brokenFiles(name, secret) {
@@ -244,15 +241,16 @@ func TestARefusedConfigurationHurtsNothing(t *testing.T) {
 	for name, refused := range refusals() {
 		round++
 		must(t, os.Rename(r.path("log/enrich.log"), r.path("log/enrich.log.1"))) // as logrotate does
-		refused.change(r)
+		refused(r)
 		r.signals(syscall.SIGHUP)
 		r.hears("RELOADING=1")
 		r.hears("READY=1")
 		s := r.works(round)
 		at := slices.IndexFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.ConfigRefused })
-		if at < 0 || !strings.Contains(s.Faults[at].Text, refused.says) {
-			t.Errorf("%s: status says %+v, want a refusal with %q", name, s.Faults, refused.says)
+		if at < 0 {
+			t.Fatalf("%s: status says %+v, want a refusal", name, s.Faults)
 		}
+		golden.Check(t, name, withoutExcerpts(s.Faults[at].Text))
 		if text, err := os.ReadFile(r.path("log/enrich.log")); err != nil || !strings.Contains(string(text), catalog.LogReloadRejected) {
 			t.Errorf("%s: the log was not opened anew: %q, %v", name, text, err)
 		}

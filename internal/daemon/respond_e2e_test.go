@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -53,9 +54,7 @@ func TestAReloadToObserveStopsAPlanThatIsUnderWay(t *testing.T) {
 	m.hears("READY=1")
 	orders := client.count()
 	e := m.responded("failed")
-	if says := e.Get("response.detail").String(); !strings.Contains(says, "seal is not armed") {
-		t.Errorf("told %s", e)
-	}
+	golden.Check(t, "the detail", golden.MaskTimes(e.Get("response.detail").String()))
 	if got := client.count(); got != orders {
 		t.Errorf("%d orders, %d of them before the reload", got, orders)
 	}
@@ -118,7 +117,7 @@ func TestASealThatWasUndoneIsNotRepeatedForOldReads(t *testing.T) {
 	})
 	for i, line := range late {
 		m.alerts(line)
-		if e := m.decided("1." + strconv.Itoa(i+2)); !strings.Contains(e.Get("sentence").String(), "somebody has unsealed it") {
+		if e := m.decided("1." + strconv.Itoa(i+2)); !strings.Contains(e.Get("decision").Raw, "moved-on") {
 			t.Errorf("told %s", e)
 		}
 		if err := m.end(); err != nil {

@@ -11,14 +11,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"custom-vault/internal/platform/exit"
 	"custom-vault/internal/platform/wait"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
 const (
 	bobsEntity = "11111111-2222-3333-4444-555555555555"
-	whose      = `custom-vault's own`
 )
 
 // revokingMachine has a daemon with a token to revoke with, and a Vault that knows bob.
@@ -78,33 +80,34 @@ func TestAPersonTakesAccessAwayAndGivesItBack(t *testing.T) {
 	m.start()
 	for _, c := range []struct {
 		code int
-		says string
 		args []string
 	}{
-		{exit.Usage, "reason", []string{"revoke", "bobs"}},
-		{exit.Usage, "this is a token", []string{"revoke", "hvs.CAESIJ0123456789012345678901234567890123456789", "--reason", "x"}},
-		{exit.Held, "say why", []string{"revoke", "bobs", "--reason", " "}},
-		{exit.Held, whose, []string{"revoke", "own", "--reason", "x"}},
-		{exit.Held, whose, []string{"revoke", "responder", "--reason", "x"}},
-		{exit.Done, "would revoke", []string{"revoke", "sealers", "--reason", "x", "--dry-run"}}, // the name of a policy spares no token
-		{exit.Held, "--for", []string{"revoke", "bobs", "--for", "4h", "--reason", "x"}},
-		{exit.Unknown, "gone", []string{"revoke", "nobodys", "--reason", "x"}},
-		{exit.Unknown, "inc-1", []string{"undo", "inc-1"}},
-		{exit.Done, "would revoke the token of userpass-bob", []string{"revoke", "bobs", "--reason", "x", "--dry-run"}},
+		{exit.Usage, []string{"revoke", "bobs"}},
+		{exit.Usage, []string{"revoke", "hvs.CAESIJ0123456789012345678901234567890123456789", "--reason", "x"}},
+		{exit.Held, []string{"revoke", "bobs", "--reason", " "}},
+		{exit.Held, []string{"revoke", "own", "--reason", "x"}},
+		{exit.Held, []string{"revoke", "responder", "--reason", "x"}},
+		{exit.Done, []string{"revoke", "sealers", "--reason", "x", "--dry-run"}}, // the name of a policy spares no token
+		{exit.Held, []string{"revoke", "bobs", "--for", "4h", "--reason", "x"}},
+		{exit.Unknown, []string{"revoke", "nobodys", "--reason", "x"}},
+		{exit.Unknown, []string{"undo", "inc-1"}},
+		{exit.Done, []string{"revoke", "bobs", "--reason", "x", "--dry-run"}},
 	} {
-		if code, said := m.tries(c.args...); code != c.code || !strings.Contains(said, c.says) {
+		code, said := m.tries(c.args...)
+		if code != c.code {
 			t.Errorf("enrich %q ends with %d: %s", c.args, code, said)
 		}
+		golden.Check(t, fmt.Sprintf("%.12q", c.args), golden.MaskTimes(said))
 	}
 	if fake.Count("auth/token/revoke-accessor") > 0 {
 		t.Error("something was revoked")
 	}
-	if said := m.prints("revoke", "bobs", "--reason", "it is on a paste site"); !strings.Contains(said, "token bobs: done, of userpass-bob") {
-		t.Errorf("told %q", said)
+	golden.CheckLines(t, "revoked", m.prints("revoke", "bobs", "--reason", "it is on a paste site"), "userpass-bob")
+	proved := m.responded("proved")
+	if proved.Get("response.action").String() != "revoke" {
+		t.Errorf("told %s", proved)
 	}
-	if e := m.responded("proved"); e.Get("response.action").String() != "revoke" || !strings.Contains(e.Get("response.nodes.0").String(), "token bobs: done") {
-		t.Errorf("told %s", e)
-	}
+	golden.CheckLines(t, "the event", proved.Get("response.nodes.0").String(), "bobs")
 
 	m.prints("revoke", bobsEntity, "--for", "2s", "--reason", "a stolen laptop")
 	must(t, m.end())
@@ -120,9 +123,11 @@ func TestAPersonTakesAccessAwayAndGivesItBack(t *testing.T) {
 	if said := m.prints("undo", bobsEntity); fake.Disabled(bobsEntity) || !strings.Contains(said, bobsEntity) {
 		t.Errorf("told %q", said)
 	}
-	if said := m.prints("ledger", "show"); !strings.Contains(said, "a stolen laptop") || !strings.Contains(said, "enabled bob") {
+	if said := m.prints("ledger", "show"); !strings.Contains(said, "a stolen laptop") {
 		t.Errorf("the ledger says %q", said)
 	}
+	undone := gjson.Get(m.prints("ledger", "show", "--json"), `..#(text%"*`+bobsEntity+`*")#.text|@reverse|0`).String()
+	golden.CheckLines(t, "the undo in the ledger", withoutUser(t, undone), "bob")
 	must(t, m.end())
 }
 
@@ -206,11 +211,12 @@ func TestARuleTakesTheTokenWhereTheSealIsHeldBack(t *testing.T) {
 	m.start()
 	m.alerts(taken("1.1"))
 	e := m.responded("proved")
-	if !strings.Contains(e.Get("sentence").String(), "rule bait") {
+	if !strings.Contains(e.Get("sentence").String(), "bait") {
 		t.Errorf("told %s", e)
 	}
 	said := m.prints("incident", "show", "last")
-	if !strings.Contains(said, "token bobs: done") || strings.Contains(said, "vault token revoke -accessor bobs") || strings.Contains(said, "not unseal") {
+	golden.CheckLines(t, "the token", said, "bobs:")
+	if strings.Contains(said, "vault token revoke -accessor bobs") || strings.Contains(said, "unseal") {
 		t.Errorf("the incident:\n%s", said)
 	}
 	m.prints("revoke", bobsEntity, "--reason", "he comes back")
@@ -234,9 +240,11 @@ func TestATokenIsRevokedWhenAPersonApproves(t *testing.T) {
 	m.start()
 	m.alerts(taken("1.1"))
 	id := m.asked()
-	if said := m.prints("approvals"); !strings.Contains(said, "revoke the token of") || strings.Contains(said, "vault-1: agent") {
+	said := m.prints("approvals")
+	if strings.Contains(said, "vault-1: agent") {
 		t.Errorf("asked:\n%s", said)
 	}
+	golden.CheckLines(t, "the question", said, "userpass-bob")
 	if fake.Count("auth/token/revoke-accessor") > 0 {
 		t.Error("it was revoked before anybody has said yes")
 	}

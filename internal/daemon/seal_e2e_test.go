@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -40,18 +41,17 @@ func TestAPersonSealsByHand(t *testing.T) {
 	m.start()
 	for _, c := range []struct {
 		code int
-		says string
 		args []string
 	}{
-		{exit.Held, "--yes", nil},
-		{exit.Held, "say which cluster: c1", []string{"--yes", "--cluster", "c2"}},
-		{exit.Done, "vault-1: by agent 001", []string{"--dry-run"}},
-		{exit.Done, "vault-1: its agent 001 is connected, and runs active responses", []string{"--dry-run"}},
-		{exit.Done, "vault-1: it answers, and is not sealed", []string{"--dry-run"}},
+		{exit.Held, nil},
+		{exit.Held, []string{"--yes", "--cluster", "c2"}},
+		{exit.Done, []string{"--dry-run"}},
 	} {
-		if code, said := m.process(append([]string{"seal", "--reason", "a stolen token"}, c.args...)...); code != c.code || !strings.Contains(said, c.says) {
+		code, said := m.process(append([]string{"seal", "--reason", "a stolen token"}, c.args...)...)
+		if code != c.code {
 			t.Errorf("%q ends with %d: %s", c.args, code, said)
 		}
+		golden.Check(t, fmt.Sprint(c.args), golden.MaskTimes(said))
 	}
 	m.prints("halt")
 	if code, said := m.quiet("seal", "--reason", "a stolen token", "--yes"); code != exit.Held ||
@@ -66,16 +66,18 @@ func TestAPersonSealsByHand(t *testing.T) {
 	if s := gjson.Parse(said); s.Get("state").String() != "closed" || s.Get("nodes.0.state").String() != "sealed" || api.count() != 1 {
 		t.Errorf("%d orders, %s", api.count(), said)
 	}
-	if e := m.responded("sealed"); !strings.Contains(e.Get("sentence").String(), "has ordered it: a stolen") || strings.Contains(e.Raw, `\u001b`) {
+	if e := m.responded("sealed"); !strings.Contains(e.Get("sentence").String(), ": a stolen") || strings.Contains(e.Raw, `\u001b`) {
 		t.Errorf("told %s", e)
 	}
 	m.certified(gjson.Get(said, "plan").String())
-	if text := m.prints("ledger", "show"); !strings.Contains(text, "has ordered to seal Vault cluster c1: a stolen") {
+	if text := m.prints("ledger", "show"); !strings.Contains(text, "c1: a stolen") {
 		t.Errorf("the ledger says %s", text)
 	}
-	if code, said := m.quiet("seal", "--reason", "again", "--yes"); code != exit.Done || !strings.Contains(said, "was sealed before") || api.count() != 1 {
+	code, said := m.quiet("seal", "--reason", "again", "--yes")
+	if code != exit.Done || api.count() != 1 {
 		t.Errorf("sealed again: %d, %d orders, %s", code, api.count(), said)
 	}
+	golden.Check(t, "sealed again", withoutUser(t, said))
 	must(t, m.end())
 }
 
@@ -99,14 +101,16 @@ func TestAPersonSealsWhileTheDaemonDoesNotRun(t *testing.T) {
 	waits := response.Intent{ID: "int-1", Cluster: "c2", Action: escalation.Seal, Severity: 14, Created: time.Now(), Detail: `{"decision":{"action":"seal","wanted":"seal"}}`}
 	must(t, errors.Join(s.Commit(t.Context(), store.Commit{At: time.Now(), Intents: []response.Intent{waits.Summed()}}), s.Close()))
 
-	if code, said := m.quiet("seal", "--cluster", "c1", "--reason", "a stolen token", "--dry-run"); code != exit.Done || !strings.Contains(said, "vault-1: it answers") || api.count() != 0 {
+	code, said := m.quiet("seal", "--cluster", "c1", "--reason", "a stolen token", "--dry-run")
+	if code != exit.Done || api.count() != 0 {
 		t.Errorf("--dry-run ends with %d: %s", code, said)
 	}
-	said := m.prints("seal", "--cluster", "c1", "--reason", "a stolen token", "--yes", "--json")
+	golden.CheckLines(t, "dry run", said, "vault-1:")
+	said = m.prints("seal", "--cluster", "c1", "--reason", "a stolen token", "--yes", "--json")
 	if s := gjson.Parse(said); s.Get("state").String() != "closed" || s.Get("nodes.0.state").String() != "sealed" {
 		t.Error(said)
 	}
-	if e := m.responded("sealed"); !strings.Contains(e.Get("sentence").String(), "has ordered it: a stolen token") {
+	if e := m.responded("sealed"); !strings.Contains(e.Get("sentence").String(), "a stolen token") {
 		t.Errorf("told %s", e)
 	}
 	m.prints("incident", "certificate", gjson.Get(said, "plan").String())

@@ -26,6 +26,7 @@ import (
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
 	"custom-vault/internal/store/storetest"
+	"custom-vault/test/golden"
 )
 
 // statusSays runs enrich status as a command, and gives its exit code and all that it prints.
@@ -146,13 +147,18 @@ func TestTheVerdictIsThatOfTheLinesBelowIt(t *testing.T) {
 			}
 		}
 	}
-	until("Vault takes our token", func(code int, said string) bool {
-		return code == exit.Done && strings.Count(said, "the daemon's token is valid") == 2
+	until("Vault takes our token", func(code int, _ string) bool {
+		_, s := r.status()
+		return code == exit.Done && len(s.Clusters) == 2 && s.Clusters[0].TokenValid && s.Clusters[1].TokenValid
 	})
 	r.vault.Seal(true)
 	until("Vault is sealed", func(code int, said string) bool {
-		return code == exit.Failed && strings.Contains(said, "Vault cluster prod is sealed, and custom-vault did not seal it")
+		_, s := r.status()
+		return code == exit.Failed && slices.ContainsFunc(s.Faults, func(f health.Fault) bool {
+			return f.Code == catalog.VaultUnreachable && f.Of == "prod" && strings.Contains(said, f.Text)
+		})
 	})
+	golden.CheckLines(t, "sealed", r.enrich(exit.Failed, "status"), "(vault-unreachable")
 	r.vault.Seal(false)
 	until("Vault is unsealed", func(code int, _ string) bool { return code == exit.Done })
 	r.ends()
@@ -197,25 +203,25 @@ func TestTheDaemonIsAskedAlthoughItsConfigurationIsBroken(t *testing.T) {
 		r.hasFault(catalog.ConfigRefused)
 	}
 	r.replace("control: {}\nstore: {dir: " + r.path("state") + "}\n") // good, and of another daemon
-	if code, said := r.statusSays(); code != exit.Unreachable || !strings.Contains(said, "the daemon runs") || !strings.Contains(said, "--socket") {
-		t.Errorf("it listens elsewhere: exit code %d: %s", code, said)
+	unreachable := func(label, datum string) {
+		t.Helper()
+		code, said := r.statusSays()
+		if code != exit.Unreachable || !strings.Contains(said, datum) {
+			t.Errorf("%s: exit code %d: %s", label, code, said)
+		}
+		golden.Check(t, label, withoutExcerpts(said))
 	}
+	unreachable("it listens elsewhere", "--socket")
 	r.replace("clusters: [\n") // where it listens is lost, and it runs
-	if code, said := r.statusSays(); code != exit.Unreachable || strings.Contains(said, "the daemon does not run:") || !strings.Contains(said, "--socket") {
-		t.Errorf("the configuration is cut: exit code %d: %s", code, said)
-	}
+	unreachable("the configuration is cut", "--socket")
 	if code, said := r.statusSays("--socket", r.path("control")); code == exit.Unreachable || !strings.Contains(said, "daemon ") {
 		t.Errorf("with --socket: exit code %d: %s", code, said)
 	}
 	r.changes()
 	r.ends()
-	if code, said := r.statusSays(); code != exit.Unreachable || !strings.Contains(said, "does not run") || !strings.Contains(said, "systemctl start custom-vault") {
-		t.Errorf("it has ended: exit code %d: %s", code, said)
-	}
+	unreachable("it has ended", "systemctl start custom-vault")
 	r.changes("seal: observe", "seal: armde")
-	if code, said := r.statusSays(); code != exit.Unreachable || !strings.Contains(said, "Before it can start") || !strings.Contains(said, "armde") {
-		t.Errorf("it cannot start: exit code %d: %s", code, said)
-	}
+	unreachable("it cannot start", "armde")
 }
 
 // Root and the daemon's user are answered, and nobody else.

@@ -10,6 +10,7 @@ import (
 
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 // certified takes the certificate of a plan to another machine, where nothing is known but the public key.
@@ -38,9 +39,9 @@ func (m *machine) certified(plan string) {
 		}
 		return out.String()
 	}
-	if said := verify(text, exit.Done, "--key", key); !strings.Contains(said, "vault-1: sealed at ") || !strings.Contains(said, "agent 001 was told at ") {
-		m.t.Errorf("certified is %s", said)
-	}
+	said := verify(text, exit.Done, "--key", key)
+	golden.CheckLines(m.t, "the certified node", said, "vault-1:")
+	golden.CheckLines(m.t, "the certified agent", said, " 001 ")
 	verify(strings.Replace(text, "vault-1", "vault-2", 1), exit.Failed, "--key", key)
 	verify(text, exit.Usage)
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/config"
+	"custom-vault/test/golden"
 )
 
 // The file of a kind that the product does not have, with a key of its own.
@@ -41,13 +42,14 @@ func TestANewKindIsOneFileAndOneRow(t *testing.T) {
 	load := func(keys string) (config.Config, error) {
 		return config.File{Text: fmt.Appendf(nil, "notify: [{name: phone, url: %q, %s}]", s.URL, keys)}.Check(nil)
 	}
-	for keys, want := range map[string]string{
-		"kind: ntfy": "topic: is missing", "kind: ntfy, topic: a/b": "topic: holds a slash", "kind: ntfy, topik: a": `did you mean "topic"`,
-		"kind: ntfy, topic: [a]": "a list stands here", "kind: teams, topic: a": "teams has no use for it",
+	for _, keys := range []string{
+		"kind: ntfy", "kind: ntfy, topic: a/b", "kind: ntfy, topik: a", "kind: ntfy, topic: [a]", "kind: teams, topic: a",
 	} {
-		if _, err := load(keys); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %s", keys, err, want)
+		_, err := load(keys)
+		if err == nil {
+			t.Fatalf("%s: no error", keys)
 		}
+		golden.CheckLines(t, keys, err.Error(), "notify[0]")
 	}
 	var reference strings.Builder
 	if err := config.WriteReference(&reference); err != nil || !strings.Contains(reference.String(), "template, ntfy: ") ||

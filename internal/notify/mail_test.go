@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/platform/strictyaml"
+	"custom-vault/test/golden"
 )
 
 // mailServer speaks SMTP (RFC 5321) with STARTTLS (RFC 3207), or with TLS from the beginning.
@@ -228,7 +229,7 @@ func TestATemplateMakesTheMessage(t *testing.T) {
 	if err := os.WriteFile(path, []byte(`{"text": {{.Text}}}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := New(config.Notify{Name: "x", Kind: "template", Own: strictyaml.Extra{"template_file": {Text: path}}}, nil, Site{}, make(threads), nil); err == nil || !strings.Contains(err.Error(), "does not make JSON") {
-		t.Errorf("a broken template is taken: %v", err)
-	}
+	broken := config.Notify{Name: "x", Kind: "template", Own: strictyaml.Extra{"template_file": {Text: path}}}
+	_, err := New(broken, nil, Site{}, make(threads), nil)
+	golden.CheckError(t, "a broken template", err)
 }

@@ -3,7 +3,6 @@ package notify
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"os"
 	"strings"
 	"testing"
@@ -15,9 +14,8 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/test/golden"
 )
-
-var update = flag.Bool("update", false, "write the samples into docs/notify.md")
 
 var at = time.Date(2026, 11, 24, 14, 0, 3, 0, time.UTC)
 
@@ -158,7 +156,7 @@ func TestThePagesShowTheMessages(t *testing.T) {
 		default:
 			want = looks(aboutBob(t)) + "\nThe request:\n\n" + want
 		}
-		if *update {
+		if golden.Updating() {
 			if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o644); err != nil {
 				t.Fatal(err)
 			}

@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/incidentview"
+	"custom-vault/test/golden"
 )
 
 // evil is what somebody may call himself who wants to speak through our messages.
@@ -180,17 +181,19 @@ func TestAStrangersCommandIsNone(t *testing.T) {
 
 func TestATemplateIsTriedWhenItIsRead(t *testing.T) {
 	t.Parallel()
-	for text, says := range map[string]string{
-		`{"text": "{{.Title}}", "all": {{json .Event}}, "n": {{.Level}}}`:                                   "",
-		`{"who": "{{with .Event.actor}}{{.name}}{{end}}{{if .Incident}} in {{.Incident}}{{else}}-{{end}}"}`: "",
-		`{"who": "{{$x := .Cluster}}{{$x}}", "rule": "{{range .Event.mitre}}{{.}} {{end}}"}`:                "",
-		`{"text": {{.Title}}}`:              "does not make JSON",
-		`{"text": "{{.Name}}"}`:             "Name",
-		`{"text": "{{.Event.actor.name}}"}`: "with an event of kind sample",
-		`{"text": "{{.Title}"}`:             "bad character",
+	for text, refused := range map[string]bool{
+		`{"text": "{{.Title}}", "all": {{json .Event}}, "n": {{.Level}}}`:                                   false,
+		`{"who": "{{with .Event.actor}}{{.name}}{{end}}{{if .Incident}} in {{.Incident}}{{else}}-{{end}}"}`: false,
+		`{"who": "{{$x := .Cluster}}{{$x}}", "rule": "{{range .Event.mitre}}{{.}} {{end}}"}`:                false,
+		`{"text": {{.Title}}}`:              true,
+		`{"text": "{{.Name}}"}`:             true,
+		`{"text": "{{.Event.actor.name}}"}`: true,
+		`{"text": "{{.Title}"}`:             true,
 	} {
-		if _, err := NewTemplate(text); says == "" && err != nil || says != "" && (err == nil || !strings.Contains(err.Error(), says)) {
-			t.Errorf("%s: %v, want %q", text, err, says)
+		if _, err := NewTemplate(text); refused {
+			golden.CheckError(t, text, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", text, err)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/test/golden"
 )
 
 // by are records that a clock has dated which runs ahead.
@@ -57,7 +58,10 @@ func TestABurstIsJudgedByTheClockThatDatedIt(t *testing.T) {
 				t.Errorf("told %v, want %s", ahead, c.tells)
 			}
 			body := w.outbox(t)[event.IDOf(event.KindEnriched, last.Alert.Key.String())]
-			if said := strings.Contains(gjson.Get(body, "custom_vault.sentence").String(), "in the future"); said != (c.tells != "") {
+			if c.tells != "" {
+				golden.Check(t, "", gjson.Get(body, "custom_vault.sentence").String())
+			}
+			if skewed := strings.Contains(gjson.Get(body, "custom_vault.decision").Raw, "clock-skew"); skewed != (c.tells != "") {
 				t.Errorf("%s", body)
 			}
 			if written := gjson.Get(c.records[9], "time").Time(); !gjson.Get(body, "custom_vault.request.time").Time().Equal(written) {

@@ -3,7 +3,6 @@ package pipeline
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/test/golden"
 )
 
 // remote is a Vault that can be away; identities then stand on the record alone.
@@ -150,9 +150,10 @@ func TestWaitingForABetterAnswerIsBounded(t *testing.T) {
 	id := event.IDOf(event.KindFault, "late", alert.KeyOf([]byte(lines[0])).String())
 	w.handle(t)
 	w.handle(t)
-	if body := w.outbox(t)[id]; told.times["dropped 10"] != 1 || !strings.Contains(body, "10 alerts more than the 2000") || told.times["published fault about=false"] != 1 {
-		t.Errorf("told %v; the event: %s", told.times, body)
+	if told.times["dropped 10"] != 1 || told.times["published fault about=false"] != 1 {
+		t.Errorf("told %v", told.times)
 	}
+	golden.CheckLines(t, "the event", gjson.Get(w.outbox(t)[id], "custom_vault.sentence").String(), "10 ")
 	w.clock.pass(lateTime - time.Second)
 	w.again(t, true)
 	if n := len(w.pending.List(pending.Identity)); n != maxLate {

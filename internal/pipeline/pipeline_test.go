@@ -247,7 +247,7 @@ func TestManyRequestsOfAnIntruderAreOneIncidentAndFewEvents(t *testing.T) {
 			if e := gjson.Get(body, "custom_vault"); e.Get("event").String() == "intruder" && !told[id] {
 				told[id] = true
 				fresh = append(fresh, e.Get("cluster").String()+" "+e.Get("intruder.requests").String())
-				if e.Get("incident").String() == "" || !strings.Contains(e.Get("sentence").String(), "at Vault cluster prod") {
+				if e.Get("incident").String() == "" || !strings.Contains(e.Get("sentence").String(), " prod") {
 					t.Errorf("%s", body)
 				}
 			}

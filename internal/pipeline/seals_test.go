@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/vault/sealwatch"
 	"custom-vault/internal/wazuh/source"
+	"custom-vault/test/golden"
 )
 
 // told believes of every request to seal that it was granted and undone.
@@ -221,18 +222,22 @@ func TestAnEventPromisesASealOnlyIfAllOldAlertsAreRead(t *testing.T) {
 		theft := []string{lineOf("1", "100617", 14, "bob")}
 		backlog := scriptOf("alerts", theft)
 		backlog.batches[0].Until = time.Time{}
-		for name, c := range map[string]struct {
-			sources []source.Source
-			says    string
-		}{
-			"the last batch":             {[]source.Source{scriptOf("alerts", theft)}, "is being sealed now"},
-			"more batches follow":        {[]source.Source{backlog}, "is about to be sealed, unless"},
-			"alerts.json cannot be read": {[]source.Source{scriptOf("alerts"), scriptOf("journal", theft)}, "is about to be sealed, unless"},
+		sentences := make(map[string]string)
+		for name, sources := range map[string][]source.Source{
+			"the last batch":             {scriptOf("alerts", theft)},
+			"more batches follow":        {backlog},
+			"alerts.json cannot be read": {scriptOf("alerts"), scriptOf("journal", theft)},
 		} {
-			w := newWorld(t)
-			if d := firstDecision(t, w, c.sources...); d.Decision.Action != escalation.Seal || !strings.Contains(d.Event.Sentence, c.says) {
-				t.Errorf("%s: %s: %s", name, d.Decision.Action, d.Event.Sentence)
+			d := firstDecision(t, newWorld(t), sources...)
+			if d.Decision.Action != escalation.Seal {
+				t.Errorf("%s: %s", name, d.Decision.Action)
 			}
+			sentences[name] = d.Event.Sentence
+			golden.Check(t, name, d.Event.Sentence)
+		}
+		promise := sentences["the last batch"]
+		if promise == sentences["more batches follow"] || promise == sentences["alerts.json cannot be read"] {
+			t.Errorf("a seal is promised while alerts are unread: %q", sentences)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/test/golden"
 )
 
 // jwt is an alert about a caller that sends a JWT with each request, and an agent that acts for her.
@@ -72,7 +73,9 @@ func TestMachinesHaveTheirNames(t *testing.T) {
 	}{
 		{"by the alias", "approle", "payments", map[string]any{"role_name": "payments"}, nil},
 		{"by the token's login", "approle", "payments", nil, map[string]any{"path": "auth/ci/login", "display_name": "ci", "meta": map[string]any{"role_name": "payments"}}},
-		{"not by what a child's maker says", "approle", "a role of auth/ci/", nil, map[string]any{"path": "auth/token/create", "display_name": "token", "meta": map[string]any{"role_name": "root"}}},
+		{"not by what a child's maker says", "approle", "", nil, map[string]any{
+			"path": "auth/token/create", "display_name": "token", "meta": map[string]any{"role_name": "root"},
+		}},
 		{"a service account", "kubernetes", "shop/api", map[string]any{"service_account_name": "api", "service_account_namespace": "shop"}, nil},
 		{"a person", "userpass", "617b6033-3014-8b9c-d5b6-dadac943facf", nil, nil},
 	} {
@@ -85,7 +88,10 @@ func TestMachinesHaveTheirNames(t *testing.T) {
 		fake.Entity(bobEntity, map[string]any{"name": "entity_1", "aliases": []any{
 			map[string]any{"name": "617b6033-3014-8b9c-d5b6-dadac943facf", "mount_path": "auth/ci/", "mount_type": c.mount, "metadata": c.metadata},
 		}})
-		if got := resolver(t, nil, fake).Resolve(context.Background(), read(bob, bobEntity)).Name(); got != c.want {
+		got := resolver(t, nil, fake).Resolve(context.Background(), read(bob, bobEntity)).Name()
+		if c.want == "" { // it has no name, so it is described by its mount
+			golden.CheckLines(t, c.about, got, "auth/ci/")
+		} else if got != c.want {
 			t.Errorf("%s: %q, want %q", c.about, got, c.want)
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"custom-vault/test/golden"
 )
 
 // killAt names the moment at which the process that does the changes is killed, counted over all reads and writes.
@@ -237,9 +239,8 @@ func TestATornJournal(t *testing.T) {
 		t.Error(d)
 	}
 	must(t, os.WriteFile(path, []byte("{}\n"), 0o600))
-	if _, err := Open(filepath.Join(dir, "journal")); err == nil || !strings.Contains(err.Error(), "damaged in line 1") {
-		t.Errorf("error %v", err)
-	}
+	_, err = Open(filepath.Join(dir, "journal"))
+	golden.CheckError(t, "a damaged line", err)
 }
 
 func do(t *testing.T, j *Journal, changes []Change, check func(context.Context) error) error {
@@ -412,9 +413,11 @@ func TestTwoProcessesDoNotMeet(t *testing.T) {
 	}
 	must(t, os.Mkdir(filepath.Join(dir, "open"), 0o700))
 	must(t, os.Chmod(filepath.Join(dir, "open"), 0o777))
-	if _, err := Open(filepath.Join(dir, "open")); err == nil || !strings.Contains(err.Error(), "others could change") {
-		t.Errorf("error %v", err)
+	_, err := Open(filepath.Join(dir, "open"))
+	if err == nil {
+		t.Fatal("a folder that others can write is taken")
 	}
+	golden.Check(t, "", strings.ReplaceAll(err.Error(), fmt.Sprintf(" %d:", os.Geteuid()), " UID:"))
 }
 
 func TestLinksAreNotFollowed(t *testing.T) {
@@ -438,30 +441,9 @@ func TestWhatPeopleSee(t *testing.T) {
 	must(t, err)
 	var out strings.Builder
 	must(t, plan.Write(&out))
-	want := `
-1. DIR/changed: changed
-   Wazuh reads it when it starts.
-   @@ -2,3 +2,4 @@
-    two\x1b[31m
-    (a token)
-    three
-   +ours
-
-2. DIR/new: new, mode 0640
-   (the text is secret)
-
-3. DIR/gone: removed
-   @@ -1,1 +0,0 @@
-   -old
-
-4. DIR/folder: new, mode 0750
-
-5. DIR/folder/file: new, mode 0400
-   @@ -0,0 +1,1 @@
-   +within
-`
-	if d := cmp.Diff(want, strings.ReplaceAll(out.String(), dir, "DIR")); d != "" {
-		t.Error(d)
+	golden.Check(t, "", strings.ReplaceAll(out.String(), dir, "DIR"))
+	if text := out.String(); strings.Contains(text, "hvs.CAESIJ") || strings.Contains(text, "\x1b") {
+		t.Errorf("a token or an escape sequence is shown: %q", text)
 	}
 }
 

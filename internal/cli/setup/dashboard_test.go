@@ -16,6 +16,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 // dashboardAt answers an import as OpenSearch Dashboards does. Only the global tenant has Wazuh's index pattern.
@@ -61,15 +62,15 @@ func TestSetupImportsTheDashboardsOrSaysWhyNot(t *testing.T) {
 		os.WriteFile(password, []byte("planted"), 0o600), os.WriteFile(wrong, []byte("planted-not"), 0o600))
 	for _, c := range []struct {
 		change func(*Setup)
+		name   string
 		code   int
-		says   string
 	}{
-		{func(*Setup) {}, exit.Done, "36 saved objects"},
-		{func(s *Setup) { s.DashboardPassword = wrong }, exit.NotPermitted, "401"},
-		{func(s *Setup) { s.DashboardTenant = "private" }, exit.Failed, "no index pattern"},
-		{func(s *Setup) { s.Dashboard += "/elsewhere" }, exit.Failed, "302"},
-		{func(s *Setup) { s.DashboardCA = "" }, exit.Failed, "certificate"},
-		{func(s *Setup) { s.Dashboard = strings.Replace(s.Dashboard, "https", "http", 1) }, exit.Usage, "plain http"},
+		{func(*Setup) {}, "imported", exit.Done},
+		{func(s *Setup) { s.DashboardPassword = wrong }, "a wrong password", exit.NotPermitted},
+		{func(s *Setup) { s.DashboardTenant = "private" }, "another tenant", exit.Failed},
+		{func(s *Setup) { s.Dashboard += "/elsewhere" }, "a redirect", exit.Failed},
+		{func(s *Setup) { s.DashboardCA = "" }, "no CA", exit.Failed},
+		{func(s *Setup) { s.Dashboard = strings.Replace(s.Dashboard, "https", "http", 1) }, "no TLS", exit.Usage},
 	} {
 		var out strings.Builder
 		s := Setup{Answers: Default(), Out: &out}
@@ -81,8 +82,14 @@ func TestSetupImportsTheDashboardsOrSaysWhyNot(t *testing.T) {
 		} else if err != nil {
 			code = exit.Failed
 		}
-		if said := fmt.Sprint(&out, err); code != c.code || !strings.Contains(said, c.says) || strings.Contains(said, "planted") {
-			t.Errorf("exit code %d, want %d and %q: %s", code, c.code, c.says, said)
+		said := fmt.Sprint(&out, err)
+		if code != c.code || strings.Contains(said, "planted") {
+			t.Errorf("%s: exit code %d, want %d: %s", c.name, code, c.code, said)
+		}
+		if err == nil {
+			golden.Check(t, c.name, out.String())
+		} else {
+			golden.CheckError(t, c.name, err)
 		}
 	}
 }

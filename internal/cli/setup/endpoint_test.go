@@ -58,12 +58,10 @@ func TestAWorkerGetsAnAPIThatItCanVerify(t *testing.T) {
 			if strings.Contains(trusted, own) != c.trustsOwn || strings.Contains(trusted, masters) != c.trustsMaster {
 				t.Errorf("it trusts\n%s", trusted)
 			}
-			if !strings.Contains(said, "Start the daemon") {
+			if !strings.Contains(said, "enrich serve --config ") {
 				t.Errorf("it says\n%s", said)
 			}
-			if said, err := setUp(t, dir, answers, (*Setup).Do); err != nil || !strings.Contains(said, "Nothing has to be changed") {
-				t.Errorf("again: %v\n%s", err, said)
-			}
+			changesNothing(t, dir, answers)
 		})
 	}
 }

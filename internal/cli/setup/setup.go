@@ -91,7 +91,7 @@ func (s *Setup) Do(ctx context.Context) (err error) {
 			return err
 		}
 	case !s.marked(restartDue):
-		s.say("Nothing has to be changed.")
+		s.say(nothingToChange)
 		return errors.Join(s.unmark(takenBack), s.startUnchanged(ctx, clusters))
 	}
 	commands := [][]string{restarts(host)}

@@ -23,6 +23,7 @@ import (
 	"custom-vault/internal/respond/orderkey"
 	"custom-vault/internal/respond/sealer"
 	"custom-vault/internal/wazuh/manager"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -169,6 +170,19 @@ func setUp(t *testing.T, dir string, answers Answers, do func(*Setup, context.Co
 	return out.String(), err
 }
 
+// changesNothing runs setup again, and checks that it leaves the files alone and says so.
+func changesNothing(t *testing.T, dir string, answers Answers) {
+	t.Helper()
+	before := tree(t, dir)
+	said, err := setUp(t, dir, answers, (*Setup).Do)
+	if err != nil || !strings.Contains(said, nothingToChange) {
+		t.Errorf("a second time: %v\n%s", err, said)
+	}
+	if d := cmp.Diff(before, tree(t, dir)); d != "" {
+		t.Errorf("a second time (-before +after):\n%s", d)
+	}
+}
+
 // Whatever ossec.conf a manager has: it is changed, or refused and left alone. A second run changes nothing, and undo
 // gives back the same bytes.
 func TestEveryShapeOfOssecConf(t *testing.T) {
@@ -195,9 +209,7 @@ func TestEveryShapeOfOssecConf(t *testing.T) {
 			if _, there := after["ossec/etc/rules/vault_audit.xml"]; err != nil || there {
 				t.Fatalf("error %v; the article's rules are there: %t", err, there)
 			}
-			if said, err := setUp(t, dir, Answers{}, (*Setup).Do); err != nil || !strings.Contains(said, "Nothing has to be changed.") {
-				t.Errorf("a second time: %v\n%s", err, said)
-			}
+			changesNothing(t, dir, Answers{})
 			if said, err := setUp(t, dir, Answers{}, (*Setup).Undo); err != nil {
 				t.Errorf("undo: %v\n%s", err, said)
 			}
@@ -247,15 +259,16 @@ func TestWazuhHasTheLastWord(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "ossec", "refuse"), nil, 0o600))
 	before := tree(t, dir)
 	_, err := setUp(t, dir, Answers{Yes: true, Restart: true}, (*Setup).Do)
-	if err == nil || !strings.Contains(err.Error(), "Configuration error at 'etc/ossec.conf'") || !strings.Contains(err.Error(), "Nothing is changed") {
-		t.Errorf("error %v", err)
+	golden.CheckError(t, "setup", err)
+	if !strings.Contains(fmt.Sprint(err), "Configuration error at 'etc/ossec.conf'") {
+		t.Errorf("Wazuh's message is missing: %v", err)
 	}
 	if d := cmp.Diff(before, tree(t, dir)); d != "" {
 		t.Error(d)
 	}
-	if said, err := setUp(t, dir, Answers{}, (*Setup).Undo); err != nil || !strings.Contains(said, "nothing to undo") {
-		t.Errorf("undo: %v\n%s", err, said)
-	}
+	said, err := setUp(t, dir, Answers{}, (*Setup).Undo)
+	must(t, err)
+	golden.Check(t, "undo", said)
 }
 
 func TestWazuhIsRestartedOnlyWhereSomebodySaysSo(t *testing.T) {
@@ -295,9 +308,9 @@ func TestSlowAKilledSetup(t *testing.T) {
 			}
 			return
 		}
-		left, state := tree(t, dir), "the files are in the new state"
+		left, state := tree(t, dir), Unfinished(t.Context(), setupIn(dir, connecting(dir), io.Discard).Backups)
 		if cmp.Equal(left, before) {
-			state = "No earlier run of enrich setup has left a change"
+			state = noEarlierChange
 		} else if d := cmp.Diff(after, left); d != "" {
 			t.Errorf("killed at %d, the files are neither old nor new:\n%s", at, d)
 		}
@@ -305,7 +318,7 @@ func TestSlowAKilledSetup(t *testing.T) {
 		if !strings.Contains(said, "wazuh-control restart") {
 			t.Errorf("killed at %d, the next run does not offer the restart:\n%s", at, said)
 		}
-		if err != nil || !strings.Contains(said, state) {
+		if err != nil || state == "" || !strings.Contains(said, state) {
 			t.Errorf("killed at %d, it does not say %q: %v\n%s", at, state, err, said)
 		}
 		if d := cmp.Diff(after, tree(t, dir)); d != "" {
@@ -377,9 +390,7 @@ func TestVaultIsConnected(t *testing.T) {
 		t.Errorf("agent.conf is\n%s", shared)
 	}
 	for _, answers := range []Answers{connecting(dir), Default()} {
-		if said, err := setUp(t, dir, answers, (*Setup).Do); err != nil || !strings.Contains(said, "Nothing has to be changed.") {
-			t.Errorf("a second time: %v\n%s", err, said)
-		}
+		changesNothing(t, dir, answers)
 	}
 	other := connecting(dir)
 	other.Nodes = []string{"003=https://vault-3.example.com:8200"}
@@ -398,15 +409,15 @@ func TestAWorkerKeepsTheFilesOfGroups(t *testing.T) {
 	t.Parallel()
 	dir := testManager(t, append(stock(t), "<ossec_config><cluster><node_type>worker</node_type><name>soc</name><node_name>w2</node_name><disabled>no</disabled></cluster></ossec_config>\n"...))
 	before := tree(t, dir)["ossec/etc/shared/default/agent.conf"]
-	if _, err := setUp(t, dir, connecting(dir), (*Setup).Do); err == nil || !strings.Contains(err.Error(), "on the master first") {
-		t.Errorf("it makes a key of its own, which no node knows: %v", err)
-	}
+	_, err := setUp(t, dir, connecting(dir), (*Setup).Do)
+	golden.CheckError(t, "without the master's key", err)
 	key, err := orderkey.New()
 	must(t, errors.Join(err, os.WriteFile(filepath.Join(dir, "daemon/secrets/order.key"), key, 0o400)))
 	said, err := setUp(t, dir, connecting(dir), (*Setup).Do)
-	if after := tree(t, dir)["ossec/etc/shared/default/agent.conf"]; err != nil || after != before || !strings.Contains(said, "the worker w2 of the Wazuh cluster soc") {
+	if after := tree(t, dir)["ossec/etc/shared/default/agent.conf"]; err != nil || after != before {
 		t.Errorf("%v\n%s\n%s", err, after, said)
 	}
+	golden.CheckLines(t, "the worker", said, " w2 ")
 }
 
 // Whoever deploys by other tools gets the files for each host, and the manager stays as it is.
@@ -432,9 +443,7 @@ func TestTheFilesOfEachHostArePrinted(t *testing.T) {
 	if script, err := os.ReadFile(filepath.Join(s.Print, "vault.sh")); err != nil || !strings.Contains(string(script), s.Print+"/standby/etc/vault-seal/token") || exists(s.Backups) {
 		t.Errorf("the commands for Vault: %v\n%s", err, script)
 	}
-	if !strings.Contains(out.String(), "remove on the manager: "+filepath.Join(dir, "ossec/etc/rules/vault_audit.xml")) {
-		t.Errorf("it says\n%s", &out)
-	}
+	golden.CheckLines(t, "the article's rules", out.String(), "ossec/etc/rules/vault_audit.xml")
 }
 
 // keysFit checks that the nodes have the public part of the daemon's key.
@@ -478,10 +487,12 @@ func TestWhichAgentRunsOnANode(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"https://vault-1:8200": "001", "https://VAULT-1.example.com:8200": "001", "https://10.0.0.2:8200": "002", "net=https://10.0.0.9:8200": "003", "003=https://x": "003",
-		"https://10.0.0.9:8200": "which agent runs on https://10.0.0.9:8200?", "004=https://vault-1:8200": "which agent",
+		"https://10.0.0.9:8200": "", "004=https://vault-1:8200": "",
 	} {
 		agent, err := new(Setup).agentOn(t.Context(), named([]string{text})[0], agents)
-		if got := string(agent.ID); err == nil && got != want || err != nil && !strings.Contains(err.Error(), want) {
+		if want == "" {
+			golden.CheckError(t, text, err)
+		} else if got := string(agent.ID); err != nil || got != want {
 			t.Errorf("%s: agent %q, error %v; want %q", text, got, err, want)
 		}
 	}
@@ -489,12 +500,11 @@ func TestWhichAgentRunsOnANode(t *testing.T) {
 
 func TestWhatIsNotInstalledIsNotSetUp(t *testing.T) {
 	t.Parallel()
-	for missing, want := range map[string]string{"integrations/custom-vault": "is not installed", "etc/rules/vault_rules.xml": "enrich ruleset install"} {
+	for _, missing := range []string{"integrations/custom-vault", "etc/rules/vault_rules.xml"} {
 		dir := testManager(t, stock(t))
 		must(t, os.Remove(filepath.Join(dir, "ossec", missing)))
-		if _, err := setUp(t, dir, Answers{Yes: true}, (*Setup).Do); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("without %s: %v", missing, err)
-		}
+		_, err := setUp(t, dir, Answers{Yes: true}, (*Setup).Do)
+		golden.CheckError(t, missing, err)
 	}
 }
 
@@ -508,9 +518,7 @@ func TestTheFileOfAnswers(t *testing.T) {
 		t.Errorf("%v\n%s", err, d)
 	}
 	must(t, os.WriteFile(path, []byte("restarts: true\n"), 0o600))
-	if err := a.Read(path, func(string) bool { return false }); err == nil || !strings.Contains(err.Error(), `did you mean "restart"?`) {
-		t.Errorf("error %v", err)
-	}
+	golden.CheckError(t, "a misspelt key", a.Read(path, func(string) bool { return false }))
 }
 
 func TestNoSecretIsShown(t *testing.T) {
@@ -627,9 +635,8 @@ func TestDirectGivesEachNodeItsService(t *testing.T) {
 	_, err = setUp(t, dir, answers, (*Setup).Do)
 	must(t, err)
 	answers.Direct = true
-	if _, err = setUp(t, dir, answers, (*Setup).Do); err == nil || !strings.Contains(err.Error(), "add direct to each node") {
-		t.Errorf("with clusters that a person may have edited: %v", err)
-	}
+	_, err = setUp(t, dir, answers, (*Setup).Do)
+	golden.CheckError(t, "with clusters that a person may have edited", err)
 }
 
 func TestWazuhDoesNotInheritTheToken(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/config"
+	"custom-vault/test/golden"
 )
 
 func TestThePlanIsShortAndUndoHasOne(t *testing.T) {
@@ -15,16 +16,16 @@ func TestThePlanIsShortAndUndoHasOne(t *testing.T) {
 	said, err := setUp(t, dir, connecting(dir), (*Setup).Do)
 	must(t, err)
 	plan, _, _ := strings.Cut(said, "done: ")
-	if strings.Count(plan, "\n") > 40 || !strings.Contains(plan, "ARTICLE IS GONE") || strings.Contains(said, "vault audit enable") ||
+	if strings.Count(plan, "\n") > 40 || !strings.Contains(plan, "docs/arm.md") || strings.Contains(said, "vault audit enable") ||
 		!strings.Contains(said, "-policy=wazuh-lookup-list ") || !strings.Contains(said, "/_template/custom-vault") {
 		t.Errorf("it says\n%s", said)
 	}
 	if shared := tree(t, dir)["ossec/etc/shared/default/agent.conf"]; strings.Count(shared, "<queue_size>100000<") != 2 {
 		t.Errorf("agent.conf is\n%s", shared)
 	}
-	if said, err = setUp(t, dir, Answers{}, (*Setup).Undo); err != nil || !strings.Contains(said, "/etc/ossec.conf: restored") {
-		t.Errorf("%v\n%s", err, said)
-	}
+	said, err = setUp(t, dir, Answers{}, (*Setup).Undo)
+	must(t, err)
+	golden.CheckLines(t, "undo", said, "/etc/ossec.conf:")
 }
 
 func TestTheArticlesDeviceIsTakenOver(t *testing.T) {

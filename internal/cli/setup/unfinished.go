@@ -54,6 +54,11 @@ func Unfinished(ctx context.Context, backups string) string {
 	return what + "the files are in the new state, and Wazuh has not checked them"
 }
 
+const (
+	nothingToChange = "Nothing has to be changed."
+	noEarlierChange = "No earlier run of enrich setup has left a change here."
+)
+
 // printEarlier says which state an earlier run has left, and reports whether its changes are half made.
 func (s *Setup) printEarlier(ctx context.Context, journal *changeset.Journal) bool {
 	switch state := Unfinished(ctx, s.Backups); {
@@ -62,7 +67,7 @@ func (s *Setup) printEarlier(ctx context.Context, journal *changeset.Journal) bo
 	case s.marked(takenBack):
 		s.say("An earlier run of enrich setup was interrupted, and took its changes back: everything is in the old state.")
 	case len(journal.Changed()) == 0:
-		s.say("No earlier run of enrich setup has left a change here.")
+		s.say(noEarlierChange)
 	}
 	run, interrupted := journal.Interrupted(ctx, s.open)
 	done, not := "changed", "as before"

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 // The daemon is dead, the configuration is broken, and secrets stand where they do not belong.
@@ -70,11 +72,16 @@ broken: [1]
 			t.Errorf("%q is in the report", planted)
 		}
 	}
-	for _, want := range []string{"enrich 1.0", "(configuration-refused)", "=== status ===\nthe daemon does not run", "broken: [", "the last line", "-r-------- ", "secrets/vault-token"} {
+	for _, want := range []string{
+		"enrich 1.0", "(configuration-refused)", "broken: [", "the last line", "-r-------- ", "secrets/vault-token",
+	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in the report", want)
 		}
 	}
+	_, status, _ := strings.Cut(out.String(), "=== status ===\n")
+	status, _, _ = strings.Cut(status, "\n")
+	golden.Check(t, "the first line of the status", status)
 	if t.Failed() {
 		t.Log(out.String())
 	}

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 // line is an alert about an event of ours, as analysisd writes it.
@@ -84,9 +86,7 @@ func TestItGoesOnWhereItHasEnded(t *testing.T) {
 		t.Errorf("then: %s", text)
 	}
 	write(t, what.Bookmark, "x")
-	if err := Show(t.Context(), &bytes.Buffer{}, what); err == nil || !strings.Contains(err.Error(), "is no bookmark") {
-		t.Errorf("a broken bookmark: %v", err)
-	}
+	golden.CheckError(t, "a broken bookmark", Show(t.Context(), &bytes.Buffer{}, what))
 }
 
 // screen tells when something is written.

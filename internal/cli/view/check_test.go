@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"custom-vault/internal/config"
+
 	"custom-vault/internal/daemon/probe"
 	"custom-vault/internal/domain/catalog"
 )
@@ -40,10 +42,13 @@ func TestNothingIsInstalled(t *testing.T) {
 	if err := report.Write(&out); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"(wazuh-missing)", "  run     find / ", "└ error: the daemon does not run",
+	for _, want := range []string{"(wazuh-missing)", "  run     find / ",
 		"/usr/share/doc/custom-vault/faults.md#wazuh-missing"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, &out)
 		}
+	}
+	if !regexp.MustCompile(`└ error: (.|\n  )*\(daemon-down\)`).MatchString(out.String()) {
+		t.Errorf("the stopped daemon is not shown as a consequence:\n%s", &out)
 	}
 }

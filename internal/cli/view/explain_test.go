@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/pipeline/replay"
+	"custom-vault/test/golden"
 )
 
 // Where neither a condition nor a guard is the reason, --why-not has to name the one that is.
@@ -23,17 +24,10 @@ func TestWhyNotAlwaysGivesAReason(t *testing.T) {
 		Identity: identity.Identity{Entity: &identity.Entity{ID: "e-1", Confirmed: true}}, // a batch token has no accessor
 	})
 	why.Decided.Decision.Action = escalation.Disable
-	for action, want := range map[escalation.Action]string{
-		escalation.Seal:    "no rule asks for seal, and none of the set can\n",
-		escalation.Disable: "disable is what was decided\n  thief (disable)\n      a batch token cannot be revoked",
-		escalation.Revoke:  "  thief (disable)\n      a batch token cannot be revoked",
-		escalation.Notify:  "a rule asks for notify, and a higher action was decided: disable\n",
-	} {
+	for _, action := range []escalation.Action{escalation.Seal, escalation.Disable, escalation.Revoke, escalation.Notify} {
 		var said strings.Builder
 		must(t, Explanation(*why).WriteWhyNot(&said, action))
-		if !strings.Contains(said.String(), want) {
-			t.Errorf("%s: without %q:\n%s", action, want, &said)
-		}
+		golden.Check(t, action.String(), said.String())
 	}
 }
 

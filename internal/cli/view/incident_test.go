@@ -3,7 +3,6 @@ package view
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"html"
 	"os"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/test/golden"
 	"custom-vault/test/keptstory"
 )
 
@@ -51,8 +51,6 @@ func stolen(t *testing.T) []byte {
 	return alerts
 }
 
-var update = flag.Bool("update", false, "write what incidents look like now")
-
 func textOf(t *testing.T, n *casefile.Incident, all bool) string {
 	t.Helper()
 	var out bytes.Buffer
@@ -67,11 +65,11 @@ func TestAnIncidentAsAnalystsSeeIt(t *testing.T) {
 	n, err := casefile.Read(t.Context(), from, "last", now)
 	must(t, err)
 	text := textOf(t, n, false)
-	const golden = "testdata/stolen-approle.txt"
-	if *update {
-		must(t, os.WriteFile(golden, []byte(text), 0o644))
+	const path = "testdata/stolen-approle.txt"
+	if golden.Updating() {
+		must(t, os.WriteFile(path, []byte(text), 0o644))
 	}
-	want, err := os.ReadFile(golden)
+	want, err := os.ReadFile(path)
 	must(t, err)
 	if d := cmp.Diff(string(want), text); d != "" {
 		t.Errorf("run this test with -update if it is meant so (-want +got):\n%s", d)

@@ -1,17 +1,17 @@
 package canary
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"custom-vault/internal/domain/catalog"
+	"custom-vault/test/golden"
 )
 
 func TestTheFirstDeadLink(t *testing.T) {
 	t.Parallel()
 	lost, back := Leg{Tried: true, Lost: time.Now()}, Leg{Tried: true}
-	for want, c := range map[string]struct {
+	for name, c := range map[string]struct {
 		trip   Trip
 		others []catalog.Finding
 	}{
@@ -25,8 +25,10 @@ func TestTheFirstDeadLink(t *testing.T) {
 		c.trip.Request = lost
 		r := &catalog.Report{Found: c.others}
 		c.trip.Report(r, "prod")
-		if found := r.Found[len(c.others):]; len(found) != 1 || !strings.Contains(found[0].Text, "The first dead link is "+want) {
-			t.Errorf("%s: %+v", want, found)
+		found := r.Found[len(c.others):]
+		if len(found) != 1 || found[0].Code != catalog.SilentLog {
+			t.Fatalf("%s: %+v", name, found)
 		}
+		golden.Check(t, name, golden.MaskTimes(found[0].Text))
 	}
 }

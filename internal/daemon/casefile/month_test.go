@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/sqlite"
+	"custom-vault/test/golden"
 )
 
 var november = time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC)
@@ -102,9 +103,7 @@ func TestWhichIncidentsBelongToAMonth(t *testing.T) {
 	if got := month.Incidents[1].Times[ToClose]; got == nil || *got != Span(2*time.Hour) {
 		t.Errorf("the forgotten one was closed after %v", got)
 	}
-	if notes := strings.Join(month.Notes, " "); !strings.Contains(notes, "The store has deleted 1 incident of these") {
-		t.Errorf("it says %q", notes)
-	}
+	golden.Check(t, "notes", month.Notes...)
 }
 
 // The first alert says when Vault had the request. When it is deleted, nobody knows.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
+	"custom-vault/test/golden"
 )
 
 func approver(name, user string) config.ConsolePerson {
@@ -230,7 +230,6 @@ func TestAHaltSaysWhenItCountsOnThisManagerAlone(t *testing.T) {
 		ann.header.Del("X-Console") // the browser goes there, not the script
 		pages[i] = ann.ok(ann.get("/"))
 	}
-	if strings.Contains(pages[0], "the others stop") || !strings.Contains(pages[1], "the others stop") {
-		t.Errorf("%s", pages)
-	}
+	golden.CheckLines(t, "alone", pages[0], `class="notice good"`)
+	golden.CheckLines(t, "without the database", pages[1], `class="notice good"`)
 }

@@ -20,6 +20,7 @@ import (
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/store"
+	"custom-vault/test/golden"
 )
 
 const openIncident = "inc-0123456789ab"
@@ -91,9 +92,7 @@ func TestAClosedIncidentCanGetAnotherVerdict(t *testing.T) {
 	t.Parallel()
 	w, ann, _ := withOpenIncident(t)
 	ann.ok(ann.post("/act/teach", ann.signed("teach", openIncident)))
-	if page := ann.ok(ann.get("/incidents/" + openIncident)); !strings.Contains(page, "Change the verdict") {
-		t.Errorf("the page does not offer it: %s", page)
-	}
+	golden.CheckLines(t, "the button", ann.ok(ann.get("/incidents/"+openIncident)), `href="/incidents/`+openIncident+`/close"`)
 	ann.ok(ann.post("/incidents/"+openIncident+"/close", url.Values{"verdict": {"true"}, "why": {"not ours"}, "learn": {"1"}}))
 	if entries := w.entries(ledger.Closed); len(entries) != 2 || entries[1].Outcome != string(incident.Attack) {
 		t.Errorf("%+v", entries)

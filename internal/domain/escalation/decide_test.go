@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/test/golden"
 )
 
 var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -119,11 +120,16 @@ func TestABetterNameLiftsNoGuardThatAPersonHasLifted(t *testing.T) {
 		in.Again = &Decision{Wanted: Seal, Held: []Held{{Guard: guard.Name, Reason: "it was so"}}}
 		for range 2 { // it may be decided again more than once
 			d := Decide(compiledRules(t, article...), in)
-			want := []Held{{Guard: guard.Name, Reason: "when this was first decided: it was so"}}
+			want := []string{guard.Name}
 			if guard.When == deciding { // these look at what is found out
 				want = nil
 			}
-			if !slices.Equal(d.Held, want) || (d.Action == Seal) != (want == nil) {
+			var held []string
+			for _, h := range d.Held {
+				held = append(held, h.Guard)
+				golden.Check(t, "", h.Reason) // the same for each guard, however often it is decided
+			}
+			if !slices.Equal(held, want) || (d.Action == Seal) != (want == nil) {
 				t.Errorf("%s: %+v", guard.Name, d)
 			}
 			in.Again = &d
@@ -219,21 +225,24 @@ func TestOldEvidenceDoesNotSealAgain(t *testing.T) {
 	read := armedInput().Alert.Record.Time
 	for name, c := range map[string]struct {
 		closed Closure
-		holds  string
+		holds  bool
 	}{
-		"never sealed":                         {Closure{}, ""},
-		"sealed before the evidence":           {Closure{At: read.Add(-time.Second), Open: true}, ""},
-		"sealed after it, and open again":      {Closure{At: read.Add(time.Second), Open: true}, "somebody has unsealed it"},
-		"sealed after it, and still sealed":    {Closure{At: read.Add(time.Second)}, "It is still sealed"},
-		"in the same moment":                   {Closure{At: read, Open: true}, "somebody has unsealed it"},
-		"Vault has served since before it":     {Closure{At: read.Add(time.Second), Open: true, Since: read}, ""},
-		"Vault has served only since after it": {Closure{At: read.Add(time.Second), Open: true, Since: read.Add(time.Minute)}, "somebody has unsealed it"},
+		"never sealed":                         {Closure{}, false},
+		"sealed before the evidence":           {Closure{At: read.Add(-time.Second), Open: true}, false},
+		"sealed after it, and open again":      {Closure{At: read.Add(time.Second), Open: true}, true},
+		"sealed after it, and still sealed":    {Closure{At: read.Add(time.Second)}, true},
+		"in the same moment":                   {Closure{At: read, Open: true}, true},
+		"Vault has served since before it":     {Closure{At: read.Add(time.Second), Open: true, Since: read}, false},
+		"Vault has served only since after it": {Closure{At: read.Add(time.Second), Open: true, Since: read.Add(time.Minute)}, true},
 	} {
 		in := armedInput()
 		in.State.Closed = c.closed
 		reason, held := holdMovedOn(in, Seal)
-		if held != (c.holds != "") || !strings.Contains(reason, c.holds) {
+		if held != c.holds {
 			t.Errorf("%s: held %t: %s", name, held, reason)
+		}
+		if held {
+			golden.Check(t, name, reason)
 		}
 	}
 	in := armedInput() // an alert without a record goes by its own time
@@ -307,12 +316,12 @@ func TestWhatCustomVaultCannotDoIsDecidedAndOnlyTold(t *testing.T) {
 			t.Errorf("%s: %+v", action, d)
 		}
 		in.State.NoResponder = "there is no token"
-		if d := Decide(set, in); d.Action != action || len(d.Held) != 0 || d.Carried() || d.Undone != "there is no token: do it by hand" {
+		if d := Decide(set, in); d.Action != action || len(d.Held) != 0 || d.Carried() || !strings.Contains(d.Undone, in.State.NoResponder) {
 			t.Errorf("%s, without a token: %+v", action, d)
 		}
 		delete(in.State.Armed, action)
 		in.State.Approve = map[Action]struct{}{action: {}}
-		if d := Decide(set, in); d.Asks != Record || len(d.Held) != 1 || !strings.Contains(d.Held[0].Reason, "there is no token") {
+		if d := Decide(set, in); d.Asks != Record || len(d.Held) != 1 || !strings.Contains(d.Held[0].Reason, in.State.NoResponder) {
 			t.Errorf("%s, by approval, without a token: %+v", action, d)
 		}
 	}

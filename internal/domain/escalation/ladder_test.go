@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/test/golden"
 )
 
 func everythingArmed() Input {
@@ -53,8 +54,11 @@ func TestTheNextRungIsAlwaysNamed(t *testing.T) {
 	for action := Record; action <= Seal; action++ {
 		d := Decide(compiledRules(t, Rule{Name: "r", When: "true", Action: action, Alone: true}), everythingArmed())
 		next, ok := d.Next()
-		if d.Action != action || ok != (action < Seal) || ok && (next.Action != action+1 || next.Held[0].Reason != "no rule asks for it") {
+		if d.Action != action || ok != (action < Seal) || ok && next.Action != action+1 {
 			t.Errorf("%s: %+v, next %+v", action, d, next)
+		}
+		if ok {
+			golden.Check(t, "", next.Held[0].Reason)
 		}
 	}
 }
@@ -265,22 +269,24 @@ func TestAnEntityIsDisabledWhoseTokenCannotBeRevoked(t *testing.T) {
 	for name, c := range map[string]struct {
 		who  identity.Identity
 		want Action
-		says string
 	}{
-		"a token":              {identity.Identity{Rung: identity.RungAccessor, Accessor: "a", Entity: entity}, Revoke, ""},
-		"a batch token":        {identity.Identity{Rung: identity.RungEntity, Entity: entity}, Disable, "a batch token"},
-		"a JWT":                {identity.Identity{Rung: identity.RungEntity, Entity: entity, JWT: new(identity.JWT)}, Disable, "a JWT"},
-		"a hash":               {identity.Identity{Rung: identity.RungHash, Entity: entity, AccessorHash: "hmac-sha256:0"}, Revoke, ""},
-		"an unknown hash":      {identity.Identity{Rung: identity.RungEntity, Entity: entity, AccessorHash: "hmac-sha256:0"}, Notify, ""},
-		"a batch without one":  {identity.Identity{Rung: identity.RungRecord}, Notify, ""},
-		"one that nobody says": {identity.Identity{Rung: identity.RungRecord, Entity: &identity.Entity{ID: "e-1"}}, Notify, ""},
+		"a token":              {identity.Identity{Rung: identity.RungAccessor, Accessor: "a", Entity: entity}, Revoke},
+		"a batch token":        {identity.Identity{Rung: identity.RungEntity, Entity: entity}, Disable},
+		"a JWT":                {identity.Identity{Rung: identity.RungEntity, Entity: entity, JWT: new(identity.JWT)}, Disable},
+		"a hash":               {identity.Identity{Rung: identity.RungHash, Entity: entity, AccessorHash: "hmac-sha256:0"}, Revoke},
+		"an unknown hash":      {identity.Identity{Rung: identity.RungEntity, Entity: entity, AccessorHash: "hmac-sha256:0"}, Notify},
+		"a batch without one":  {identity.Identity{Rung: identity.RungRecord}, Notify},
+		"one that nobody says": {identity.Identity{Rung: identity.RungRecord, Entity: &identity.Entity{ID: "e-1"}}, Notify},
 	} {
 		in := everythingArmed()
 		in.Identity = c.who
 		in.Identity.Confidence = identity.Confirmed
 		d := Decide(compiledRules(t, Rule{Name: "r", When: "true", Action: Revoke}), in)
-		if d.Action != c.want || !strings.Contains(strings.Join(d.Reasons, ""), c.says) || (d.For > 0) != (c.want == Disable) {
+		if d.Action != c.want || (d.For > 0) != (c.want == Disable) {
 			t.Errorf("%s: %+v", name, d)
+		}
+		if c.want == Disable {
+			golden.Check(t, name, d.Reasons...)
 		}
 	}
 }

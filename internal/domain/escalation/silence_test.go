@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/identity"
+	"custom-vault/test/golden"
 )
 
 // told are rules that tell people, and one that goes by the level of Wazuh's rule.
@@ -78,24 +79,24 @@ func TestWhatCannotBeSilenced(t *testing.T) {
 	t.Parallel()
 	rules := append([]Rule{{Name: "act", Action: Seal, Severity: 14}}, told...)
 	for _, c := range []struct {
-		s    Silence
-		want string
+		s       Silence
+		refusal string // the label of the error; empty if the silence begins
 	}{
-		{Silence{Why: "x"}, errSilenceUnscoped.Error()}, {Silence{Why: "x", Cluster: "prod"}, errSilenceUnscoped.Error()},
-		{Silence{Subject: "bob", Why: " "}, "say why"}, {Silence{Subject: "bob", Why: "x", Until: now}, "is over"},
-		{Silence{Subject: "bob", Why: "x", Until: now.Add(30*24*time.Hour + time.Second)}, "at most 30 days"},
-		{Silence{Subject: strings.Repeat("b", 257), Why: "x"}, "more than 256 bytes"},
-		{Silence{Rule: "outsid", Why: "x"}, "there is no rule outsid"}, {Silence{Rule: "act", Why: "x"}, "rule act "},
-		{Silence{Rule: "incident", Why: "x"}, "rule incident "},
+		{Silence{Why: "x"}, "no scope"}, {Silence{Why: "x", Cluster: "prod"}, "no scope"},
+		{Silence{Subject: "bob", Why: " "}, "no reason"}, {Silence{Subject: "bob", Why: "x", Until: now}, "ended"},
+		{Silence{Subject: "bob", Why: "x", Until: now.Add(30*24*time.Hour + time.Second)}, "too long"},
+		{Silence{Subject: strings.Repeat("b", 257), Why: "x"}, "long subject"},
+		{Silence{Rule: "outsid", Why: "x"}, "unknown rule"}, {Silence{Rule: "act", Why: "x"}, "acting rule"},
+		{Silence{Rule: "incident", Why: "x"}, "severe rule"},
 		{Silence{Rule: "incident", Subject: "bob", Why: "x"}, ""}, {Silence{Rule: "outside", Why: "x"}, ""}, {Silence{Rule: "100617", Why: "x"}, ""},
 		{Silence{Subject: "bob", Why: "x", Until: now.Add(30 * 24 * time.Hour)}, ""},
 	} {
 		got, err := c.s.Begun("greta", now, rules)
 		switch {
-		case c.want == "" && (err != nil || got.ID == "" || got.By != "greta" || c.s.Until.IsZero() && !got.Until.Equal(now.Add(24*time.Hour))):
+		case c.refusal != "":
+			golden.CheckError(t, c.refusal, err)
+		case err != nil, got.ID == "", got.By != "greta", c.s.Until.IsZero() && !got.Until.Equal(now.Add(24*time.Hour)):
 			t.Errorf("%+v: %+v, %v", c.s, got, err)
-		case c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
-			t.Errorf("%+v: error %v, want %q", c.s, err, c.want)
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -199,7 +201,9 @@ func TestAMisuseNamesThePoliciesOfTheToken(t *testing.T) {
 	in, _ := bobsAlert()
 	in.Alert.Record.Auth.Policies = []string{"default", "x`; reboot", "admin", "wazuh-lookup"}
 	e := Misuse(&incident.Incident{Alerts: 1}, DaemonsToken, in.Alert)
-	if !strings.Contains(e.Do, ": `vault policy read admin`, `vault policy read wazuh-lookup`. ") {
+	if got := regexp.MustCompile("vault policy read ([^`]*)").FindAllString(e.Do, -1); !slices.Equal(got, []string{
+		"vault policy read admin", "vault policy read wazuh-lookup",
+	}) {
 		t.Error(e.Do)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 func TestAnIdentityForAPersonBeginsWithItsPowers(t *testing.T) {
@@ -23,14 +25,11 @@ func TestAnIdentityForAPersonBeginsWithItsPowers(t *testing.T) {
 	if err := who.Describe().Write(&out); err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(out.String(), "\n")
-	if lines[0] != "powers       can seal" || lines[1] != "who          bob" {
+	golden.Check(t, "", out.String())
+	if lines := strings.Split(out.String(), "\n"); !strings.HasSuffix(lines[0], " can seal") || !strings.HasSuffix(lines[1], " bob") {
 		t.Errorf("it begins %q", lines[:2])
 	}
-	for _, want := range []string{
-		"  life       ttl 1h30m0s, explicit max ttl 24h0m0s, period 1h0m0s, renewable, 2 uses left\n", "  bound to   10.0.0.0/8\n",
-		`  metadata   "owner"="alice\", \"powers\"=\"none"` + "\n", "  inherited  g-1\n", `token-x\x1b[31m`,
-	} {
+	for _, want := range []string{`"owner"="alice\", \"powers\"=\"none"` + "\n", `token-x\x1b[31m`} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, out.String())
 		}

@@ -2,15 +2,13 @@ package rules
 
 import (
 	"bytes"
-	"flag"
 	"os"
 	"strings"
 	"testing"
 
+	"custom-vault/test/golden"
 	"custom-vault/test/testbed"
 )
-
-var update = flag.Bool("update", false, "write the tables of docs/rules.md")
 
 const page = "../../../docs/rules.md"
 
@@ -26,12 +24,12 @@ func TestThePageNamesEveryFact(t *testing.T) {
 	if err := WriteFacts(&want); err != nil {
 		t.Fatal(err)
 	}
-	testbed.Between(t, page, "facts", want.String(), *update)
+	testbed.Between(t, page, "facts", want.String(), golden.Updating())
 	want.Reset()
 	if err := WriteKeys(&want); err != nil {
 		t.Fatal(err)
 	}
-	testbed.Between(t, page, "keys", want.String(), *update)
+	testbed.Between(t, page, "keys", want.String(), golden.Updating())
 }
 
 // Every example of the page is a good file of rules, and its own examples come out.

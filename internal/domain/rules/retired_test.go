@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/test/golden"
 )
 
 // loadWith loads the default set, and then a user's file with these rules.
@@ -128,17 +129,17 @@ func TestEachRetiredResponseIsReplacedByADefaultRule(t *testing.T) {
 
 func TestReferencesThatCannotMatchAreReported(t *testing.T) {
 	t.Parallel()
-	for name, want := range map[string]struct{ unknown, dead string }{
+	for name, want := range map[string]struct{ unknown, dead bool }{
 		"sweep": {}, "worm": {}, "100617": {},
-		"swep":       {`no rule is called "swep"; did you mean "sweep"?`, `no loaded rule is called "swep"`},
-		"theft":      {"", "neither family nor row"},
-		"many-roles": {"", "switched off"},
+		"swep": {unknown: true, dead: true}, "theft": {dead: true}, "many-roles": {dead: true},
 	} {
 		set := loadWith(t, mine(`any(signals, .rule == "`+name+`")`), "{name: many-roles, off: true}")
-		for text, found := range map[*string]string{&want.unknown: set.UnknownReferences().Error(), &want.dead: set.DeadReferences().Error()} {
-			if (*text == "") != (found == "") || !strings.Contains(found, *text) {
-				t.Errorf("%s: got %q, want %q", name, found, *text)
-			}
+		unknown, dead := set.UnknownReferences().Error(), set.DeadReferences().Error()
+		if (unknown != "") != want.unknown || (dead != "") != want.dead {
+			t.Errorf("%s: unknown %q, dead %q", name, unknown, dead)
+		}
+		if want.dead {
+			golden.Check(t, name, unknown, dead)
 		}
 	}
 }

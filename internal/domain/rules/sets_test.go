@@ -13,6 +13,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/test/golden"
 )
 
 func noFile(path string) ([]byte, error) { return nil, errors.New("no file " + path) }
@@ -78,9 +79,8 @@ func TestARuleOfALaterFileTakesThePlaceOfAnEarlierOne(t *testing.T) {
 	if diff := cmp.Diff(want, names); diff != "" {
 		t.Error(diff)
 	}
-	if _, err := Load(noFile, "defualt"); err == nil || !strings.Contains(err.Error(), `no set of rules is called "defualt"`) {
-		t.Error(err)
-	}
+	_, err = Load(noFile, "defualt")
+	golden.CheckError(t, "a misspelt set", err)
 }
 
 const wrong = `rules:
@@ -107,30 +107,15 @@ const wrong = `rules:
 func TestAllMistakesOfAFileAreTold(t *testing.T) {
 	t.Parallel()
 	_, err := Parse([]byte(wrong))
-	var heads []string
-	for _, line := range strings.Split(err.Error(), "\n") {
-		if line != "" && line[0] >= '0' && line[0] <= '9' {
-			heads = append(heads, line)
-		}
-	}
-	want := []string{
-		`2:11: rules[0].name: "Big Name" is no name of small letters, digits and dashes`,
-		`3:16: rules[0].when: type RuleFacts has no field lvl; did you mean "level"?`,
-		`7:11: rules[1].when: unknown name aktor; did you mean "actor"?`,
-		`8:13: rules[1].family: "Z" is none of A, B, C, D, E, F`,
-		`9:10: rules[1].row: "d1" is no row of docs/detections.md, such as D1`,
-		`10:13: rules[1].action: "notfy" is none of record, watch, notify, revoke, disable, seal; did you mean "notify"?`,
-		`11:5: rules[2].when: is missing`,
-		`11:11: rules[2].name: rule "two" is there twice`,
-		`12:15: rules[2].severity: 16 is not between 1 and 15`,
-		`13:10: rules[2].for: belongs to the action disable, which needs it: for how long`,
-		`14:15: rules[2].cooldown: 48h0m0s is not between 0s and 24h0m0s`,
-		`16:25: rules[3].when: type Signal has no field famly; did you mean "family"?`,
-		`17:23: rules[3].reasons[0]: type ActorFacts has no field nme; did you mean "name"?`,
-		`18:16: rules[3].matches[0]: unknown field "pth"; did you mean "path"?`,
-	}
-	if diff := cmp.Diff(want, heads); diff != "" {
-		t.Error(diff)
+	golden.CheckError(t, "", err)
+	checkPlaces(t, err, "2:11 3:16 7:11 8:13 9:10 10:13 11:5 11:11 12:15 13:10 14:15 16:25 17:23 18:16")
+}
+
+// checkPlaces checks the line and the column of each mistake.
+func checkPlaces(t *testing.T, err error, want string) {
+	t.Helper()
+	if got := strings.Join(regexp.MustCompile(`(?m)^\d+:\d+`).FindAllString(fmt.Sprint(err), -1), " "); got != want {
+		t.Errorf("mistakes at %s, want %s", got, want)
 	}
 }
 
@@ -141,26 +126,14 @@ func TestAllMistakesOfOneTextAreTold(t *testing.T) {
     when: pth == "a" and cut and (operaton == "read" or any(signals, .famly == "A" and .don)) and path > 3
     reasons: ["{pth} by {actor.nme} {"]
 `))
-	want := []string{
-		`3:11: rules[0].when: unknown name pth; did you mean "path"?`,
-		`3:35: rules[0].when: unknown name operaton; did you mean "operation"?`,
-		`3:71: rules[0].when: type Signal has no field famly; did you mean "family"?`,
-		`3:89: rules[0].when: type Signal has no field don; did you mean "done"?`,
-		`3:104: rules[0].when: invalid operation: > (mismatched types string and int)`,
-		`4:17: rules[0].reasons[0]: unknown name pth; did you mean "path"?`,
-		`4:32: rules[0].reasons[0]: type ActorFacts has no field nme; did you mean "name"?`,
-		`4:37: rules[0].reasons[0]: this brace is not closed`,
-	}
-	if diff := cmp.Diff(want, regexp.MustCompile(`(?m)^\d.*`).FindAllString(fmt.Sprint(err), -1)); diff != "" {
-		t.Error(diff)
-	}
+	golden.CheckError(t, "", err)
+	checkPlaces(t, err, "3:11 3:35 3:71 3:89 3:104 4:17 4:32 4:37")
 }
 
 func TestAnOperatorOrFunctionThatIsMisspeltIsNamed(t *testing.T) {
 	t.Parallel()
 	for condition, want := range map[string]string{
-		`path startswith "secret/"`: `did you mean "startsWith"?`, `path = "x"`: `did you mean "=="?`, `cut AND login`: `did you mean "and"?`,
-		`lenn(path) > 1`: `did you mean "len"?`,
+		`path startswith "secret/"`: `"startsWith"`, `path = "x"`: `"=="`, `cut AND login`: `"and"`, `lenn(path) > 1`: `"len"`,
 	} {
 		if _, err := Parse([]byte("rules: [{name: a, action: notify, when: '" + condition + "'}]")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", condition, err)
@@ -170,14 +143,13 @@ func TestAnOperatorOrFunctionThatIsMisspeltIsNamed(t *testing.T) {
 
 func TestAConditionThatCouldNeverMatchIsRefused(t *testing.T) {
 	t.Parallel()
-	for condition, want := range map[string]string{
-		`actor.age > duration("30d")`:            `1:47: rules[0].when: "30d" is not a duration`,
-		`any(signals, .age < duration("15min"))`: `"15min" is not a duration`,
-		`len($env.signals) > 0`:                  "1:30: rules[0].when: $env",
+	for _, condition := range []string{
+		`actor.age > duration("30d")`,
+		`any(signals, .age < duration("15min"))`,
+		`len($env.signals) > 0`,
 	} {
-		if _, err := Parse([]byte("rules: [{name: a, when: '" + condition + "'}]")); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v", condition, err)
-		}
+		_, err := Parse([]byte("rules: [{name: a, when: '" + condition + "'}]"))
+		golden.CheckError(t, condition, err)
 	}
 }
 
@@ -189,7 +161,7 @@ func TestSwitchingOffWhatNobodyHasIsDoubted(t *testing.T) {
 		t.Fatal(err)
 	}
 	doubts := set.Doubts()
-	if len(doubts) != 1 || !strings.HasSuffix(doubts[0], `did you mean "many-failed-logins"?`) {
+	if len(doubts) != 1 || !strings.Contains(doubts[0], `"many-failed-logins"`) {
 		t.Errorf("%q", doubts)
 	}
 }

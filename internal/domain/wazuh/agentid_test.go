@@ -1,8 +1,11 @@
 package wazuh
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 func TestAgentIDsAreTakenAsWazuhWritesThem(t *testing.T) {
@@ -12,17 +15,17 @@ func TestAgentIDsAreTakenAsWazuhWritesThem(t *testing.T) {
 			t.Errorf("%q: %q, %v", text, id, err)
 		}
 	}
-	for text, says := range map[string]string{
-		"": "numbers such as 001", "all": "numbers such as 001", "00a": "numbers such as 001", "٠٠١": "numbers such as 001",
-		"001,002": "numbers such as 001", "001\n": "numbers such as 001", " 001": "numbers such as 001", "-01": "numbers such as 001",
-		"001&pretty=true": "numbers such as 001", "1e3": "numbers such as 001",
-		"1": `write "001"`, "01": `write "001"`, "0001": `write "001"`, "01024": `write "1024"`, "0": `write "000"`, "0000": `write "000"`,
-		"1234567890": "at most 9 digits", strings.Repeat("9", 1000): "at most 9 digits",
-		strings.Repeat("0", 1000) + "1": `write "001"`,
+	for text, label := range map[string]string{
+		"": "no number", "all": "no number", "00a": "no number", "٠٠١": "no number", "001,002": "no number", "001\n": "no number",
+		" 001": "no number", "-01": "no number", "001&pretty=true": "no number", "1e3": "no number",
+		"1": "padding", "01": "padding", "0001": "padding", "01024": "padding", "0": "padding", "0000": "padding",
+		"1234567890": "length", strings.Repeat("9", 1000): "length",
+		strings.Repeat("0", 1000) + "1": "padding",
 	} {
 		id, err := ParseAgentID(text)
-		if err == nil || id != "" || !strings.Contains(err.Error(), says) || len(err.Error()) > 150 {
-			t.Errorf("%.30q: %q, %v; want an error that says %s", text, id, err, says)
+		if err == nil || id != "" || len(err.Error()) > 150 {
+			t.Errorf("%.30q: %q, %v", text, id, err)
 		}
+		golden.CheckError(t, fmt.Sprintf("%s: %.30q", label, text), err)
 	}
 }

@@ -19,6 +19,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 )
 
 var noon = time.Date(2026, time.November, 2, 12, 0, 0, 0, time.UTC)
@@ -169,31 +170,33 @@ func TestARecordWithoutATimeTakesTheShippers(t *testing.T) {
 
 func TestAFileOfTheWrongKindIsNamed(t *testing.T) {
 	t.Parallel()
-	for content, want := range map[string]string{
-		"": "empty",
-		"2026-11-02T12:00:00.000Z [INFO]  core: vault is unsealed\n":          "server log",
-		`{"@level":"info","@message":"vault is unsealed","@module":"core"}`:   "server log",
-		`<json:object name="auth"></json:object>`:                             "JSONx",
-		"** Alert 1.2: - vault,\n2026 Nov 02 12:00:00 x\n":                    "alerts.log",
-		`{"timestamp":"2026-11-02T12:00:00.000+0000","rule":{"id":"5715"}}`:   "none of them is about Vault",
-		`{"type":"request","request":{"method":"GET"},"name":"vault-client"}`: "JSON of another kind",
-		"PK\x03\x04\x00":                "with zip",
-		"\xfd7zXZ\x00\x00":              "with xz",
-		"\x04\x22\x4d\x18" + story()[0]: "with lz4",
-		"\x7fELF\x00":                   "binary",
-		"a,b\n1,2\n":                    "text of another kind",
+	for name, content := range map[string]string{
+		"empty":              "",
+		"server log":         "2026-11-02T12:00:00.000Z [INFO]  core: vault is unsealed\n",
+		"server log in JSON": `{"@level":"info","@message":"vault is unsealed","@module":"core"}`,
+		"JSONx":              `<json:object name="auth"></json:object>`,
+		"alerts.log":         "** Alert 1.2: - vault,\n2026 Nov 02 12:00:00 x\n",
+		"other alerts":       `{"timestamp":"2026-11-02T12:00:00.000+0000","rule":{"id":"5715"}}`,
+		"other JSON":         `{"type":"request","request":{"method":"GET"},"name":"vault-client"}`,
+		"zip":                "PK\x03\x04\x00",
+		"xz":                 "\xfd7zXZ\x00\x00",
+		"lz4":                "\x04\x22\x4d\x18" + story()[0],
+		"binary":             "\x7fELF\x00",
+		"CSV":                "a,b\n1,2\n",
 	} {
 		_, _, err := run(t, []byte(content))
-		if end, ok := errors.AsType[*exit.Error](err); !ok || end.Code != exit.Usage || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %s", content, err, want)
+		if end, ok := errors.AsType[*exit.Error](err); !ok || end.Code != exit.Usage {
+			t.Errorf("%s: %v", name, err)
 		}
+		golden.CheckError(t, name, err)
 		if content == "" { // a standby and a rotation leave an empty file
 			continue
 		}
 		report, _, err := run(t, []byte(content), text(story()))
-		if err != nil || len(report.Faults) != 1 || !strings.Contains(report.Faults[0].Text, want) || report.Records != 12 {
-			t.Errorf("%q beside a log: %v, %+v", content, err, report.Faults)
+		if err != nil || len(report.Faults) != 1 || report.Records != 12 {
+			t.Fatalf("%s beside a log: %v, %+v", name, err, report.Faults)
 		}
+		golden.Check(t, name+" beside a log", report.Faults[0].Text)
 	}
 }
 

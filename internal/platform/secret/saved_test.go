@@ -3,8 +3,9 @@ package secret
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 func TestSecretsAreReadAsPeopleSaveThem(t *testing.T) {
@@ -19,17 +20,20 @@ func TestSecretsAreReadAsPeopleSaveThem(t *testing.T) {
 		`"pass word!"`:                   {secret: `"pass word!"`},
 		`"` + token + "\"\n":             {refusal: "quotation marks"},
 		"“" + token + "”":                {refusal: "quotation marks"},
-		"export VAULT_TOKEN=hvs.abc\n":   {refusal: "a name before the token"},
-		token + "\n\n" + token:           {refusal: "one line"},
-		" \n":                            {refusal: "is empty"},
+		"export VAULT_TOKEN=hvs.abc\n":   {refusal: "an assignment"},
+		token + "\n\n" + token:           {refusal: "two lines"},
+		" \n":                            {refusal: "empty"},
 	} {
 		path := filepath.Join(t.TempDir(), "secret")
 		if err := os.WriteFile(path, []byte(content), 0o400); err != nil {
 			t.Fatal(err)
 		}
 		got, err := ReadFile(path)
-		if string(got.Reveal()) != want.secret || err != nil && !strings.Contains(err.Error(), want.refusal) {
+		if string(got.Reveal()) != want.secret || (err != nil) != (want.refusal != "") {
 			t.Errorf("%q is read as %q, %v; want %+v", content, got.Reveal(), err, want)
+		}
+		if want.refusal != "" {
+			golden.CheckError(t, want.refusal, err)
 		}
 	}
 }

@@ -14,6 +14,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/sirupsen/logrus"
+
+	"custom-vault/test/golden"
 )
 
 const planted = "hvs.PLANTEDplantedPLANTED"
@@ -106,43 +108,44 @@ func TestReadFileChecksTheFile(t *testing.T) {
 		}
 	}
 	for _, c := range []struct {
-		name, want string // want: a piece of the error; empty for success
-		make       func(*testing.T, string)
+		name    string
+		refused bool
+		make    func(*testing.T, string)
 	}{
-		{"0400", "", write(planted+"\n", 0o400)},
-		{"0600", "", write(planted, 0o600)},
-		{"line end of DOS", "", write(planted+"\r\n", 0o600)},
-		{"readable by the group", "mode 0440", write(planted, 0o440)},
-		{"readable by all", "mode 0644", write(planted, 0o644)},
-		{"writable by others", "mode 0602", write(planted, 0o602)},
-		{"executable", "mode 0700", write(planted, 0o700)},
-		{"setuid", "mode", write(planted, 0o600|os.ModeSetuid)},
-		{"a byte order mark", "", write("\ufeff"+planted+"\n", 0o600)},
-		{"cut UTF-16", "UTF-16", write("\xff\xfeh\x00v", 0o600)},
-		{"empty", "is empty", write("", 0o600)},
-		{"only a newline", "is empty", write("\n", 0o600)},
-		{"two lines", "control character", write(planted+"\n"+planted+"\n", 0o600)},
-		{"an empty line at the end", "", write(planted+"\n\n", 0o600)},
-		{"carriage return inside", "control character", write("a\rb", 0o600)},
-		{"NUL", "control character", write("a\x00b", 0o600)},
-		{"too large", "larger than", write(strings.Repeat("x", MaxFile+1), 0o600)},
-		{"missing", "no such file", func(*testing.T, string) {}},
-		{"link to nothing", "symbolic link", func(t *testing.T, path string) {
+		{"0400", false, write(planted+"\n", 0o400)},
+		{"0600", false, write(planted, 0o600)},
+		{"line end of DOS", false, write(planted+"\r\n", 0o600)},
+		{"readable by the group", true, write(planted, 0o440)},
+		{"readable by all", true, write(planted, 0o644)},
+		{"writable by others", true, write(planted, 0o602)},
+		{"executable", true, write(planted, 0o700)},
+		{"setuid", true, write(planted, 0o600|os.ModeSetuid)},
+		{"a byte order mark", false, write("\ufeff"+planted+"\n", 0o600)},
+		{"cut UTF-16", true, write("\xff\xfeh\x00v", 0o600)},
+		{"empty", true, write("", 0o600)},
+		{"only a newline", true, write("\n", 0o600)},
+		{"two lines", true, write(planted+"\n"+planted+"\n", 0o600)},
+		{"an empty line at the end", false, write(planted+"\n\n", 0o600)},
+		{"carriage return inside", true, write("a\rb", 0o600)},
+		{"NUL", true, write("a\x00b", 0o600)},
+		{"too large", true, write(strings.Repeat("x", MaxFile+1), 0o600)},
+		{"missing", true, func(*testing.T, string) {}},
+		{"link to nothing", true, func(t *testing.T, path string) {
 			if err := os.Symlink(path+".gone", path); err != nil {
 				t.Fatal(err)
 			}
 		}},
-		{"folder", "not a regular file but a folder", func(t *testing.T, path string) {
+		{"folder", true, func(t *testing.T, path string) {
 			if err := os.Mkdir(path, 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}},
-		{"FIFO", "not a regular file but a FIFO", func(t *testing.T, path string) {
+		{"FIFO", true, func(t *testing.T, path string) {
 			if err := syscall.Mkfifo(path, 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}},
-		{"symbolic link", "symbolic link", func(t *testing.T, path string) {
+		{"symbolic link", true, func(t *testing.T, path string) {
 			write(planted, 0o600)(t, path+".real")
 			if err := os.Symlink(path+".real", path); err != nil {
 				t.Fatal(err)
@@ -154,15 +157,16 @@ func TestReadFileChecksTheFile(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "token")
 			c.make(t, path)
 			text, err := ReadFile(path)
-			if c.want == "" {
+			if !c.refused {
 				if err != nil || string(text.Reveal()) != planted {
 					t.Fatalf("ReadFile = %q, %v", text.Reveal(), err)
 				}
 				return
 			}
-			if err == nil || !strings.Contains(err.Error(), c.want) {
-				t.Fatalf("error %v, wanted one with %q", err, c.want)
+			if err == nil {
+				t.Fatal("it was taken")
 			}
+			golden.Check(t, "", err.Error())
 			if !strings.Contains(err.Error(), path) || strings.Contains(err.Error(), planted) {
 				t.Errorf("error %q must name the file and not its content", err)
 			}

@@ -1,22 +1,24 @@
 package smallfile
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 // volume lays out a Secret as the kubelet does, beside a file outside of it.
-const volume = `set -e; cd "$1"; echo other >outside; chmod 400 outside; mkdir volume; mount -t tmpfs tmpfs volume; cd volume
+const volume = `set -e; package=$PWD; cd "$1"; echo other >outside; chmod 400 outside; mkdir volume; mount -t tmpfs tmpfs volume; cd volume
 mkdir ..2026; ln -s ..2026 ..data
 for mode in 400 440 444 460; do echo secret >..2026/$mode; chmod $mode ..2026/$mode; ln -s ..data/$mode $mode; done
 ln -s ../outside leaves; cd ..
 mkdir writable; cp -a volume/. writable; mount --bind writable writable; mount -o remount,ro volume
 touch file; mount --bind -o ro volume/..2026/440 file
-shift; exec "$@"`
+cd "$package"; shift; exec "$@"`
 
 func TestSecretsAreReadAsKubernetesAndDockerMountThem(t *testing.T) {
 	dir := os.Getenv("SMALLFILE_VOLUME")
@@ -25,20 +27,23 @@ func TestSecretsAreReadAsKubernetesAndDockerMountThem(t *testing.T) {
 			t.Skipf("needs namespaces of its own: %v: %s", err, said)
 		}
 		dir = t.TempDir()
-		again := exec.Command("unshare", "-rm", "sh", "-c", volume, "sh", dir, os.Args[0], "-test.run", t.Name())
+		again := exec.Command("unshare", "-rm", "sh", "-c", volume, "sh", dir, os.Args[0], "-test.run", t.Name(),
+			fmt.Sprint("-update=", golden.Updating()))
 		again.Env = append(os.Environ(), "SMALLFILE_VOLUME="+dir)
 		if said, err := again.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, said)
 		}
 		return
 	}
-	for name, refusal := range map[string]string{
-		"volume/400": "", "volume/440": "", "file": "", "volume/444": "too open", "volume/460": "too open", "volume/leaves": "escapes",
-		"writable/400": "symbolic link", "writable/..2026/440": "others may read", "volume/..2026/440": "others may read",
+	for name, refused := range map[string]bool{
+		"volume/400": false, "volume/440": false, "file": false, "volume/444": true, "volume/460": true, "volume/leaves": true,
+		"writable/400": true, "writable/..2026/440": true, "volume/..2026/440": true,
 	} {
 		text, err := Read(filepath.Join(dir, name), Want{What: "secret file", Most: 100, Guard: Private})
-		if refusal == "" && string(text) != "secret\n" || refusal != "" && (err == nil || !strings.Contains(err.Error(), refusal)) {
-			t.Errorf("%s: %q, %v; want the refusal %q", name, text, err, refusal)
+		if refused {
+			golden.CheckError(t, name, err)
+		} else if string(text) != "secret\n" {
+			t.Errorf("%s: %q, %v", name, text, err)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package smallfile
 
 import (
 	"encoding/pem"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -49,47 +51,54 @@ func TestCertificatesAreReadOrRefusedWithTheReason(t *testing.T) {
 		}
 		return path
 	}
-	for name, c := range map[string]struct{ path, refused, warned string }{
-		"good":                    {write(t, good, 0o644), "", ""},
-		"for root's group":        {write(t, good, 0o640), "", ""},
-		"two":                     {write(t, good+good, 0o644), "", ""},
-		"text between":            {write(t, "# the house's\n"+good+"\n# the old one\n"+good, 0o644), "", ""},
-		"byte order mark":         {write(t, "\ufeff"+good, 0o644), "", ""},
-		"lines of Windows":        {write(t, strings.ReplaceAll(good, "\n", "\r\n"), 0o644), "", ""},
-		"a link":                  {made(func(path string) error { return os.Symlink(write(t, good, 0o644), path) }), "", ""},
-		"one of two damaged":      {write(t, good+damaged, 0o644), "", "1 certificates that cannot be read"},
-		"the second cut":          {write(t, good+good[:len(good)/2], 0o644), "", "1 certificates that cannot be read"},
-		"a private key beside it": {write(t, key+good, 0o644), "", "private key"},
-		"changed by the group":    {write(t, good, 0o664), "", "its group"},
-		"changed by everybody":    {write(t, good, 0o666), "", "everybody"},
-		"empty":                   {write(t, "", 0o644), "is empty", ""},
-		"only space":              {write(t, " \n\n", 0o644), "is empty", ""},
-		"garbage":                 {write(t, "\x00\x01nothing", 0o644), "no certificate in PEM form", ""},
-		"a private key":           {write(t, key, 0o644), "has a private key and no certificate", ""},
-		"damaged":                 {write(t, damaged, 0o644), "cut or damaged", ""},
-		"cut":                     {write(t, good[:len(good)/2], 0o644), "cut or damaged", ""},
-		"DER":                     {write(t, string(block.Bytes), 0o644), "openssl x509 -inform der", ""},
-		"cut UTF-16":              {write(t, "\xff\xfe-\x00-", 0o644), "UTF-16", ""},
-		"too large":               {write(t, strings.Repeat("x", maxCertificates+1), 0o644), "larger than", ""},
-		"missing":                 {filepath.Join(t.TempDir(), "none"), "no such file", ""},
-		"a folder":                {t.TempDir(), "but a folder", ""},
-		"a device":                {"/dev/zero", "but a device", ""},
-		"a FIFO":                  {made(func(path string) error { return syscall.Mkfifo(path, 0o644) }), "but a FIFO", ""},
-		"a link to nothing":       {made(func(path string) error { return os.Symlink("/nowhere/ca.pem", path) }), "link to /nowhere/ca.pem, which is not there", ""},
-		"a link to itself":        {made(func(path string) error { return os.Symlink(path, path) }), "too many levels", ""},
+	for name, c := range map[string]struct {
+		path            string
+		refused, warned bool
+	}{
+		"good":                    {write(t, good, 0o644), false, false},
+		"for root's group":        {write(t, good, 0o640), false, false},
+		"two":                     {write(t, good+good, 0o644), false, false},
+		"text between":            {write(t, "# the house's\n"+good+"\n# the old one\n"+good, 0o644), false, false},
+		"byte order mark":         {write(t, "\ufeff"+good, 0o644), false, false},
+		"lines of Windows":        {write(t, strings.ReplaceAll(good, "\n", "\r\n"), 0o644), false, false},
+		"a link":                  {made(func(path string) error { return os.Symlink(write(t, good, 0o644), path) }), false, false},
+		"one of two damaged":      {write(t, good+damaged, 0o644), false, true},
+		"the second cut":          {write(t, good+good[:len(good)/2], 0o644), false, true},
+		"a private key beside it": {write(t, key+good, 0o644), false, true},
+		"changed by the group":    {write(t, good, 0o664), false, true},
+		"changed by everybody":    {write(t, good, 0o666), false, true},
+		"empty":                   {write(t, "", 0o644), true, false},
+		"only space":              {write(t, " \n\n", 0o644), true, false},
+		"garbage":                 {write(t, "\x00\x01nothing", 0o644), true, false},
+		"a private key":           {write(t, key, 0o644), true, false},
+		"damaged":                 {write(t, damaged, 0o644), true, false},
+		"cut":                     {write(t, good[:len(good)/2], 0o644), true, false},
+		"DER":                     {write(t, string(block.Bytes), 0o644), true, false},
+		"cut UTF-16":              {write(t, "\xff\xfe-\x00-", 0o644), true, false},
+		"too large":               {write(t, strings.Repeat("x", maxCertificates+1), 0o644), true, false},
+		"missing":                 {filepath.Join(t.TempDir(), "none"), true, false},
+		"a folder":                {t.TempDir(), true, false},
+		"a device":                {"/dev/zero", true, false},
+		"a FIFO":                  {made(func(path string) error { return syscall.Mkfifo(path, 0o644) }), true, false},
+		"a link to nothing":       {made(func(path string) error { return os.Symlink("/nowhere/ca.pem", path) }), true, false},
+		"a link to itself":        {made(func(path string) error { return os.Symlink(path, path) }), true, false},
 	} {
 		got, err := ReadCertificates(c.path)
 		switch {
-		case c.refused != "":
-			if err == nil || !strings.Contains(err.Error(), c.refused) || !strings.Contains(err.Error(), c.path) {
-				t.Errorf("%s: error %v, want one with %q", name, err, c.refused)
+		case c.refused:
+			golden.CheckError(t, name, err)
+			if !strings.Contains(fmt.Sprint(err), c.path) {
+				t.Errorf("%s: the error does not name the file: %v", name, err)
 			}
 		case err != nil:
 			t.Errorf("%s: %v", name, err)
-		case c.warned == "" && len(got.Warnings) > 0, c.warned != "" && !strings.Contains(strings.Join(got.Warnings, "\n"), c.warned):
-			t.Errorf("%s: warnings %q, want %q", name, got.Warnings, c.warned)
+		case c.warned != (len(got.Warnings) > 0):
+			t.Errorf("%s: warnings %q", name, got.Warnings)
 		case !strings.HasPrefix(string(got.PEM), "-----BEGIN") && !strings.HasPrefix(string(got.PEM), "#"):
 			t.Errorf("%s: %.20q", name, got.PEM)
+		}
+		if c.warned {
+			golden.Check(t, name, got.Warnings...)
 		}
 	}
 }

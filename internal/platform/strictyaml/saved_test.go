@@ -1,10 +1,13 @@
 package strictyaml
 
 import (
+	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 type saved struct {
@@ -45,20 +48,23 @@ func TestMistakesOfSavingAreNamed(t *testing.T) {
 	for i := range 100 {
 		indented.WriteString(strings.Repeat(" ", i) + "a:\n")
 	}
-	for text, want := range map[string]string{
-		"name: “break-glass”":                    "typographic",
-		"name:\u00a0a\nsize: 1\n":                "no-break space",
-		"from: 2026-12-24 09:00":                 "is not a time with its zone",
-		"network: 10.0.0.0/33":                   "network: prefix length out of range",
-		"name: " + strings.Repeat("[", 20_000):   "nested more than 64",
-		"name: " + strings.Repeat("{a: ", 9_000): "nested more than 64",
-		strings.Repeat("- ", 20_000) + "a":       "nested more than 64",
-		strings.Repeat("? ", 20_000) + "a":       "nested more than 64",
-		indented.String():                        "nested more than 64",
+	for _, text := range []string{
+		"name: “break-glass”",
+		"name:\u00a0a\nsize: 1\n",
+		"from: 2026-12-24 09:00",
+		"network: 10.0.0.0/33",
+		"name: " + strings.Repeat("[", 20_000),
+		"name: " + strings.Repeat("{a: ", 9_000),
+		strings.Repeat("- ", 20_000) + "a",
+		strings.Repeat("? ", 20_000) + "a",
+		indented.String(),
 	} {
-		if _, err := Read([]byte(text), new(saved), "yaml"); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%.30q: %.200v, want %q", text, err, want)
+		_, err := Read([]byte(text), new(saved), "yaml")
+		if err == nil {
+			t.Fatalf("%.30q was taken", text)
 		}
+		message, _, _ := strings.Cut(err.Error(), "\n")
+		golden.Check(t, fmt.Sprintf("%.30q", text), message)
 	}
 	long := strings.Repeat("- name: a\n  list: [b, {c: d}]\n  more:\n    - e\n", 500)
 	if err := CheckDepth([]byte(long)); err != nil {

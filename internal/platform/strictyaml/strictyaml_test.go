@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"custom-vault/test/golden"
 )
 
 type shade string
@@ -103,21 +105,9 @@ garden: []
 			}
 		}
 	}
-	want := []string{
-		`house.yml:1:9: street: a list stands here where a single value is expected`,
-		`house.yml:2:1: unknown field "roms"; did you mean "rooms"?`,
-		`house.yml:6:5: rooms[0]: "name" is there twice: it already stands at 5:5`,
-		`house.yml:7:11: rooms[0].size: "1.5" is not a whole number`,
-		`house.yml:8:11: rooms[0].warm: "yep" is neither true nor false`,
-		`house.yml:9:12: rooms[0].shade: no shade is called "grey"`,
-		`house.yml:10:12: rooms[0].every: "5" is not a duration such as 30s, 5m or 2d`,
-		`house.yml:11:12: rooms[0].doors: a single value stands here where a list is expected`,
-		`house.yml:12:5: rooms[0]: unknown field "trees": "trees" does not belong here: it is a key of garden`,
-		`house.yml:13:5: rooms[1]: a single value stands here where a mapping (key: value) is expected`,
-		`house.yml:14:9: garden: a list stands here where a mapping (key: value) is expected`,
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
+	golden.Check(t, "", got...)
+	if len(got) != 11 {
+		t.Errorf("%d mistakes, want 11", len(got))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"custom-vault/internal/domain/wazuh"
 	"custom-vault/internal/wazuhapi"
+	"custom-vault/test/golden"
 )
 
 // row is an agent as the manager lists it.
@@ -105,18 +106,10 @@ func TestAnAgentThatWouldNotObeyIsFoundBeforeItIsNeeded(t *testing.T) {
 	}
 	var got []string
 	for _, u := range unready {
-		got = append(got, fmt.Sprintf("%s %s: %s", u.Agent, u.Obstacle, u.Why))
+		got = append(got, fmt.Sprintf("%s %s", u.Agent, u.Obstacle))
+		golden.Check(t, string(u.Agent), u.Why)
 	}
-	want := []string{
-		"002 not-permitted: may not be commanded by the API user",
-		"003 away: is disconnected, and was last heard of 1h0m ago",
-		"004 too-old: runs Wazuh v4.1.5",
-		"005 disabled: has active responses disabled",
-		"006 away: is connected, and does not answer the manager",
-		"007 away: does not report any more, and was last heard of 10m ago",
-		"008 away: has never connected to the manager",
-		"009 away: is not known to the manager",
-	}
+	want := []string{"002 not-permitted", "003 away", "004 too-old", "005 disabled", "006 away", "007 away", "008 away", "009 away"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %s", strings.Join(got, "\n    "))
 	}

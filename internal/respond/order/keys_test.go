@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 func publicText(t *testing.T, letter string) string {
@@ -65,16 +67,18 @@ func TestFilesOfKeysThatAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	good := publicText(t, "a")
-	for name, c := range map[string]struct{ text, why string }{
-		"empty":             {"", "no public key"},
-		"a private key":     {string(secret), "public keys only"},
-		"three keys":        {good + publicText(t, "b") + publicText(t, "c"), "at most 2"},
-		"cut in the second": {good + publicText(t, "b")[:60], "damaged"},
-		"one damaged":       {good + strings.Replace(publicText(t, "b"), "MC", "!!", 1), "damaged"},
-		"another kind":      {string(pem.EncodeToMemory(&pem.Block{Type: publicBlock, Bytes: der})), "none of ed25519"},
+	for name, text := range map[string]string{
+		"empty":             "",
+		"a private key":     string(secret),
+		"three keys":        good + publicText(t, "b") + publicText(t, "c"),
+		"cut in the second": good + publicText(t, "b")[:60],
+		"one damaged":       good + strings.Replace(publicText(t, "b"), "MC", "!!", 1),
+		"another kind":      string(pem.EncodeToMemory(&pem.Block{Type: publicBlock, Bytes: der})),
 	} {
-		if keys, err := ParsePublic([]byte(c.text)); err == nil || !strings.Contains(err.Error(), c.why) || keys != nil {
-			t.Errorf("%s: %d keys, %v", name, len(keys), err)
+		keys, err := ParsePublic([]byte(text))
+		golden.CheckError(t, name, err)
+		if keys != nil {
+			t.Errorf("%s: %d keys", name, len(keys))
 		}
 	}
 	for _, text := range [][]byte{nil, []byte(good), slices.Concat(secret[:40], secret[60:]), bytes.Replace(secret, []byte("MC"), []byte("MD"), 1)} {

@@ -2,9 +2,10 @@ package responder_test
 
 import (
 	"database/sql"
-	"strings"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 // edit changes the store's tables as anybody can who may write its file.
@@ -41,9 +42,11 @@ func TestAnIntentThatWasChangedIsNotCarriedOut(t *testing.T) {
 				w.want(t, "int-1", decision())
 				w.edit(t, statement)
 				w.respond(t)
-				if all := w.eventState(t); len(w.sent()) != 0 || len(all) != 1 || all[0].state != "held" || !strings.Contains(all[0].detail, "changed in the store") {
-					t.Errorf("orders %q, told %+v", w.sent(), all)
+				all := w.eventState(t)
+				if len(w.sent()) != 0 || len(all) != 1 || all[0].state != "held" {
+					t.Fatalf("orders %q, told %+v", w.sent(), all)
 				}
+				golden.Check(t, "", all[0].detail)
 			})
 		})
 	}
@@ -67,9 +70,11 @@ func TestAPlanThatWasChangedIsNotGoneOnWith(t *testing.T) {
 				w.edit(t, statement)
 				time.Sleep(time.Second)
 				w.respond(t)
-				if last := w.last(t); len(w.sent()) != 0 || last.state != "partly" || !strings.Contains(last.detail, "changed in the store") || !strings.Contains(last.sentence, "look at each of its nodes") {
+				last := w.last(t)
+				if len(w.sent()) != 0 || last.state != "partly" {
 					t.Errorf("orders %q, told %+v", w.sent(), last)
 				}
+				golden.Check(t, "", last.detail, last.sentence)
 			})
 		})
 	}

@@ -51,7 +51,7 @@ func TestAPersonsOrderIsCarriedOutUnlessEverythingIsStopped(t *testing.T) {
 				if got := w.states(t); got != c.told {
 					t.Errorf("told %s", got)
 				}
-				if last := w.last(t); !strings.Contains(last.sentence, "because alice has ordered it: the token is on a paste site") {
+				if last := w.last(t); !strings.Contains(last.sentence, "alice") || !strings.Contains(last.sentence, byAlice(0).Why) {
 					t.Errorf("%+v", last)
 				}
 			})

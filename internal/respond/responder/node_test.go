@@ -11,8 +11,10 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/ledger"
 	signing "custom-vault/internal/respond/order"
+	"custom-vault/internal/respond/response"
 	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store/storetest"
+	"custom-vault/test/golden"
 )
 
 // says is an agent whose vault-seal does nothing but report.
@@ -28,15 +30,18 @@ func TestWhoseWordClosesANode(t *testing.T) {
 		second *agent
 		change func(*world)
 		state  string
-		says   string // of the second node
+		node   string // the state of the second node
 	}{
-		"sealed, and cannot be asked": {says(alert.ReportSuccess), func(w *world) { w.nodes["vault-2"].away = true }, "sealed", "sealed, says agent 002"},
-		"stopped":                     {says(alert.ReportStopped), func(w *world) { w.nodes["vault-2"].away = true }, "sealed", "stopped, says agent 002"},
-		"the node hangs":              {says(alert.ReportError), func(w *world) { w.nodes["vault-2"].hangs = true }, "partly", "unknown, context deadline exceeded, agent 002 reports: a word about it"},
+		"sealed, and cannot be asked": {says(alert.ReportSuccess), func(w *world) { w.nodes["vault-2"].away = true }, "sealed", "sealed"},
+		"stopped":                     {says(alert.ReportStopped), func(w *world) { w.nodes["vault-2"].away = true }, "sealed", "stopped"},
+		"the node hangs":              {says(alert.ReportError), func(w *world) { w.nodes["vault-2"].hangs = true }, "partly", "unknown"},
 		"it serves, whatever is said": {says(alert.ReportSuccess), nil, "partly", "serving"},
-		"another agent speaks for it": {sentInVain(), func(w *world) { w.nodes["vault-2"].away = true; w.agents["001"].reports = alert.ReportSuccess }, "partly", "unknown, connection refused"},
-		"it refuses the order":        {says(alert.ReportRefused), nil, "partly", "serving, agent 002 reports: a word about it"},
-		"a key service may unseal it": {obeys(), func(w *world) { w.nodes["vault-2"].autoUnseal = true }, "sealed", "sealed, a key service unseals it when it is started again"},
+		"another agent speaks for it": {sentInVain(), func(w *world) {
+			w.nodes["vault-2"].away = true
+			w.agents["001"].reports = alert.ReportSuccess
+		}, "partly", "unknown"},
+		"it refuses the order":        {says(alert.ReportRefused), nil, "partly", "serving"},
+		"a key service may unseal it": {obeys(), func(w *world) { w.nodes["vault-2"].autoUnseal = true }, "sealed", "sealed"},
 		"away, and then it serves": {says(alert.ReportStopped), func(w *world) {
 			w.nodes["vault-2"].away = true
 			w.agents["001"].after = 5 * time.Second
@@ -45,9 +50,8 @@ func TestWhoseWordClosesANode(t *testing.T) {
 		"sealed, and then it may start again with a key service": {obeys(), func(w *world) {
 			w.nodes["vault-2"].autoUnseal, w.agents["002"].reports, w.agents["001"].after = true, alert.ReportSuccess, 5*time.Second
 			time.AfterFunc(time.Second, func() { w.change(func() { w.nodes["vault-2"].away, w.agents["002"].reports = true, "" }) })
-		}, "partly", "unknown, connection refused"},
-		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly",
-			"no quorum, has no agent, serves no requests until another node is unsealed, so restart or stop it"},
+		}, "partly", "unknown"},
+		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly", string(response.NodeNoQuorum)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -58,9 +62,10 @@ func TestWhoseWordClosesANode(t *testing.T) {
 				w.want(t, "int-1", decision())
 				w.respond(t)
 				last := w.last(t)
-				if nodes := strings.Split(last.nodes, "; "); last.state != c.state || nodes[1] != "vault-2: "+c.says {
+				if last.state != c.state || !strings.Contains(last.nodes, "; vault-2: "+c.node) {
 					t.Errorf("%+v", last)
 				}
+				golden.Check(t, "", last.nodes)
 			})
 		})
 	}
@@ -135,14 +140,13 @@ func TestADrillSealsNothing(t *testing.T) {
 		second *agent
 		change func(*world)
 		state  string
-		says   string
 	}{
-		"all are ready":       {says(alert.ReportDrill), nil, "drilled", "2 of 2 nodes would have sealed"},
-		"one is not":          {says(alert.ReportUnready), nil, "unready", "only 1 of 2 nodes would have sealed"},
-		"one is silent":       {sentInVain(), nil, "unready", "the plan's time is over"},
-		"one cannot be told":  {disabled(), nil, "unready", "agent-responses-disabled"},
-		"in observe mode":     {says(alert.ReportDrill), func(w *world) { w.state.ObserveOnly, w.state.Armed = true, nil }, "drilled", "2 of 2 nodes would have sealed"},
-		"everything is ended": {says(alert.ReportDrill), func(w *world) { w.state.Halted = true }, "held", escalation.ReasonHalted},
+		"all are ready":       {says(alert.ReportDrill), nil, "drilled"},
+		"one is not":          {says(alert.ReportUnready), nil, "unready"},
+		"one is silent":       {sentInVain(), nil, "unready"},
+		"one cannot be told":  {disabled(), nil, "unready"},
+		"in observe mode":     {says(alert.ReportDrill), func(w *world) { w.state.ObserveOnly, w.state.Armed = true, nil }, "drilled"},
+		"everything is ended": {says(alert.ReportDrill), func(w *world) { w.state.Halted = true }, "held"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -156,9 +160,11 @@ func TestADrillSealsNothing(t *testing.T) {
 				if took := time.Since(begun); took > 3*time.Second && name != "one is silent" {
 					t.Errorf("it took %s", took)
 				}
-				if last := w.last(t); last.state != c.state || !strings.Contains(last.sentence, c.says) {
+				last := w.last(t)
+				if last.state != c.state {
 					t.Errorf("%+v", last)
 				}
+				golden.Check(t, "", last.sentence)
 				if slices.Contains([]bool{w.nodes["vault-1"].sealed, w.nodes["vault-2"].sealed}, true) {
 					t.Error("it has sealed")
 				}
@@ -191,9 +197,11 @@ func TestTheStateOfANodeIsStoredAtOnce(t *testing.T) {
 		r.Hear(Report{Plan: plan, Agent: "001", Node: "vault-1", Level: alert.ReportStopped})
 		r.Hear(Report{Plan: plan, Agent: "001", Level: "INFO", Text: "another node leads the cluster"}) // takes nothing back
 		time.Sleep(2 * time.Second)
-		if got := w.running(t).Nodes[0].String(); got != "vault-1: stopped, says agent 001" {
-			t.Error(got)
+		node := w.running(t).Nodes[0]
+		if node.State != response.NodeStopped {
+			t.Error(node.String())
 		}
+		golden.Check(t, "", node.String())
 	})
 }
 
@@ -202,9 +210,10 @@ func TestAPersonDoesNotWaitForTheDeadlineAfterAFinalRefusal(t *testing.T) {
 	in(t, []*agent{disabled()}, func(t *testing.T, w *world) {
 		w.order(t, byAlice(escalation.Seal))
 		w.respond(t)
-		if last := w.last(t); last.state != "failed" || last.detail != "custom-vault can do nothing more" {
+		if last := w.last(t); last.state != "failed" {
 			t.Errorf("%+v", last)
 		}
+		golden.Check(t, "", w.last(t).detail)
 	})
 }
 

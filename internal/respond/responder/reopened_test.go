@@ -1,13 +1,12 @@
 package responder_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	. "custom-vault/internal/respond/response"
 
-	"custom-vault/internal/domain/escalation"
+	"custom-vault/test/golden"
 )
 
 // Whoever has keys may unseal, and is told of. A key service that unseals at each start is no decision of anybody, so
@@ -18,17 +17,16 @@ func TestANodeThatServesAgainIsToldAndSealedAgainOnlyAfterAKeyService(t *testing
 		change func(*world)
 		after  time.Duration
 		told   string
-		says   string
 	}{
-		"by its keys": {nil, time.Minute, "dispatched sealed reopened", "does not seal it again"},
-		"by recovery keys": {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute, "dispatched sealed reopened",
-			"its recovery keys"},
+		"by its keys":      {nil, time.Minute, "dispatched sealed reopened"},
+		"by recovery keys": {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute, "dispatched sealed reopened"},
 		"by a key service": {func(w *world) { w.nodes["vault-1"].autoUnseal = true }, time.Minute,
-			"dispatched sealed reopened dispatched sealed reopened", "for the second time"},
+			"dispatched sealed reopened dispatched sealed reopened"},
 		"halted meanwhile": {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Halted = true, true }, time.Minute,
-			"dispatched sealed reopened held", escalation.ReasonHalted},
-		"no longer armed":          {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Armed = true, nil }, time.Minute, "dispatched sealed reopened held", "seal is no longer armed"},
-		"more than 10 minutes ago": {nil, 11 * time.Minute, "dispatched sealed", "is sealed"},
+			"dispatched sealed reopened held"},
+		"no longer armed": {func(w *world) { w.nodes["vault-1"].autoUnseal, w.state.Armed = true, nil }, time.Minute,
+			"dispatched sealed reopened held"},
+		"more than 10 minutes ago": {nil, 11 * time.Minute, "dispatched sealed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -50,9 +48,7 @@ func TestANodeThatServesAgainIsToldAndSealedAgainOnlyAfterAKeyService(t *testing
 				if got := w.states(t); got != c.told {
 					t.Errorf("told %s", got)
 				}
-				if last := w.last(t); !strings.Contains(last.sentence, c.says) {
-					t.Errorf("%+v", last)
-				}
+				golden.Check(t, "", w.last(t).sentence)
 			})
 		})
 	}

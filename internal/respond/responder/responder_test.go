@@ -52,52 +52,55 @@ func TestEachFaultHasItsOutcome(t *testing.T) {
 		second *agent
 		fault  func(*world)
 		state  string   // of the last event
-		says   string   // of the second node
+		node   string   // the state of the second node
 		orders []string // the first ones
 		most   int      // orders in all
 	}{
 		"sent and not executed": {
-			second: sentInVain(), state: "partly", says: "vault-2: serving", orders: []string{"001,002", "002"}, most: 4,
+			second: sentInVain(), state: "partly", node: "serving", orders: []string{"001,002", "002"}, most: 4,
 		},
 		"agent not active: tried again soon": {
-			second: notActive(), state: "partly", says: "vault-2: serving, order to agent 002 refused (agent-not-active)", orders: []string{"001,002", "002", "002"}, most: 31,
+			second: notActive(), state: "partly", node: "serving", orders: []string{"001,002", "002", "002"}, most: 31,
 		},
 		"agent without active response: tried again slowly": {
-			second: disabled(), state: "partly", says: "vault-2: serving, order to agent 002 refused (agent-responses-disabled)", orders: []string{"001,002", "002"}, most: 4,
+			second: disabled(), state: "partly", node: "serving", orders: []string{"001,002", "002"}, most: 4,
 		},
 		"no such agent": {
 			second: nil, fault: func(w *world) { w.nodes["vault-2"].agent = "002"; w.config.Site.Targets[0].Nodes[1].Agent = "002" },
-			state: "partly", says: "vault-2: serving, order to agent 002 refused (agent-unknown)", orders: []string{"001,002", "002"}, most: 4,
+			state: "partly", node: "serving", orders: []string{"001,002", "002"}, most: 4,
 		},
 		"no agent configured": {
-			second: nil, state: "partly", says: "vault-2: serving, has no agent", orders: []string{"001"}, most: 1,
+			second: nil, state: "partly", node: "serving", orders: []string{"001"}, most: 1,
 		},
 		"3021, and delivered": {
-			second: timedOut(true), state: "sealed", says: "vault-2: sealed", orders: []string{"001,002"}, most: 1,
+			second: timedOut(true), state: "sealed", node: "sealed", orders: []string{"001,002"}, most: 1,
 		},
 		"3021, and not delivered": {
-			second: timedOut(false), state: "partly", says: "vault-2: serving, order to agent 002 unknown (api-timeout)", orders: []string{"001,002", "002"}, most: 4,
+			second: timedOut(false), state: "partly", node: "serving", orders: []string{"001,002", "002"}, most: 4,
 		},
 		"refused at first": {
-			second: &agent{delivery: "sent", obeys: true, from: 3}, state: "sealed", says: "vault-2: sealed", orders: []string{"001,002", "002", "002"}, most: 3,
+			second: &agent{delivery: "sent", obeys: true, from: 3},
+			state:  "sealed", node: "sealed", orders: []string{"001,002", "002", "002"}, most: 3,
 		},
 		"execd busy": {
-			second: &agent{delivery: "sent", obeys: true, after: 40 * time.Second}, state: "sealed", says: "vault-2: sealed", orders: []string{"001,002", "002", "002"}, most: 3,
+			second: &agent{delivery: "sent", obeys: true, after: 40 * time.Second},
+			state:  "sealed", node: "sealed", orders: []string{"001,002", "002", "002"}, most: 3,
 		},
 		"node cannot be asked": {
 			second: obeys(), fault: func(w *world) { w.nodes["vault-2"].away = true },
-			state: "partly", says: "vault-2: unknown, connection refused", orders: []string{"001,002", "002"}, most: 4,
+			state: "partly", node: "unknown", orders: []string{"001,002", "002"}, most: 4,
 		},
 		"node hangs": { // it is told once it had its time to answer
 			second: sentInVain(), fault: func(w *world) { w.nodes["vault-2"].hangs = true },
-			state: "partly", says: "vault-2: unknown, context deadline exceeded", orders: []string{"001", "002", "002"}, most: 5,
+			state: "partly", node: "unknown", orders: []string{"001", "002", "002"}, most: 5,
 		},
 		"node is sealed already": {
-			second: obeys(), fault: func(w *world) { w.nodes["vault-2"].sealed = true }, state: "sealed", says: "vault-2: sealed", orders: []string{"001"}, most: 1,
+			second: obeys(), fault: func(w *world) { w.nodes["vault-2"].sealed = true },
+			state: "sealed", node: "sealed", orders: []string{"001"}, most: 1,
 		},
 		"node is sealed by somebody else": {
 			second: sentInVain(), fault: func(w *world) { time.AfterFunc(20*time.Second, func() { w.seal("002") }) },
-			state: "sealed", says: "vault-2: sealed", orders: []string{"001,002", "002"}, most: 2,
+			state: "sealed", node: "sealed", orders: []string{"001,002", "002"}, most: 2,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -117,9 +120,10 @@ func TestEachFaultHasItsOutcome(t *testing.T) {
 					t.Errorf("orders %q", orders)
 				}
 				last := w.last(t)
-				if last.state != c.state || last.nodes != "vault-1: sealed; "+c.says {
+				if last.state != c.state || !strings.HasPrefix(last.nodes, "vault-1: sealed; vault-2: "+c.node) {
 					t.Errorf("%+v", last)
 				}
+				golden.Check(t, "", last.nodes)
 				if c.state == "partly" && !strings.Contains(last.sentence, "vault-2: ") {
 					t.Errorf("does not say what is left to do: %s", last.sentence)
 				}
@@ -265,24 +269,20 @@ func TestNothingIsSentThatIsHeldBackAfterTheDecision(t *testing.T) {
 	for name, c := range map[string]struct {
 		decision escalation.Decision
 		change   func(*world)
-		reason   string
 	}{
-		"halt file": {decision(), func(w *world) { w.state.Halted = true }, escalation.ReasonHalted},
-		"halt file unreadable": {decision(), func(w *world) { w.state.HaltUnknown = "permission denied" },
-			"custom-vault cannot check the halt file: permission denied"},
-		"observe only":           {decision(), func(w *world) { w.state.ObserveOnly = true }, "decide.observe_only is set"},
-		"not armed any more":     {decision(), func(w *world) { w.state.Armed = nil }, "the seal is not armed (decide.seal is observe)"},
-		"agent is in no cluster": {decision(), func(w *world) { w.state.Cluster = "" }, `agent "001" is in no configured cluster`},
-		"agent has moved":        {decision(), func(w *world) { w.state.Cluster = "other" }, "agent 001 belongs to cluster other now"},
-		"two reasons": {decision(), func(w *world) { w.state.Halted, w.state.Armed = true, nil },
-			"the seal is not armed (decide.seal is observe); " + escalation.ReasonHalted},
-		"no api":          {decision(), func(w *world) { w.config.Site.NoCarrier = true }, "no wazuh.api is configured"},
-		"cluster is gone": {decision(), func(w *world) { w.config.Site.Targets = nil }, "the cluster is no longer in the configuration"},
-		"no budget": {decision(), func(w *world) { w.config.Site.Budgets = nil },
-			"this cluster has reached its seal limit within 24 hours (decide.seals_per_day)"},
-		"too old":            {decision(), func(*world) { time.Sleep(16 * time.Minute) }, "the alert is 16m old, and the limit is 15m"},
-		"a held decision":    {held, nil, "the decision is held back by guard mode"},
-		"a lowered decision": {lowered, nil, "the decision is to notify, which is no response that can be sent"},
+		"halt file":              {decision(), func(w *world) { w.state.Halted = true }},
+		"halt file unreadable":   {decision(), func(w *world) { w.state.HaltUnknown = "permission denied" }},
+		"observe only":           {decision(), func(w *world) { w.state.ObserveOnly = true }},
+		"not armed any more":     {decision(), func(w *world) { w.state.Armed = nil }},
+		"agent is in no cluster": {decision(), func(w *world) { w.state.Cluster = "" }},
+		"agent has moved":        {decision(), func(w *world) { w.state.Cluster = "other" }},
+		"two reasons":            {decision(), func(w *world) { w.state.Halted, w.state.Armed = true, nil }},
+		"no api":                 {decision(), func(w *world) { w.config.Site.NoCarrier = true }},
+		"cluster is gone":        {decision(), func(w *world) { w.config.Site.Targets = nil }},
+		"no budget":              {decision(), func(w *world) { w.config.Site.Budgets = nil }},
+		"too old":                {decision(), func(*world) { time.Sleep(16 * time.Minute) }},
+		"a held decision":        {held, nil},
+		"a lowered decision":     {lowered, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -295,9 +295,11 @@ func TestNothingIsSentThatIsHeldBackAfterTheDecision(t *testing.T) {
 				if got := w.sent(); len(got) != 0 || w.nodes["vault-1"].asked != 0 {
 					t.Errorf("orders %q", got)
 				}
-				if all := w.eventState(t); len(all) != 1 || all[0].state != "held" || all[0].detail != c.reason || !strings.Contains(all[0].sentence, c.reason) {
-					t.Errorf("told %+v", all)
+				all := w.eventState(t)
+				if len(all) != 1 || all[0].state != "held" || all[0].detail == "" || !strings.Contains(all[0].sentence, all[0].detail) {
+					t.Fatalf("told %+v", all)
 				}
+				golden.Check(t, "", all[0].detail)
 			})
 		})
 	}
@@ -317,9 +319,10 @@ func TestAnIntentThatIsNotItsGroundIsDropped(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.respond(t)
-		if last := w.last(t); len(w.sent()) != 0 || last.state != "held" || last.detail != "the intent is to disable, its trigger is a decision to seal" {
+		if last := w.last(t); len(w.sent()) != 0 || last.state != "held" {
 			t.Errorf("orders %q, told %+v", w.sent(), last)
 		}
+		golden.Check(t, "", w.last(t).detail)
 	})
 }
 
@@ -354,9 +357,10 @@ func TestAPlanThatIsResumedTooLateSendsNothing(t *testing.T) {
 		if got := w.sent(); len(got) != 0 {
 			t.Errorf("orders %q", got)
 		}
-		if last := w.last(t); last.state != "failed" || last.detail != "the plan's time is over" {
+		if last := w.last(t); last.state != "failed" {
 			t.Errorf("%+v", last)
 		}
+		golden.Check(t, "", w.last(t).detail)
 	})
 }
 

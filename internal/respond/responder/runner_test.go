@@ -9,6 +9,7 @@ import (
 
 	. "custom-vault/internal/respond/responder"
 	. "custom-vault/internal/respond/response"
+	"custom-vault/test/golden"
 )
 
 // run runs a responder until it is called to end.
@@ -53,15 +54,12 @@ func TestClustersAreSealedSideBySide(t *testing.T) {
 // order leaves, and the event says why.
 func TestAPlanThatAReloadInterruptsObeysTheNewConfiguration(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		change func(*world)
-		says   string
-	}{
-		"observe":         {func(w *world) { w.state.Armed = nil }, "seal is not armed"},
-		"observe only":    {func(w *world) { w.state.ObserveOnly = true }, "decide.observe_only is set"},
-		"no API":          {func(w *world) { w.config.Site.NoCarrier = true }, "no wazuh.api is configured"},
-		"no such cluster": {func(w *world) { w.config.Site.Targets = nil }, "the cluster is no longer in the configuration"},
-		"agent moved":     {func(w *world) { w.state.Cluster = "" }, "is in no configured cluster"},
+	for name, change := range map[string]func(*world){
+		"observe":         func(w *world) { w.state.Armed = nil },
+		"observe only":    func(w *world) { w.state.ObserveOnly = true },
+		"no API":          func(w *world) { w.config.Site.NoCarrier = true },
+		"no such cluster": func(w *world) { w.config.Site.Targets = nil },
+		"agent moved":     func(w *world) { w.state.Cluster = "" },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -71,17 +69,18 @@ func TestAPlanThatAReloadInterruptsObeysTheNewConfiguration(t *testing.T) {
 				time.Sleep(time.Second)
 				end()
 				before := len(w.sent())
-				c.change(w)
+				change(w)
 				_, end = w.run(t)
 				time.Sleep(30 * time.Second)
 				end()
 				if got := w.sent(); len(got) != before {
 					t.Errorf("orders %q, %d of them before", got, before)
 				}
-				if last := w.last(t); last.state != "partly" || !strings.Contains(last.detail, c.says) ||
-					!strings.Contains(last.sentence, "vault-2: ") {
+				last := w.last(t)
+				if last.state != "partly" || !strings.Contains(last.sentence, "vault-2: ") {
 					t.Errorf("%+v", last)
 				}
+				golden.Check(t, "", last.detail)
 			})
 		})
 	}
@@ -103,10 +102,11 @@ func TestAnInterruptedPlanGoesOnForTheNodesOfNow(t *testing.T) {
 		if got := w.sent(); !slices.Equal(got, []string{"001,002,003", "004,005"}) {
 			t.Errorf("orders %q", got)
 		}
-		want := "vault-1: sealed; vault-2: sealed; vault-4: sealed; vault-3: no longer in the configuration"
-		if last := w.last(t); last.state != "sealed" || last.nodes != want {
+		last := w.last(t)
+		if last.state != "sealed" || !strings.HasPrefix(last.nodes, "vault-1: sealed; vault-2: sealed; vault-4: sealed; vault-3: ") {
 			t.Errorf("%+v", last)
 		}
+		golden.Check(t, "", last.nodes)
 	})
 }
 

@@ -1,7 +1,7 @@
 package responder_test
 
 import (
-	"strings"
+	"fmt"
 	"testing"
 	"time"
 
@@ -9,6 +9,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/test/golden"
 )
 
 // The daemon was stopped for a while. What happened meanwhile is still being read.
@@ -46,8 +47,8 @@ func TestOldEvidenceWaitsUntilWhatCameAfterItIsRead(t *testing.T) {
 				if got := w.states(t); got != c.told {
 					t.Errorf("told %s", got)
 				}
-				if last := w.last(t); c.told == "held" && !strings.Contains(last.sentence, "somebody has unsealed it") {
-					t.Errorf("%+v", last)
+				if c.told == "held" {
+					golden.Check(t, "", golden.MaskTimes(w.last(t).sentence))
 				}
 			})
 		})
@@ -119,9 +120,10 @@ func TestAPlanIsStoppedByWhoeverUnseals(t *testing.T) {
 				t.Errorf("it ended after %s, and was in the way of the next one", took)
 			}
 			orders := len(w.sent())
-			if last := w.last(t); open != strings.Contains(last.detail, "somebody has unsealed it") || open != (orders == 1) || last.state != "partly" {
+			if last := w.last(t); open != (orders == 1) || last.state != "partly" {
 				t.Errorf("open again %t: %d orders, %+v", open, orders, last)
 			}
+			golden.Check(t, fmt.Sprint("open again: ", open), w.last(t).detail)
 		})
 	}
 }

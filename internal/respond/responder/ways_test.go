@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/respond/ledger"
 	signing "custom-vault/internal/respond/order"
 	. "custom-vault/internal/respond/response"
+	"custom-vault/test/golden"
 )
 
 // services are the vault-seal services of all nodes. The world's lock guards them.
@@ -178,17 +179,18 @@ func TestADrillTriesBothWaysAndNamesTheOneThatFails(t *testing.T) {
 	t.Parallel()
 	drills := func(level string) *agent { return &agent{delivery: Sent, reports: level, after: 3 * time.Second} }
 	for name, c := range map[string]struct {
-		agent         *agent
-		away          bool
-		state, detail string
-		mute          int
+		agent    *agent
+		away     bool
+		state    string
+		detailed bool
+		mute     int
 	}{
-		"both work":         {drills(alert.ReportDrill), false, PlanClosed, "", 0},
-		"the API is down":   {notActive(), false, PlanClosed, "order to agent 001 refused", 0},
-		"the agent is mute": {sentInVain(), false, PlanClosed, "agent 001 took the order and reported nothing", 1},
-		"the agent cannot":  {drills(alert.ReportUnready), false, PlanClosed, "agent 001 reports", 0},
-		"no service":        {drills(alert.ReportDrill), true, PlanClosed, "order to its vault-seal service refused", 0},
-		"neither":           {drills(alert.ReportUnready), true, PlanPartly, "order to its vault-seal service refused", 0},
+		"both work":         {drills(alert.ReportDrill), false, PlanClosed, false, 0},
+		"the API is down":   {notActive(), false, PlanClosed, true, 0},
+		"the agent is mute": {sentInVain(), false, PlanClosed, true, 1},
+		"the agent cannot":  {drills(alert.ReportUnready), false, PlanClosed, true, 0},
+		"no service":        {drills(alert.ReportDrill), true, PlanClosed, true, 0},
+		"neither":           {drills(alert.ReportUnready), true, PlanPartly, true, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -200,7 +202,8 @@ func TestADrillTriesBothWaysAndNamesTheOneThatFails(t *testing.T) {
 				w.respond(t)
 				plan := w.lastPlan(t, escalation.Drill)
 				detail := StandingOf(plan).Nodes[0].Detail
-				if plan.State != c.state || !strings.Contains(detail, c.detail) || (detail == "") != (c.detail == "") || len(OutcomeOf(plan).Mute) != c.mute {
+				golden.Check(t, "", detail)
+				if plan.State != c.state || (detail != "") != c.detailed || len(OutcomeOf(plan).Mute) != c.mute {
 					t.Errorf("%s: %q, mute %q", plan.State, detail, OutcomeOf(plan).Mute)
 				}
 			})

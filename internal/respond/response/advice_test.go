@@ -3,6 +3,8 @@ package response
 import (
 	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 func TestNobodyIsToldToSealANodeThatHasNoQuorum(t *testing.T) {
@@ -10,8 +12,10 @@ func TestNobodyIsToldToSealANodeThatHasNoQuorum(t *testing.T) {
 	for state, seals := range map[NodeState]bool{NodeNoQuorum: false, NodeServing: true} {
 		var plan Goal
 		plan.Work.Nodes = []Node{{State: NodeSealed}, {State: NodeSealed}, {State: state}}
-		if advice := plan.closeByHand(); strings.Contains(advice, "vault operator seal") != seals || !strings.Contains(advice, "or stop Vault") {
+		advice := plan.closeByHand()
+		if strings.Contains(advice, "vault operator seal") != seals {
 			t.Errorf("a node that is %s: %s", state, advice)
 		}
+		golden.Check(t, string(state), advice)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/respond/revoke"
+	"custom-vault/test/golden"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )
@@ -98,17 +99,18 @@ func TestWhatCannotBeDisabledSaysWhy(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*world)
 		whom   response.Whom
-		says   string // why it is not done
-		detail string
+		met    bool
 	}{
-		"nobody's":                        {nil, response.Whom{Accessor: "bobs"}, "has no entity", ""},
-		"protected":                       {func(w *world) { w.spares[bobsEntity] = "protected" }, bob, "protected", ""},
-		"deleted":                         {func(w *world) { w.fake.Entity(bobsEntity, nil) }, bobs("bobs", 0).Whom, "", "no such entity"},
-		"gone, and no token to ask about": {func(w *world) { w.fake.Entity(bobsEntity, nil) }, bob, "merged", ""},
-		"disabled already":                {func(w *world) { w.setEntity(true, time.Now()) }, bob, "", "disabled already"},
-		"no permission":                   {func(w *world) { w.fake.Next("identity/entity/id/"+bobsEntity, nil, nil, denied) }, bob, "wazuh-respond.hcl", ""},
+		"nobody's":                        {nil, response.Whom{Accessor: "bobs"}, false},
+		"protected":                       {func(w *world) { w.spares[bobsEntity] = "protected" }, bob, false},
+		"deleted":                         {func(w *world) { w.fake.Entity(bobsEntity, nil) }, bobs("bobs", 0).Whom, true},
+		"gone, and no token to ask about": {func(w *world) { w.fake.Entity(bobsEntity, nil) }, bob, false},
+		"disabled already":                {func(w *world) { w.setEntity(true, time.Now()) }, bob, true},
+		"no permission":                   {func(w *world) { w.fake.Next("identity/entity/id/"+bobsEntity, nil, nil, denied) }, bob, false},
 		// Vault shows an entity in its own namespace only, so "not found" in the others proves nothing.
-		"another namespace": {func(w *world) { w.fake.Entity(bobsEntity, nil) }, response.Whom{Entity: bobsEntity, Namespace: "team1/"}, "namespaces", ""},
+		"another namespace": {
+			func(w *world) { w.fake.Entity(bobsEntity, nil) }, response.Whom{Entity: bobsEntity, Namespace: "team1/"}, false,
+		},
 	} {
 		w := newWorld(t)
 		if c.change != nil {
@@ -117,7 +119,8 @@ func TestWhatCannotBeDisabledSaysWhy(t *testing.T) {
 		trigger := bobs("", time.Hour)
 		trigger.Whom = c.whom
 		s := w.order(escalation.Disable, trigger)
-		if (s.Ending == response.Met) != (c.says == "") || !strings.Contains(s.Reason, c.says) || !strings.Contains(s.Nodes[0].Detail, c.detail) {
+		golden.Check(t, name, golden.MaskTimes(s.Reason), golden.MaskTimes(s.Nodes[0].Detail))
+		if (s.Ending == response.Met) != c.met {
 			t.Errorf("%s: %+v", name, s)
 		}
 	}
@@ -156,13 +159,16 @@ func TestAPersonUndoesWhatAnIncidentHasLedTo(t *testing.T) {
 	other.Incident = "inc-2"
 	w.order(escalation.Disable, other)
 	for _, c := range []struct {
-		of, says string
-		disabled bool
+		of                string
+		answers, disabled bool
 	}{
-		{"inc-9", "", true}, {"inc-1", "Another response keeps", true}, {"inc-2", "alice", false}, {"inc-2", "", false},
+		{"inc-9", false, true}, {"inc-1", true, true}, {"inc-2", true, false}, {"inc-2", false, false},
 	} {
 		said, err := w.responder.Undo(t.Context(), c.of, "alice")
-		if err != nil || !strings.Contains(strings.Join(said, ""), c.says) || (c.says == "") != (len(said) == 0) || w.fake.Disabled(bobsEntity) != c.disabled {
+		if c.answers {
+			golden.Check(t, c.of, golden.MaskTimes(strings.Join(said, "\n")))
+		}
+		if err != nil || c.answers != (len(said) > 0) || w.fake.Disabled(bobsEntity) != c.disabled {
 			t.Errorf("%s: %q, %v", c.of, said, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"custom-vault/internal/domain/lineage"
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/respond/response"
+	"custom-vault/test/golden"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )
@@ -87,8 +88,12 @@ func TestWhatStillWorksIsNamed(t *testing.T) {
 	}
 	w.log(batch("r1", time.Hour), batch("r2", -time.Second), made{Child: "hmac-sha256:00"})
 	s := w.await(w.decide(escalation.Revoke, bobs("bobs", 0)))
-	if want := []string{"batch token of request r1", "token hmac-sha256:00", "token spared"}; s.State != response.PlanPartly || !slices.Equal(names(s, false), want) {
+	left := names(s, false)
+	if s.State != response.PlanPartly || len(left) != 3 {
 		t.Errorf("%+v", s)
+	}
+	for _, datum := range []string{"r1", "hmac-sha256:00", "spared"} {
+		golden.CheckLines(t, datum, strings.Join(left, "\n"), datum)
 	}
 }
 
@@ -122,17 +127,17 @@ func TestWhatCannotBeRevokedSaysWhy(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*world)
 		whom   response.Whom
-		says   string // empty: it is done
+		done   bool
 		asked  int
 	}{
-		"never was":               {nil, response.Whom{Accessor: "nobodys"}, "", 0},
-		"only a hash":             {nil, response.Whom{AccessorHash: "hmac-sha256:00"}, "disable its entity", 0},
-		"our own":                 {func(w *world) { w.spares["bobs"] = "it is ours" }, bob, "it is ours", 0},
-		"a protected entity's":    {func(w *world) { w.spares[bobsEntity] = "protected" }, bob, "protected", 0},
-		"the maker of our own":    {func(w *world) { w.madeOurs(false) }, bob, "make that one an orphan", 0},
-		"the maker of our orphan": {func(w *world) { w.madeOurs(true) }, bob, "", 1},
-		"without a permission":    {func(w *world) { w.fake.Always("auth/token/revoke-accessor", denied) }, bob, "wazuh-respond.hcl", 1},
-		"without a token of it":   {func(w *world) { w.ready = errors.New("there is no token") }, bob, "there is no token", 0},
+		"never was":               {nil, response.Whom{Accessor: "nobodys"}, true, 0},
+		"only a hash":             {nil, response.Whom{AccessorHash: "hmac-sha256:00"}, false, 0},
+		"our own":                 {func(w *world) { w.spares["bobs"] = "it is ours" }, bob, false, 0},
+		"a protected entity's":    {func(w *world) { w.spares[bobsEntity] = "protected" }, bob, false, 0},
+		"the maker of our own":    {func(w *world) { w.madeOurs(false) }, bob, false, 0},
+		"the maker of our orphan": {func(w *world) { w.madeOurs(true) }, bob, true, 1},
+		"without a permission":    {func(w *world) { w.fake.Always("auth/token/revoke-accessor", denied) }, bob, false, 1},
+		"without a token of it":   {func(w *world) { w.ready = errors.New("there is no token") }, bob, false, 0},
 	} {
 		w := newWorld(t)
 		if c.change != nil {
@@ -140,8 +145,12 @@ func TestWhatCannotBeRevokedSaysWhy(t *testing.T) {
 		}
 		trigger := bobs("", 0)
 		trigger.Whom = c.whom
-		want := map[bool]string{true: response.PlanClosed, false: response.PlanFailed}[c.says == ""]
-		if s := w.order(escalation.Revoke, trigger); s.State != want || !strings.Contains(s.Reason, c.says) || w.revocations() != c.asked {
+		want := map[bool]string{true: response.PlanClosed, false: response.PlanFailed}[c.done]
+		s := w.order(escalation.Revoke, trigger)
+		if !c.done {
+			golden.Check(t, name, golden.MaskTimes(s.Reason))
+		}
+		if s.State != want || w.revocations() != c.asked {
 			t.Errorf("%s: %d revocations, %+v", name, w.revocations(), s)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 const goodConfig = `
@@ -52,24 +54,24 @@ func TestTheSampleConfigurationIsOne(t *testing.T) {
 
 func TestConfigMistakes(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ name, old, new, why string }{
-		{"unknown key", "timeout: 5s", "time_out: 5s", `[9:1] unknown field "time_out"`},
-		{"unknown key of a node", "server_name:", "servername:", `[6:5] unknown field "servername"`},
-		{"key given twice", "timeout: 5s", "timeout: 5s\ntimeout: 6s", "[10:1]"},
-		{"wrong type", "timeout: 5s", "timeout: [5]", "[9:10]"},
-		{"number without unit", "timeout: 5s", "timeout: 5", "[9:10]"},
-		{"too long a time", "timeout: 5s", "timeout: 1h", "timeout: from 1s"},
-		{"second document", "timeout: 5s", "timeout: 5s\n---\nnodes: []", "more than one"},
-		{"no nodes", goodConfig, "ca_file: /a", "nodes: none"},
-		{"empty", goodConfig, "", "nodes: none"},
-		{"name with a space", "vault-2\n", "vault 2\n", "nodes[1].name"},
-		{"name twice", "vault-2\n", "vault-1\n", "twice"},
-		{"name that reports use for no node", "vault-2\n", "none\n", "nodes[1].name"},
-		{"no name", "name: vault-2", "name: ''", "nodes[1].name"},
-		{"plain http", "https://127.0.0.1:8202", "http://127.0.0.1:8202", "nodes[1].address: https://"},
-		{"relative CA file", "/etc/vault.d/ca.pem", "ca.pem", "ca_file"},
-		{"relative token file", "/etc/vault.d/token", "token", "token_file"},
-		{"no report file", "report_file: /tmp/report.log", "report_file: ''", "report_file"},
+	for _, c := range []struct{ name, old, new string }{
+		{"unknown key", "timeout: 5s", "time_out: 5s"},
+		{"unknown key of a node", "server_name:", "servername:"},
+		{"key given twice", "timeout: 5s", "timeout: 5s\ntimeout: 6s"},
+		{"wrong type", "timeout: 5s", "timeout: [5]"},
+		{"number without unit", "timeout: 5s", "timeout: 5"},
+		{"too long a time", "timeout: 5s", "timeout: 1h"},
+		{"second document", "timeout: 5s", "timeout: 5s\n---\nnodes: []"},
+		{"no nodes", goodConfig, "ca_file: /a"},
+		{"empty", goodConfig, ""},
+		{"name with a space", "vault-2\n", "vault 2\n"},
+		{"name twice", "vault-2\n", "vault-1\n"},
+		{"name that reports use for no node", "vault-2\n", "none\n"},
+		{"no name", "name: vault-2", "name: ''"},
+		{"plain http", "https://127.0.0.1:8202", "http://127.0.0.1:8202"},
+		{"relative CA file", "/etc/vault.d/ca.pem", "ca.pem"},
+		{"relative token file", "/etc/vault.d/token", "token"},
+		{"no report file", "report_file: /tmp/report.log", "report_file: ''"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -78,9 +80,7 @@ func TestConfigMistakes(t *testing.T) {
 				t.Fatal("the mistake is not in the text")
 			}
 			_, err := LoadConfig(writeFile(t, "vault-seal.yml", text, 0o640))
-			if err == nil || !strings.Contains(err.Error(), c.why) {
-				t.Errorf("error %v; want one with %q", err, c.why)
-			}
+			golden.CheckError(t, "", err)
 		})
 	}
 }
@@ -88,9 +88,8 @@ func TestConfigMistakes(t *testing.T) {
 func TestAConfigurationThatOthersCanChangeIsNotBelieved(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []os.FileMode{0o660, 0o602, 0o666} {
-		if _, err := LoadConfig(writeFile(t, "vault-seal.yml", goodConfig, mode)); err == nil || !strings.Contains(err.Error(), "others can change it") {
-			t.Errorf("mode %04o: error %v", mode, err)
-		}
+		_, err := LoadConfig(writeFile(t, "vault-seal.yml", goodConfig, mode))
+		golden.CheckError(t, mode.String(), err)
 	}
 }
 
@@ -100,15 +99,14 @@ func TestConfigFilesThatAreNone(t *testing.T) {
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for path, why := range map[string]string{
-		filepath.Join(t.TempDir(), "missing"): "no such file",
-		t.TempDir():                           "not a regular file",
-		fifo:                                  "not a regular file",
-		writeFile(t, "big", strings.Repeat("#", maxConfigFile+1), 0o600): "larger than",
+	for name, path := range map[string]string{
+		"missing":   filepath.Join(t.TempDir(), "missing"),
+		"a folder":  t.TempDir(),
+		"a FIFO":    fifo,
+		"too large": writeFile(t, "big", strings.Repeat("#", maxConfigFile+1), 0o600),
 	} {
-		if _, err := LoadConfig(path); err == nil || !strings.Contains(err.Error(), why) {
-			t.Errorf("%s: error %v; want one with %q", path, err, why)
-		}
+		_, err := LoadConfig(path)
+		golden.CheckError(t, name, err)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 const program = `"program":"active-response/bin/vault-seal"`
@@ -57,24 +59,24 @@ func TestMessages(t *testing.T) {
 
 func TestMessagesThatAreRefused(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ name, line, why string }{
-		{"nothing", "", "not a JSON object"},
-		{"text", "hello", "not a JSON object"},
-		{"list", `["add"]`, "not a JSON object"},
-		{"cut", `{"command":"add","parameters":{"alert":{"a":"`, "not JSON"},
-		{"something after it", `{"command":"add"} {"command":"delete"}`, "something follows"},
-		{"no command", `{"version":1}`, "no command"},
-		{"command is a number", `{"command":5}`, "no command"},
-		{"command is null", `{"command":null}`, "execd's command is \"\""},
-		{"command is a list", `{"command":["add"]}`, "no command"},
-		{"two commands", `{"command":"add","command":"delete"}`, "twice"},
-		{"two commands, one escaped", `{"command":"add","\u0063ommand":"add"}`, "twice"},
-		{"two parameters", `{"command":"add","parameters":{},"parameters":{}}`, "twice"},
-		{"two lists of arguments", `{"command":"add","parameters":{"extra_args":[],"extra_args":[]}}`, "twice"},
-		{"other command", `{"command":"continue"}`, `execd's command is "continue"`},
-		{"command in capitals", `{"command":"ADD"}`, `execd's command is "ADD"`},
-		{"long command", `{"command":"` + strings.Repeat("a\\n", 1000) + `"}`, "known"},
-		{"too deep", `{"command":"add","parameters":` + strings.Repeat(`[`, 20000) + strings.Repeat(`]`, 20000) + `}`, "depth"},
+	for _, c := range []struct{ name, line string }{
+		{"nothing", ""},
+		{"text", "hello"},
+		{"list", `["add"]`},
+		{"cut", `{"command":"add","parameters":{"alert":{"a":"`},
+		{"something after it", `{"command":"add"} {"command":"delete"}`},
+		{"no command", `{"version":1}`},
+		{"command is a number", `{"command":5}`},
+		{"command is null", `{"command":null}`},
+		{"command is a list", `{"command":["add"]}`},
+		{"two commands", `{"command":"add","command":"delete"}`},
+		{"two commands, one escaped", `{"command":"add","\u0063ommand":"add"}`},
+		{"two parameters", `{"command":"add","parameters":{},"parameters":{}}`},
+		{"two lists of arguments", `{"command":"add","parameters":{"extra_args":[],"extra_args":[]}}`},
+		{"other command", `{"command":"continue"}`},
+		{"command in capitals", `{"command":"ADD"}`},
+		{"long command", `{"command":"` + strings.Repeat("a\\n", 1000) + `"}`},
+		{"too deep", `{"command":"add","parameters":` + strings.Repeat(`[`, 20000) + strings.Repeat(`]`, 20000) + `}`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -82,8 +84,9 @@ func TestMessagesThatAreRefused(t *testing.T) {
 			if err == nil {
 				t.Fatalf("taken as %+v", got)
 			}
-			if !strings.Contains(err.Error(), c.why) || len(err.Error()) > 300 {
-				t.Errorf("the error is %q; want one with %q, of bounded length", err, c.why)
+			golden.Check(t, "", err.Error())
+			if len(err.Error()) > 300 {
+				t.Errorf("the error has %d bytes", len(err.Error()))
 			}
 		})
 	}

@@ -1,16 +1,15 @@
 package sealer
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"reflect"
 	"strings"
 	"testing"
 	"time"
-)
 
-var update = flag.Bool("update", false, "write the keys of vault-seal into docs/configure.md")
+	"custom-vault/test/golden"
+)
 
 // rows are the keys of a part of the configuration, in Markdown.
 func rows(prefix string, part reflect.Value) (text string) {
@@ -54,7 +53,7 @@ func TestTheDocumentationHoldsEveryKey(t *testing.T) {
 	}
 	_, rest, _ := strings.Cut(string(text), "<!-- keys of vault-seal -->\n")
 	got, _, closed := strings.Cut(rest, "<!-- end of keys -->\n")
-	if closed && *update {
+	if closed && golden.Updating() {
 		page := strings.TrimSuffix(string(text), rest) + want + strings.TrimPrefix(rest, got)
 		if err := os.WriteFile(configure, []byte(page), 0o644); err != nil {
 			t.Fatal(err)

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 // What Wazuh makes of a line: its pre-decoder takes date (15 characters, blanks and colons at fixed places,
@@ -167,12 +169,11 @@ func TestReportFilesThatAreNotWrittenTo(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer reader.Close()
-	for path, why := range map[string]string{
-		hard: "hard link", link: "symbolic link", dangling: "symbolic link", fifo: "not a regular file", readFifo: "not a regular file", dir: "is a directory",
-		filepath.Join(dir, "missing", "file"): "no such file", "/dev/null": "not a regular file",
-	} {
-		if err := AppendReport(path, line()); err == nil || !strings.Contains(err.Error(), why) || !strings.Contains(err.Error(), path) {
-			t.Errorf("%s: error %v; want one with %q", path, err, why)
+	for _, path := range []string{hard, link, dangling, fifo, readFifo, dir, filepath.Join(dir, "missing", "file"), "/dev/null"} {
+		err := AppendReport(path, line())
+		golden.CheckError(t, path, err)
+		if !strings.Contains(fmt.Sprint(err), path) {
+			t.Errorf("the error does not name %s: %v", path, err)
 		}
 	}
 	if read(t, target) != "untouched" || read(t, linked) != "untouched" {

@@ -2,22 +2,21 @@ package sqlite
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"custom-vault/internal/store/storetest"
+	"custom-vault/test/golden"
 )
 
 func TestWhatIsWrongWithTheDatabaseIsSaidWithWhatToDo(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		spoil func(path string) error
-		want  string
-	}{
-		"no database": {func(path string) error { return os.WriteFile(path, bytes.Repeat([]byte("x"), 8192), 0o600) }, "is damaged"},
-		"damaged within": {func(path string) error {
+	for name, spoil := range map[string]func(path string) error{
+		"no database": func(path string) error { return os.WriteFile(path, bytes.Repeat([]byte("x"), 8192), 0o600) },
+		"damaged within": func(path string) error {
 			text, err := os.ReadFile(path)
 			if err != nil {
 				return err
@@ -26,13 +25,13 @@ func TestWhatIsWrongWithTheDatabaseIsSaidWithWhatToDo(t *testing.T) {
 				text[i] = byte(i * 7)
 			}
 			return os.WriteFile(path, text, 0o600)
-		}, "is damaged"},
-		"a folder": {func(path string) error {
+		},
+		"a folder": func(path string) error {
 			if err := os.Remove(path); err != nil {
 				return err
 			}
 			return os.Mkdir(path, 0o700)
-		}, "look at its disk"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -45,12 +44,14 @@ func TestWhatIsWrongWithTheDatabaseIsSaidWithWhatToDo(t *testing.T) {
 				t.Fatal(err)
 			}
 			path := filepath.Join(dir, "state.db")
-			if err := c.spoil(path); err != nil {
+			if err := spoil(path); err != nil {
 				t.Fatal(err)
 			}
 			for range 2 { // the lock is given back
-				if _, err := Open(t.Context(), dir); err == nil || !strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), path) {
-					t.Errorf("error %v", err)
+				_, err := Open(t.Context(), dir)
+				golden.CheckError(t, "", err)
+				if !strings.Contains(fmt.Sprint(err), path) {
+					t.Errorf("the error does not name the file: %v", err)
 				}
 			}
 		})

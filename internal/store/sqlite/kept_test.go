@@ -2,7 +2,7 @@ package sqlite
 
 import (
 	"os"
-	"strings"
+	"regexp"
 	"testing"
 	"time"
 
@@ -10,14 +10,18 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/store"
+	"custom-vault/test/golden"
 )
 
 // The programs are new, and the daemon was not restarted yet.
 func TestAStoreOfAnEarlierReleaseIsNotReadButExplained(t *testing.T) {
 	t.Parallel()
-	if _, err := OpenReader(unpack(t, "schema-8.db.gz")); err == nil || !strings.Contains(err.Error(), "restart the daemon") {
-		t.Error(err)
+	_, err := OpenReader(unpack(t, "schema-8.db.gz"))
+	if err == nil {
+		t.Fatal("it was read")
 	}
+	// The number of today's schema changes with each step.
+	golden.Check(t, "", regexp.MustCompile(`\b\d\d\b`).ReplaceAllString(err.Error(), "N"))
 }
 
 // A store is read beside the daemon that has it open, and after it. Nothing is left in the folder.

@@ -3,6 +3,7 @@ package sqlite
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -15,6 +16,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/storetest"
+	"custom-vault/test/golden"
 )
 
 // Whoever removes the lock's file, or all files, still finds the store in use.
@@ -168,7 +170,8 @@ func TestAFullDiskIsToldWithWhatToDo(t *testing.T) {
 	big := storetest.CommitOf("a")
 	big.Events[0].Body = make([]byte, 1<<20)
 	err := s.Commit(t.Context(), big)
-	if err == nil || !strings.Contains(err.Error(), filepath.Join(dir, "state.db")) || strings.Count(err.Error(), "look at its disk: space") != 1 {
+	golden.CheckError(t, "", err)
+	if !strings.Contains(fmt.Sprint(err), filepath.Join(dir, "state.db")) {
 		t.Errorf("error %v", err)
 	}
 	if got := storetest.Kept(t, s, "a"); got != nil {

@@ -11,6 +11,7 @@ import (
 
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
+	"custom-vault/test/golden"
 )
 
 // forgetful is a Vault whose AppRole role makes a new token at each login, all alike.
@@ -83,22 +84,26 @@ func TestASecretIDThatWasGoodBeforeIsUsedUp(t *testing.T) {
 func TestWhatMakesATokenUnfit(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		data string
-		file bool // the token is from a file
-		want string
+		data  string
+		file  bool // the token is from a file
+		unfit bool
 	}{
 		"as the documentation has it": {data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":86400,"period":86400,"explicit_max_ttl":0}`},
 		"vault's defaults":            {data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":2764800,"explicit_max_ttl":0}`},
-		"token_num_uses=1":            {data: `{"num_uses":-1,"type":"service","renewable":true,"creation_ttl":2764800}`, want: "token_num_uses=0"},
-		"token_num_uses=3":            {data: `{"num_uses":2,"type":"service","renewable":true,"creation_ttl":2764800}`, want: "token_num_uses=0"},
-		"token_type=batch":            {data: `{"num_uses":0,"type":"batch","renewable":false,"creation_ttl":2764800}`, want: "token_type=service"},
-		"token_ttl=5s":                {data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":5}`, want: "live for 5s"},
-		"token_period=10s":            {data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":10,"period":10}`, want: "live for 10s"},
-		"token_explicit_max_ttl=20s":  {data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":2764800,"period":2764800,"explicit_max_ttl":20}`, want: "live for 20s"},
-		"not renewable":               {data: `{"num_uses":0,"type":"service","renewable":false,"creation_ttl":2764800}`, want: "cannot be renewed"},
-		"a root token from a file":    {data: `{"num_uses":0,"type":"service","creation_ttl":0}`, file: true},
-		"a file's with few uses":      {data: `{"num_uses":100,"type":"service","renewable":true,"creation_ttl":3600,"period":3600}`, file: true, want: "without a limit"},
-		"a vault that says nothing":   {data: `{}`},
+		"token_num_uses=1":            {data: `{"num_uses":-1,"type":"service","renewable":true,"creation_ttl":2764800}`, unfit: true},
+		"token_num_uses=3":            {data: `{"num_uses":2,"type":"service","renewable":true,"creation_ttl":2764800}`, unfit: true},
+		"token_type=batch":            {data: `{"num_uses":0,"type":"batch","renewable":false,"creation_ttl":2764800}`, unfit: true},
+		"token_ttl=5s":                {data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":5}`, unfit: true},
+		"token_period=10s":            {data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":10,"period":10}`, unfit: true},
+		"token_explicit_max_ttl=20s": {
+			data: `{"num_uses":0,"type":"service","renewable":true,"creation_ttl":2764800,"period":2764800,"explicit_max_ttl":20}`, unfit: true,
+		},
+		"not renewable":            {data: `{"num_uses":0,"type":"service","renewable":false,"creation_ttl":2764800}`, unfit: true},
+		"a root token from a file": {data: `{"num_uses":0,"type":"service","creation_ttl":0}`, file: true},
+		"a file's with few uses": {
+			data: `{"num_uses":100,"type":"service","renewable":true,"creation_ttl":3600,"period":3600}`, file: true, unfit: true,
+		},
+		"a vault that says nothing": {data: `{}`},
 	} {
 		decoder := json.NewDecoder(strings.NewReader(c.data))
 		decoder.UseNumber() // as vault/api reads it
@@ -106,8 +111,12 @@ func TestWhatMakesATokenUnfit(t *testing.T) {
 		if err := decoder.Decode((*map[string]any)(&data)); err != nil {
 			t.Fatal(err)
 		}
-		if got := unfitFor(data, !c.file); (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
-			t.Errorf("%s: %q, want %q", name, got, c.want)
+		got := unfitFor(data, !c.file)
+		if c.unfit != (got != "") {
+			t.Errorf("%s: %q", name, got)
+		}
+		if got != "" {
+			golden.Check(t, name, got)
 		}
 	}
 }

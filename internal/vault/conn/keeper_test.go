@@ -24,6 +24,8 @@ import (
 	"custom-vault/test/vaultfake"
 
 	"go.uber.org/goleak"
+
+	"custom-vault/test/golden"
 )
 
 // memory is a Vault in memory for one token after another, with bubble time: no socket, so that a test may let a day
@@ -199,9 +201,7 @@ func TestRenewalOutlastsAnOutage(t *testing.T) {
 		if tries < 10 || tries > 60 {
 			t.Errorf("%d tries to renew in an outage of 50 minutes", tries)
 		}
-		if own := k.State(); !strings.Contains(own.Problem, "could not be renewed (sealed)") {
-			t.Errorf("State = %+v", own)
-		}
+		golden.CheckLines(t, "the problem", k.State().Problem, string(vaultclient.Sealed))
 		vault.fail(vaultclient.None)
 		time.Sleep(5 * time.Minute)
 		if own := k.State(); !own.Valid || own.Problem != "" || time.Until(own.Expires) < 50*time.Minute {
@@ -337,9 +337,10 @@ func TestAppRoleLogsInAgain(t *testing.T) {
 		if tries < 25 || tries > 36 {
 			t.Errorf("%d logins in under three hours of refusals: rule 100851 counts five within five minutes", tries)
 		}
-		if own := k.State(); own.Valid || !strings.Contains(own.Problem, "write a new secret id") {
+		if own := k.State(); own.Valid {
 			t.Errorf("State = %+v", own)
 		}
+		golden.CheckLines(t, "the problem", k.State().Problem, file)
 		vault.mu.Lock()
 		vault.logins = map[string]string{"second": "hvs.b"}
 		vault.mu.Unlock()

@@ -18,6 +18,8 @@ import (
 	"custom-vault/test/vaultfake"
 
 	"go.uber.org/goleak"
+
+	"custom-vault/test/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -400,30 +402,25 @@ func TestConfigIsChecked(t *testing.T) {
 	if err := os.WriteFile(empty, []byte("nothing"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for name, c := range map[string]struct {
-		change func(*Config)
-		want   string
-	}{
-		"clear text":       {func(c *Config) { c.Address = "http://127.0.0.1:8200" }, "https://HOST:PORT"},
-		"no address":       {func(c *Config) { c.Address = "" }, "https://HOST:PORT"},
-		"no host":          {func(c *Config) { c.Address = "https://:8200" }, "nothing more"},
-		"user in address":  {func(c *Config) { c.Address = "https://bob:geheim@vault" }, "nothing more"},
-		"path in address":  {func(c *Config) { c.Address = "https://vault/v1" }, "nothing more"},
-		"broken address":   {func(c *Config) { c.Address = "https://vault:port" }, "invalid port"},
-		"unix socket":      {func(c *Config) { c.Address = "unix:///run/vault" }, "https://HOST:PORT"},
-		"no CA":            {func(c *Config) { c.CAPEM = nil }, "no CA file"},
-		"two CAs":          {func(c *Config) { c.CAFile = empty }, "both"},
-		"CA file missing":  {func(c *Config) { c.CAPEM, c.CAFile = nil, empty+".not" }, "no such file"},
-		"CA file empty":    {func(c *Config) { c.CAPEM, c.CAFile = nil, empty }, "no certificate"},
-		"CA is a folder":   {func(c *Config) { c.CAPEM, c.CAFile = nil, t.TempDir() }, "not a regular file"},
-		"token of 2 lines": {func(c *Config) { c.Token = secret.New([]byte("hvs.a\nX-Evil: 1")) }, "not a token"},
+	for name, change := range map[string]func(*Config){
+		"clear text":       func(c *Config) { c.Address = "http://127.0.0.1:8200" },
+		"no address":       func(c *Config) { c.Address = "" },
+		"no host":          func(c *Config) { c.Address = "https://:8200" },
+		"user in address":  func(c *Config) { c.Address = "https://bob:geheim@vault" },
+		"path in address":  func(c *Config) { c.Address = "https://vault/v1" },
+		"broken address":   func(c *Config) { c.Address = "https://vault:port" },
+		"unix socket":      func(c *Config) { c.Address = "unix:///run/vault" },
+		"no CA":            func(c *Config) { c.CAPEM = nil },
+		"two CAs":          func(c *Config) { c.CAFile = empty },
+		"CA file missing":  func(c *Config) { c.CAPEM, c.CAFile = nil, empty+".not" },
+		"CA file empty":    func(c *Config) { c.CAPEM, c.CAFile = nil, empty },
+		"CA is a folder":   func(c *Config) { c.CAPEM, c.CAFile = nil, t.TempDir() },
+		"token of 2 lines": func(c *Config) { c.Token = secret.New([]byte("hvs.a\nX-Evil: 1")) },
 	} {
 		cfg := Config{Address: fake.URL, CAPEM: fake.CAPEM}
-		c.change(&cfg)
+		change(&cfg)
 		_, err := New(cfg)
-		if err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: error %v, wanted one with %q", name, err, c.want)
-		}
+		golden.CheckError(t, name, err)
 		if err != nil && strings.Contains(err.Error(), "geheim") {
 			t.Errorf("%s: password in %v", name, err)
 		}

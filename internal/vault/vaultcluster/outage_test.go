@@ -9,6 +9,7 @@ import (
 
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/test/golden"
 	"custom-vault/test/testbed"
 	"custom-vault/test/vaultfake"
 )
@@ -41,15 +42,17 @@ func TestAnOutageIsToldOnceAndWhenItIsOver(t *testing.T) {
 		lookup(c, bob, testbed.Patience)
 		return len(fake.Requests()) >= 20
 	})
-	if notes := log.all(); len(notes) != 1 || notes[0].Level != report.Error || !strings.Contains(notes[0].Text, "find out who sealed it") {
-		t.Errorf("while it is sealed: %+v", notes)
+	if notes := log.all(); len(notes) != 1 || notes[0].Level != report.Error {
+		t.Fatalf("while it is sealed: %+v", notes)
 	}
+	golden.Check(t, "sealed", golden.MaskTimes(log.all()[0].Text))
 	fake.Seal(false)
 	testbed.Until(t, "the end", func() bool { return lookup(c, bob, testbed.Patience) == vaultclient.None })
 	testbed.Until(t, "a line about the end", func() bool { return len(log.all()) == 2 })
-	if last := log.all()[1]; last.Level == report.Error || !strings.Contains(last.Text, "answers again") {
+	if last := log.all()[1]; last.Level == report.Error {
 		t.Errorf("%+v", last)
 	}
+	golden.Check(t, "over", golden.MaskTimes(log.all()[1].Text))
 }
 
 func TestWhatToDoAboutACertificateIsSaid(t *testing.T) {

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 func TestAlertsJSONMissingAtFirstIsWaitedFor(t *testing.T) {
@@ -295,9 +297,7 @@ func TestWhatIsNoRegularFileIsLeftAlone(t *testing.T) {
 	var notice error
 	f := m.follow(Bookmark{}, Options{Start: AtBegin, Report: func(what any) { notice = what.(SourceStatus).Err }})
 	now(f)
-	if notice == nil || !strings.Contains(notice.Error(), "not a regular file") {
-		t.Errorf("notice of a FIFO: %v", notice)
-	}
+	golden.CheckError(t, "a FIFO", notice)
 }
 
 func TestSinceDropsEarlierLines(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/wazuh/journal"
+	"custom-vault/test/golden"
 )
 
 // Somebody puts more files there than a bookmark can remember, all of them named for hours to come.
@@ -197,12 +199,12 @@ func TestWhatIsForeignInTheJournal(t *testing.T) {
 		t.Fatal(err)
 	}
 	found, all, err := StrayInJournal(x.dir, x.clock, 3)
-	want := []Stray{
-		{"\x1b[2J\n", "it is not named for an hour"},
-		{"2026112410.jsonl", "it is not a regular file"},
-		{"2026112414.jsonl~", "it is not named for an hour"},
+	var names []string
+	for _, stray := range found {
+		names = append(names, stray.Name)
+		golden.Check(t, strconv.Quote(stray.Name), stray.Why)
 	}
-	if d := cmp.Diff(want, found); d != "" || all != 5 || err != nil {
+	if d := cmp.Diff([]string{"\x1b[2J\n", "2026112410.jsonl", "2026112414.jsonl~"}, names); d != "" || all != 5 || err != nil {
 		t.Errorf("%d foreign files, %v (-want +got):\n%s", all, err, d)
 	}
 }

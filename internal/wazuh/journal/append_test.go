@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 func TestLinesAreAppendedAsTheyAre(t *testing.T) {
@@ -122,9 +125,7 @@ func TestWhatTheDiskTakesInPartIsTakenBack(t *testing.T) {
 			sys := newRecorder()
 			sys.take = c.take
 			err := appendLine(sys, dir, []byte("new line"), at)
-			if err == nil || !strings.Contains(err.Error(), "free space") {
-				t.Errorf("error is %v", err)
-			}
+			golden.CheckError(t, "", err)
 			if got := content(t, filepath.Join(dir, hour)); got != c.after {
 				t.Errorf("left behind: %q, want %q", got, c.after)
 			}
@@ -157,26 +158,25 @@ func TestEachCallMayFail(t *testing.T) {
 		call  string
 		err   error
 		after string
-		says  string
 	}{
-		{"open custom-vault", syscall.ENOENT, before, "install -d"},
-		{"open journal", syscall.ENOENT, before, "install -d"},
-		{"open journal", syscall.EACCES, before, "chown wazuh:wazuh"},
-		{"stat custom-vault", syscall.EIO, before, "custom-vault"},
-		{"stat journal", syscall.EIO, before, "journal"},
-		{"open " + hour, syscall.ENOSPC, before, "free space"},
-		{"open " + hour, syscall.EACCES, before, "chown wazuh:wazuh"},
-		{"open " + hour, syscall.EROFS, before, "dmesg"},
-		{"lock " + hour, syscall.ENOLCK, before, "lock"},
-		{"stat " + hour, syscall.EIO, before, "look at"},
-		{"read " + hour, syscall.EIO, before, "read the end of"},
-		{"write " + hour, syscall.ENOSPC, before, "free space"},
-		{"write " + hour, syscall.EDQUOT, before, "free space"},
-		{"write " + hour, syscall.EFBIG, before, "file size limit"},
+		{"open custom-vault", syscall.ENOENT, before},
+		{"open journal", syscall.ENOENT, before},
+		{"open journal", syscall.EACCES, before},
+		{"stat custom-vault", syscall.EIO, before},
+		{"stat journal", syscall.EIO, before},
+		{"open " + hour, syscall.ENOSPC, before},
+		{"open " + hour, syscall.EACCES, before},
+		{"open " + hour, syscall.EROFS, before},
+		{"lock " + hour, syscall.ENOLCK, before},
+		{"stat " + hour, syscall.EIO, before},
+		{"read " + hour, syscall.EIO, before},
+		{"write " + hour, syscall.ENOSPC, before},
+		{"write " + hour, syscall.EDQUOT, before},
+		{"write " + hour, syscall.EFBIG, before},
 		// The line is whole in the file, and a reader may have passed it: it must not be cut off.
-		{"unlock " + hour, syscall.ENOLCK, whole, "unlock"},
-		{"fdatasync " + hour, syscall.EIO, whole, "flush to disk"},
-		{"close " + hour, syscall.EIO, whole, "close"},
+		{"unlock " + hour, syscall.ENOLCK, whole},
+		{"fdatasync " + hour, syscall.EIO, whole},
+		{"close " + hour, syscall.EIO, whole},
 	} {
 		t.Run(c.call+" "+c.err.Error(), func(t *testing.T) {
 			t.Parallel()
@@ -185,9 +185,10 @@ func TestEachCallMayFail(t *testing.T) {
 			sys := newRecorder()
 			sys.fail[c.call] = c.err
 			err := appendLine(sys, dir, []byte("new line"), at)
-			if !errors.Is(err, c.err) || !strings.Contains(err.Error(), c.says) {
-				t.Errorf("error is %v, want one that is %v and says %q", err, c.err, c.says)
+			if !errors.Is(err, c.err) {
+				t.Errorf("error is %v, want %v", err, c.err)
 			}
+			golden.CheckError(t, "", err)
 			if got := content(t, filepath.Join(dir, hour)); got != c.after {
 				t.Errorf("left behind: %q, want %q", got, c.after)
 			}
@@ -244,9 +245,7 @@ func TestAWriterGivesUpWhenTheLockStaysTaken(t *testing.T) {
 	sys := newRecorder()
 	sys.fail["lock "+hour] = syscall.EWOULDBLOCK
 	err := appendLine(sys, dir, []byte("line"), at)
-	if err == nil || !strings.Contains(err.Error(), "another process has held it for 1s") {
-		t.Errorf("error is %v", err)
-	}
+	golden.CheckError(t, "", err)
 	if waited := sys.clock.Sub(time.Time{}); waited < LockWait || waited > LockWait+10*time.Millisecond {
 		t.Errorf("waited %v, want %v", waited, LockWait)
 	}
@@ -303,26 +302,25 @@ func TestAFolderThatOthersCouldHaveChangedIsRefused(t *testing.T) {
 	for _, c := range []struct {
 		about string
 		spoil func(t *testing.T, dir string, sys *recorder)
-		says  string
 	}{
 		{"missing", func(t *testing.T, dir string, _ *recorder) {
 			if err := os.Remove(dir); err != nil {
 				t.Fatal(err)
 			}
-		}, "install -d -o wazuh -g wazuh -m 0770"},
-		{"symlink", func(t *testing.T, dir string, _ *recorder) { moveAndLink(t, dir) }, "no symlink"},
-		{"symlink above", func(t *testing.T, dir string, _ *recorder) { moveAndLink(t, filepath.Dir(dir)) }, "no symlink"},
+		}},
+		{"symlink", func(t *testing.T, dir string, _ *recorder) { moveAndLink(t, dir) }},
+		{"symlink above", func(t *testing.T, dir string, _ *recorder) { moveAndLink(t, filepath.Dir(dir)) }},
 		{"a file", func(t *testing.T, dir string, _ *recorder) {
 			if err := os.Remove(dir); err != nil {
 				t.Fatal(err)
 			}
 			write(t, dir, "")
-		}, "must be a directory"},
-		{"readable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, dir, 0o774) }, "chmod 0770"},
-		{"writable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, dir, 0o772) }, "chmod 0770"},
-		{"searchable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, dir, 0o771) }, "chmod 0770"},
-		{"replaceable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, filepath.Dir(dir), 0o777) }, "chmod o-w"},
-		{"somebody else's", func(_ *testing.T, _ string, sys *recorder) { sys.euid++ }, "user wazuh"},
+		}},
+		{"readable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, dir, 0o774) }},
+		{"writable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, dir, 0o772) }},
+		{"searchable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, dir, 0o771) }},
+		{"replaceable by others", func(t *testing.T, dir string, _ *recorder) { chmod(t, filepath.Dir(dir), 0o777) }},
+		{"somebody else's", func(_ *testing.T, _ string, sys *recorder) { sys.euid++ }},
 	} {
 		t.Run(c.about, func(t *testing.T) {
 			t.Parallel()
@@ -330,9 +328,10 @@ func TestAFolderThatOthersCouldHaveChangedIsRefused(t *testing.T) {
 			sys := newRecorder()
 			c.spoil(t, dir, sys)
 			err := appendLine(sys, dir, []byte("line"), at)
-			if err == nil || !strings.Contains(err.Error(), c.says) || !strings.Contains(err.Error(), filepath.Dir(dir)) {
-				t.Errorf("error is %v, want one that names the folder and says %q", err, c.says)
+			if err == nil || !strings.Contains(err.Error(), filepath.Dir(dir)) {
+				t.Fatalf("error is %v, want one that names the folder", err)
 			}
+			golden.Check(t, "", regexp.MustCompile(`(uid|user|id) \d+`).ReplaceAllString(err.Error(), "$1 N"))
 			if _, err := os.Stat(filepath.Join(dir, hour)); err == nil {
 				t.Error("a file was made all the same")
 			}

@@ -4,10 +4,11 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"custom-vault/test/golden"
 )
 
 // home is a manager's home with some files.
@@ -67,13 +68,12 @@ func TestAManagerWithTheDefaults(t *testing.T) {
 
 func TestWhatIsNoManager(t *testing.T) {
 	t.Parallel()
-	for files, want := range map[string]string{"": "there is no Wazuh manager", "<ossec_config>": "line 1: <ossec_config> is never closed"} {
+	for _, files := range []string{"", "<ossec_config>"} {
 		dir := t.TempDir()
 		if files != "" {
 			dir = home(t, map[string]string{"etc/ossec.conf": files})
 		}
-		if _, err := Inspect(dir); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: error %v, want %q", files, err, want)
-		}
+		_, err := Inspect(dir)
+		golden.CheckError(t, files, err)
 	}
 }

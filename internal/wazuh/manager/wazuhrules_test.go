@@ -9,6 +9,7 @@ import (
 	"testing/fstest"
 
 	snippets "custom-vault/ossec-snippets"
+	"custom-vault/test/golden"
 )
 
 // feeds is a rule file as those of threat-intelligence feeds have it: each id is one of ours.
@@ -60,16 +61,19 @@ func TestIDsAreChosenForAManager(t *testing.T) {
 		"and past whoever is there":             {map[string]string{"misp.xml": feeds, "own.xml": strings.ReplaceAll(feeds, "1006", "1109")}, 0, 111600, ""},
 		"an upgrade keeps them":                 {map[string]string{firstFile: installed(t, 117000)}, 0, 117000, ""},
 		"a choice is taken":                     {map[string]string{firstFile: installed(t, 117000)}, 118000, 118000, ""},
-		"an upgrade does not move them unasked": {map[string]string{firstFile: installed(t, PublishedBase), "misp.xml": feeds}, 0, 0, "such as 100620. Choose other ids for the rules of custom-vault: enrich ruleset install --base 110600"},
+		"an upgrade does not move them unasked": {map[string]string{firstFile: installed(t, PublishedBase), "misp.xml": feeds}, 0, 0, "110600"},
 		"a choice that is taken already":        {map[string]string{"misp.xml": feeds}, 100600, 0, "enrich ruleset install --base 110600"},
-		"Wazuh's own ids":                       {nil, 5500, 0, "100000 to 999999"},
-		"seven digits":                          {nil, 999_900, 0, "100000 to 999999"},
+		"Wazuh's own ids":                       {nil, 5500, 0, "999999"},
+		"seven digits":                          {nil, 999_900, 0, "999999"},
 		"who changes a rule of ours":            {map[string]string{firstFile: installed(t, PublishedBase), "local_rules.xml": overwriting}, 0, PublishedBase, ""},
 		"the published article":                 {map[string]string{articleFile: strings.ReplaceAll(feeds, "threat_intel", "vault")}, 0, PublishedBase, ""},
 	} {
 		got, err := look(t, c.files).Choose(c.wanted)
 		if got != c.want || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 			t.Errorf("%s: %d, %v; want %d, %q", name, int(got), err, int(c.want), c.err)
+		}
+		if err != nil {
+			golden.CheckError(t, name, err)
 		}
 	}
 }

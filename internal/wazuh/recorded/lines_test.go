@@ -17,6 +17,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/test/golden"
 )
 
 var begin = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
@@ -131,9 +132,8 @@ func TestADamagedFileIsToldWithItsPlaceAndDoesNotStopTheRest(t *testing.T) {
 	if len(lines.Faults) != 3 || !errors.Is(told[half].Err, io.ErrUnexpectedEOF) || told[half].Line != len(got) || told[head].Err == nil || !errors.Is(told[log].Err, errNoAlerts) {
 		t.Errorf("%v after %d lines", lines.Faults, len(got))
 	}
-	if _, err := Open(t.Context(), []string{t.TempDir()}, 0); err == nil || !strings.Contains(err.Error(), "is a folder") {
-		t.Error(err)
-	}
+	_, err := Open(t.Context(), []string{t.TempDir()}, 0)
+	golden.CheckError(t, "a folder", err)
 }
 
 // No alert is lost without a word.
