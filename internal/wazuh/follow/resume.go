@@ -159,6 +159,9 @@ func (f *Follower) advance() (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	if f.isNewestRemade() {
+		later = slices.Insert(later, 0, entry{key: f.newest})
+	}
 	for _, e := range later {
 		if dated && e.key.compare(written) > 0 || f.layout.future(e.key, f.opt.Now()) {
 			break // its turn comes when alerts.json stands for it
@@ -258,6 +261,7 @@ func (f *Follower) resume(all []entry, live fs.FileInfo) (err error) {
 	}
 	if f.from.Newest != "" {
 		f.newest, _ = f.layout.key(f.from.Newest)
+		f.forgetVanishedNewest(all)
 	}
 	if f.done, err = f.stillDone(f.from.Done); err != nil {
 		return err
