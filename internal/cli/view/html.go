@@ -69,7 +69,7 @@ func save(w io.Writer, file string, text []byte, err error) error {
 // Page is the incident as a page of HTML: without scripts, and without anything that is loaded from elsewhere.
 func (n Incident) Page(now time.Time) ([]byte, error) {
 	v := incidentPage{
-		Incident: n.Incident, pageHead: headOf(n.View.Title), Grave: "notable", Reference: n.reference(),
+		Incident: n.Incident, pageHead: headOf(n.View.Title), Grave: "notable", Reference: n.reference() + ", " + n.when(),
 		Leading: n.leadingFacts(), Further: n.furtherFacts(), Search: n.search(),
 		Chart: chartOf(n.Timeline), Tree: treeOf(n.View.Credentials), Written: now.UTC().Format(dayAndTime),
 	}

@@ -154,7 +154,7 @@ func (n Incident) furtherFacts() []fact {
 func (n Incident) who() fact {
 	a := n.Actor
 	who := fact{Name: "who", Text: display.Word(n.View.Actor.Name, maxText)}
-	switch kind := kindText(a); {
+	switch kind := n.View.Actor.Text; {
 	case a.Nameless():
 		who.Text = kind
 	case kind != "":
@@ -394,19 +394,4 @@ func sureText(who identity.Identity) string {
 		return "Named by the audit log only: " + string(who.Why)
 	}
 	return "Named by the audit log only"
-}
-
-// kindText says what the actor is, and how it logs in.
-func kindText(a casefile.Actor) string {
-	method := ""
-	if n := a.Identity.Entity; n != nil && len(n.Aliases) > 0 {
-		method = n.Aliases[0].MountType
-	} else if rest, ok := strings.CutPrefix(a.Identity.Token.Path, "auth/"); ok {
-		method, _, _ = strings.Cut(rest, "/")
-	}
-	text := map[string]string{"root": "a root token, with full access", "person": "a person", "machine": "a machine"}[a.Kind]
-	if method != "" && method != "token" {
-		text = strings.TrimPrefix(text+", logs in with "+display.Word(method, maxText), ", ")
-	}
-	return text
 }

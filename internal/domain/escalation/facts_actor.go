@@ -11,7 +11,7 @@ func actorFacts(in *Input) ActorFacts {
 	who := in.Identity
 	facts := ActorFacts{
 		Name: who.Name(), Rung: who.Rung.String(), Confirmed: who.Confidence == identity.Confirmed, Anonymous: anonymous(who),
-		Method: methodOf(who), Policies: who.Policies.All, TokenPolicies: who.Policies.Token, IdentityPolicies: who.Policies.Identity,
+		Method: MethodOf(who), Policies: who.Policies.All, TokenPolicies: who.Policies.Token, IdentityPolicies: who.Policies.Identity,
 		Batch: who.Token.Type == "batch", Orphan: who.Token.Orphan,
 	}
 	if who.Reach != nil {
@@ -35,17 +35,17 @@ func KindOf(who identity.Identity) string {
 	if slices.Contains(who.Policies.All, "root") || who.Reach != nil && who.Reach.Has(identity.PowerRoot) {
 		return "root"
 	}
-	return identity.KindOfMethod(methodOf(who))
+	return identity.KindOfMethod(MethodOf(who))
 }
 
 func anonymous(who identity.Identity) bool {
 	return who.Rung == identity.RungNobody || who.Rung == identity.RungNone
 }
 
-// methodOf is the type of the auth method. The way that a token came to be names only the mount, which mostly has the
+// MethodOf is the type of the auth method. The way that a token came to be names only the mount, which mostly has the
 // name of its type. So does the display name, which Vault begins with the mount for a login and with "token" for every
 // token that somebody makes with another one (vault: request_handling.go, token_store.go).
-func methodOf(who identity.Identity) string {
+func MethodOf(who identity.Identity) string {
 	if who.Entity != nil && len(who.Entity.Aliases) > 0 && who.Entity.Aliases[0].MountType != "" {
 		return who.Entity.Aliases[0].MountType
 	}

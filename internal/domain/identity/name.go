@@ -86,6 +86,8 @@ func (a Alias) calledBy(token Token, login *Login) string {
 		return cmp.Or(token.appRole(), "a role of "+a.Mount)
 	case a.MountType == "aws" && Opaque(a.Name) && token.IssuedByLogin():
 		return cmp.Or(token.DisplayName, a.Name) // aws-NAME_OF_THE_IAM_ROLE
+	case Opaque(a.Name) && login != nil && login.Mount == MountName(a.Mount):
+		return cmp.Or(login.Name, a.Name)
 	}
 	return a.Name
 }

@@ -2,6 +2,8 @@ package identity
 
 import "testing"
 
+const podID = "499f2601-2aad-4e64-b285-c463aab48f9b"
+
 // bob is a person who logs in by name, with a token that he gave another one.
 func bob() Identity {
 	return Identity{
@@ -19,6 +21,14 @@ func TestAnActorHasTheBestNameThatIsKnown(t *testing.T) {
 		"the login name, whatever the token's maker called it": {func(*Identity) {}, "bob"},
 		"the token's, where nobody logged in":                  {func(id *Identity) { id.Entity = nil }, "token-backup"},
 		"the token's, where the login name is empty":           {func(id *Identity) { id.Entity.Aliases[0].Name = "" }, "token-backup"},
+		"the service account, where the alias is its id": {func(id *Identity) {
+			id.Entity.Aliases = []Alias{{Name: podID, Mount: "auth/kubernetes/", MountType: "kubernetes"}}
+			id.Login = &Login{Mount: "kubernetes", Method: "kubernetes", Name: "billing/gateway"}
+		}, "billing/gateway"},
+		"the id, where the login is of another mount": {func(id *Identity) {
+			id.Entity.Aliases = []Alias{{Name: podID, Mount: "auth/kubernetes/", MountType: "kubernetes"}}
+			id.Login = &Login{Mount: "other", Method: "kubernetes", Name: "billing/gateway"}
+		}, podID},
 		"the entity's":                    {func(id *Identity) { id.Entity.Aliases, id.Token.DisplayName = nil, "" }, "entity_12ab34cd"},
 		"the entity's id":                 {func(id *Identity) { *id = Identity{Entity: &Entity{ID: "e-1"}, Accessor: "AbCd"} }, "e-1"},
 		"the accessor":                    {func(id *Identity) { *id = Identity{Accessor: "AbCd", AccessorHash: "hmac-sha256:12"} }, "AbCd"},

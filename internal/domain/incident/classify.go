@@ -18,7 +18,7 @@ func Classify(in *escalation.Input, d *escalation.Decision) Type {
 	if d.Wanted < escalation.Watch && len(d.Rested) == 0 {
 		return ""
 	}
-	candidates := slices.Concat(typesOfFindings(in), typesOfRows(in, d, PagingLevel))
+	candidates := slices.Concat(typesOfFindings(in), typesOfRows(in, d, PagingLevel), typesOfCount(in))
 	if d.Wanted > escalation.Notify && slices.Contains(d.Implies, escalation.OtherHands) {
 		candidates = append(candidates, CompromisedCredential)
 	}
@@ -92,6 +92,20 @@ func typeOfFinding(f detector.Finding, in *escalation.Input) Type {
 	return cmp.Or(typesByKind[f.Kind], Anomaly)
 }
 
+var typesByCountedOperation = map[string]Type{"read": BulkRead, "delete": Destruction}
+
+// typesOfCount looks at the article's frequency rules, which have no row.
+func typesOfCount(in *escalation.Input) []Type {
+	counted := in.Evidence
+	if counted == nil || counted.Verdict() != escalation.Proved || in.Hollow() {
+		return nil
+	}
+	if t, known := typesByCountedOperation[counted.Claim.Operation]; known {
+		return []Type{t}
+	}
+	return nil
+}
+
 // typesByRow goes by the rows of docs/detections.md, or else by their letter.
 var typesByRow = map[string]Type{
 	"A": AuditTampering, "A9": Anomaly, "A11": SensitiveChange,
@@ -139,8 +153,12 @@ func ActorOf(in *escalation.Input) string {
 		return cmp.Or(record.From(), "unknown client")
 	}
 	name := who.Name()
-	if who.Entity == nil && name == "token" && escalation.KindOf(*who) == "root" {
+	isUnnamed := who.Entity == nil && name == "token" // Vault's default display name
+	switch {
+	case !isUnnamed:
+		return name
+	case escalation.KindOf(*who) == "root":
 		return "root"
 	}
-	return name
+	return cmp.Or(who.Accessor, name)
 }

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
-	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/platform/display"
 )
 
@@ -35,7 +33,7 @@ type builder struct {
 func Build(f Facts) View {
 	b := newBuilder(&f)
 	v := View{
-		Header: headerOf(&f, &b.containment), Actor: b.actor(), Origins: b.origins(), Evidence: b.evidence(),
+		Header: headerOf(&f, &b.containment), Actor: b.actor(), Origins: b.origins(),
 		Responses: responsesOf(&f), Credentials: b.graph, Verdict: f.Verdict, Comments: append([]Comment{}, f.Comments...),
 		Activities: []string{},
 	}
@@ -43,6 +41,7 @@ func Build(f Facts) View {
 		v.Activities = append(v.Activities, event.Capitalize(b.activities[i].Listed()))
 	}
 	v.Totals, v.Secrets = b.count()
+	v.Evidence = b.evidence(v.Totals)
 	v.Summary = b.summary(&v)
 	v.FirstResponse = b.firstResponse(v.Totals.SecretsRead)
 	v.Next = b.nextSteps(&v)
@@ -95,27 +94,6 @@ func (b *builder) mainAlert() (main *Alert) {
 		}
 	}
 	return main
-}
-
-func (b *builder) actor() Actor {
-	a := Actor{Name: display.Line(b.Incident.ActorName(), maxPath), Kind: escalation.KindOf(b.who)}
-	if b.who.Entity != nil {
-		a.Entity = display.Line(b.who.Entity.ID, maxName)
-	}
-	for _, policy := range b.who.Policies.All {
-		a.Policies = append(a.Policies, display.Line(policy, maxName))
-	}
-	for i := range b.suspect {
-		r := &b.suspect[i]
-		subject := r.Input.Identity.Subject()
-		if subject == "" || subject == b.who.Subject() || r.Input.Identity.Entity == nil || len(a.Others) == maxOthers {
-			continue
-		}
-		if name := display.Line(incident.ActorOf(&r.Input), maxPath); name != a.Name && !slices.Contains(a.Others, name) {
-			a.Others = append(a.Others, name)
-		}
-	}
-	return a
 }
 
 // count returns the totals, and the secrets that were read.

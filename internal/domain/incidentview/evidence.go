@@ -23,14 +23,14 @@ var severityOfConfidence = map[detector.Confidence]incident.Severity{
 }
 
 // evidence lists each finding at its largest, and the reasons of the rules that need no finding.
-func (b *builder) evidence() []Evidence {
-	findings := b.findingEvidence()
+func (b *builder) evidence(totals Totals) []Evidence {
+	findings := b.findingEvidence(totals)
 	all := slices.Concat([]Evidence{}, findings, b.ruleEvidence(findings))
 	slices.SortStableFunc(all, func(a, b Evidence) int { return cmp.Compare(b.Severity, a.Severity) })
 	return append([]Evidence{}, all[:min(len(all), maxEvidence)]...)
 }
 
-func (b *builder) findingEvidence() (all []Evidence) {
+func (b *builder) findingEvidence(totals Totals) (all []Evidence) {
 	strongest := make(map[detector.Kind]detector.Finding)
 	sessions := make(map[detector.Kind]map[session.ID]bool)
 	for i := range b.Alerts {
@@ -55,7 +55,11 @@ func (b *builder) findingEvidence() (all []Evidence) {
 			continue
 		}
 		text := f.String()
-		if f.Observed > 0 && f.Session != 0 && len(sessions[kind]) > 1 { // the totals are of all of them
+		isCount := f.Observed > 0 && kind != detector.DormantToken
+		switch {
+		case kind == detector.BulkRead && totals.SecretsRead > 0 && f.Observed > totals.SecretsRead:
+			text += ", including reads before this incident"
+		case isCount && f.Session != 0 && len(sessions[kind]) > 1: // the totals are of all of them
 			text += ", in one session"
 		}
 		all = append(all, Evidence{
@@ -79,12 +83,15 @@ func outweighs(later, earlier detector.Finding) bool {
 
 // ruleEvidence gives the latest reason of each rule, unless the findings say the same.
 func (b *builder) ruleEvidence(findings []Evidence) (all []Evidence) {
-	hasDecoy := slices.ContainsFunc(findings, func(e Evidence) bool { return e.Kind == string(detector.DecoyUse) })
+	hasFinding := func(kind detector.Kind) bool {
+		return slices.ContainsFunc(findings, func(e Evidence) bool { return e.Kind == string(kind) })
+	}
+	hasDecoy, hasBulkRead := hasFinding(detector.DecoyUse), hasFinding(detector.BulkRead)
 	index := make(map[string]int)
 	for i := range b.Alerts {
 		a := &b.Alerts[i]
 		d := &a.Decision
-		restatesFinding := slices.Contains(d.ByFindings, d.Rule) || (hasDecoy && a.Input.Place.Honey)
+		restatesFinding := slices.Contains(d.ByFindings, d.Rule) || (hasDecoy && a.Input.Place.Honey) || (hasBulkRead && onlyCountsReads(a))
 		isOwnSeal := a.Input.Alert.Record == nil && a != b.main && len(b.Plans) > 0
 		if !b.isSuspect[i] || d.Wanted < escalation.Watch || restatesFinding || isOwnSeal {
 			continue
@@ -107,6 +114,12 @@ func (b *builder) ruleEvidence(findings []Evidence) (all []Evidence) {
 		all = append(all, next)
 	}
 	return all
+}
+
+// onlyCountsReads reports whether the alert's reason is a frequency rule about reads, and has asked for no response.
+func onlyCountsReads(a *Alert) bool {
+	counted := a.Input.Evidence
+	return counted != nil && counted.Claim.Operation == "read" && a.Decision.Wanted <= escalation.Notify
 }
 
 // ReasonKey is the same for alerts whose reasons mean the same.

@@ -194,14 +194,7 @@ func (b *builder) repairSteps(v *View) (steps []event.Step) {
 		steps = append(steps, rotate)
 	}
 	if v.Type.IsTheft() && b.who.Entity != nil {
-		login := "password"
-		if v.Actor.Kind == "machine" {
-			login = "secret id or key"
-		}
-		steps = append(steps, event.Step{
-			Text: "Change the " + login + " of " + display.Word(v.Actor.Name, maxName), Note: "The attacker may be able to log in again",
-			Action: event.StepRepair,
-		})
+		steps = append(steps, loginStep(&v.Actor))
 	}
 	remedies := event.Remedies(b.activities)
 	if len(remedies) == 0 && b.main != nil {

@@ -13,6 +13,7 @@ import (
 
 const (
 	summarisedActivities = 3
+	maxProductWords      = 3
 	maxClient            = 40 // bytes of a User-Agent
 )
 
@@ -109,10 +110,21 @@ func originText(origins []Origin) string {
 	} else if origins[0].Outside {
 		text += " (outside the known networks)"
 	}
-	if product, _, _ := strings.Cut(origins[0].Client, " "); product != "" {
+	if product := productOf(origins[0].Client); product != "" {
 		text += " with " + display.Word(product, maxClient)
 	}
 	return text
+}
+
+// productOf returns the first product of a User-Agent. Its name may have several words, as in "Vault Agent/1.21.4".
+func productOf(userAgent string) string {
+	words := strings.Fields(userAgent)
+	for i, word := range words[:min(len(words), maxProductWords)] {
+		if strings.Contains(word, "/") && !strings.HasPrefix(word, "(") {
+			return strings.Join(words[:i+1], " ")
+		}
+	}
+	return strings.Join(words[:min(len(words), 1)], "")
 }
 
 // firstResponse finds the first alert for which a rule asked for a response that only arming could have held back.

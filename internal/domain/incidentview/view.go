@@ -74,7 +74,9 @@ func (n Need) Urgency() int { return urgencies[n] }
 // Actor is the identity whose credential was used.
 type Actor struct {
 	Name     string   `json:"name"`
-	Kind     string   `json:"kind,omitempty"` // root, person or machine; empty if unknown
+	Kind     string   `json:"kind,omitempty"`   // root, person or machine; empty if unknown
+	Method   string   `json:"method,omitempty"` // type of its auth method; empty if it has none, or that is unknown
+	Text     string   `json:"text,omitempty"`   // "a person, logs in with userpass"
 	Entity   string   `json:"entity,omitempty"`
 	Policies []string `json:"policies,omitempty"`
 	Others   []string `json:"others,omitempty"` // further identities that the attack has used

@@ -14,12 +14,18 @@ import (
 	"custom-vault/internal/respond/response"
 )
 
+const (
+	fewNames     = 3
+	maxNameBytes = 60
+)
+
 func functions() template.FuncMap {
 	return template.FuncMap{
 		"ago": ago, "left": left, "sentence": sentence, "capital": capital, "link": link, "severity": severity, "status": status,
 		"need": need, "effect": effect, "liveness": liveness, "parent": parentLabel, "ranges": timeRanges,
 		"standing": standing, "share": share, "question": questionOf, "called": casefile.Called, "count": display.Count[int],
 		"many": display.Many[int], "join": strings.Join,
+		"few":   func(names []string) string { return display.Few(names, fewNames, maxNameBytes) },
 		"stamp": func(t time.Time) string { return t.UTC().Format("2 Jan 15:04 UTC") },
 		"clock": func(t time.Time) string { return t.UTC().Format(time.TimeOnly) },
 		"day":   func(t time.Time) string { return t.UTC().Format("2 Jan 2006") },
