@@ -538,7 +538,7 @@ rules:
     severity: 9
     action: watch
     cooldown: 24h
-    reasons: ["{actor.name} has a new policy; its entity and groups now grant {actor.identity_policies}"]
+    reasons: ["{actor.name} has a new policy; its policies are now {actor.policies}"]
     references: [T1098.003]
     matches: [{new: {policy: true, learned: true}}]
     ignores: [{new: {learned: true}}, {new: {policy: true}}, {new: {policy: true, learned: true}, declared: {job: ci}}]
@@ -550,7 +550,7 @@ rules:
     severity: 13
     action: notify
     cooldown: 1h
-    reasons: ["{actor.name} changed an entity or a group, and has a new policy; its entity and groups now grant {actor.identity_policies}"]
+    reasons: ["{actor.name} changed an entity or a group, and has a new policy; its policies are now {actor.policies}"]
     references: [T1098.003]
     matches: [{new: {policy: true}, signals: [{row: C5}, {row: C4, done: true, age: 15m}]}]
     ignores:
