@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"custom-vault/test/golden"
 )
 
 func TestTheProposalIsReadyToPasteAndTrustsNobody(t *testing.T) {
@@ -33,9 +35,10 @@ func TestTheProposalIsReadyToPasteAndTrustsNobody(t *testing.T) {
 		t.Errorf("%s\n%s", diff, proposal)
 	}
 	unmarked := strings.ReplaceAll(proposal, "      # - {", "      - {")
-	if _, err = Parse([]byte(cluster + unmarked)); err == nil || !strings.Contains(err.Error(), "control character") {
-		t.Errorf("the attacker's place: %v", err)
+	if _, err = Parse([]byte(cluster + unmarked)); err == nil {
+		t.Fatal("the attacker's place is taken")
 	}
+	golden.CheckLines(t, "the attacker's place", err.Error(), "].location: ")
 	if got, err = Parse([]byte(cluster + strings.Replace(proposal, `# - {agent: "002"`, `- {agent: "002"`, 1))); err != nil || len(got.Clusters[0].Sources) != 4 {
 		t.Errorf("a place that an operator has judged: %v\n%s", err, proposal)
 	}

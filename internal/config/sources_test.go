@@ -84,17 +84,19 @@ func TestNodesWithOneAddressAreDoubtful(t *testing.T) {
 		{Nodes: []Node{{Name: "a", Address: "https://vault-1:8200"}, {Name: "b", Address: "https://Vault-1:8200/"}}},
 		{Nodes: []Node{{Name: "c", Address: "https://vault-2:8200"}}},
 	}}
-	if doubts := cfg.Doubts(); len(doubts) != 1 || !strings.HasPrefix(doubts[0], "clusters[0].nodes[1].address: node b has the address of node a") {
+	if doubts := cfg.Doubts(); len(doubts) != 1 || !strings.HasPrefix(doubts[0], "clusters[0].nodes[1].address: ") {
 		t.Errorf("%q", doubts)
 	}
+	golden.Check(t, "", cfg.Doubts()...)
 }
 
 func TestAnArmedSealWithoutClustersIsDoubtful(t *testing.T) {
 	t.Parallel()
 	cfg := Config{Decide: Decide{Seal: ModeArmed}}
-	if doubts := cfg.Doubts(); len(doubts) != 1 || !strings.Contains(doubts[0], "no clusters") {
+	if doubts := cfg.Doubts(); len(doubts) != 1 {
 		t.Errorf("%q", doubts)
 	}
+	golden.Check(t, "", cfg.Doubts()...)
 	cfg.Decide.ObserveOnly = true
 	if doubts := cfg.Doubts(); len(doubts) != 0 {
 		t.Errorf("observe_only: %q", doubts)

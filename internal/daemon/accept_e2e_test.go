@@ -8,6 +8,7 @@ import (
 
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/exit"
+	"custom-vault/test/golden"
 	"custom-vault/test/vaultfake"
 )
 
@@ -20,9 +21,8 @@ func TestANewRuleOnlyPagesUntilItIsAccepted(t *testing.T) {
 	m.arm(newWazuhAPI(t, func(string) string { node.Seal(true); return orderSent }), "armed", node)
 	m.allow("halt")
 	m.start()
-	if _, said := m.statusSays(); !strings.Contains(said, "revoke observe, disable observe, seal armed") {
-		t.Errorf("status says:\n%s", said)
-	}
+	_, before := m.statusSays()
+	golden.CheckLines(t, "the modes", before, " observe")
 	must(t, m.end())
 
 	const own = `rules:
@@ -47,9 +47,10 @@ func TestANewRuleOnlyPagesUntilItIsAccepted(t *testing.T) {
 		}
 		return
 	}
-	if _, status := m.status(); !strings.Contains(said, "mine would have asked to seal for 1 of") || len(status.Unaccepted) != 1 {
+	if _, status := m.status(); len(status.Unaccepted) != 1 {
 		t.Fatalf("unaccepted %q: %s", status.Unaccepted, said)
 	}
+	golden.CheckLines(t, "the trial", said, "mine ")
 	m.enrich(exit.Done, "rules", "accept", "--yes")
 	m.alerts(alertLine("1.2", 12))
 	m.responded("sealed")

@@ -77,9 +77,7 @@ func TestVaultIsSealedWhenAPersonApproves(t *testing.T) {
 	if code, said := r.quiet("approve", id, "--why", "I see it, too", "--json"); code != exit.Done || gjson.Get(said, "state").String() != "approved" {
 		t.Fatalf("exit code %d: %s", code, said)
 	}
-	if by := r.responded("sealed").Get("response.ordered_by").String(); !strings.HasPrefix(by, "rule article-exfiltration, approved by ") {
-		t.Errorf("ordered by %q", by)
-	}
+	golden.Check(t, "ordered by", withoutUser(t, r.responded("sealed").Get("response.ordered_by").String()))
 	if code, said := r.quiet("approve", id); code != exit.Held || orders.Load() != 1 {
 		t.Errorf("a second time: exit code %d, %d orders: %s", code, orders.Load(), said)
 	}

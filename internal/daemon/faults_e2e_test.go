@@ -57,13 +57,13 @@ func TestEachFaultOnTheWayToAnAgent(t *testing.T) {
 		"3021, and not delivered":  {"", answers(500, apiTimeout), "stuck", "api-timeout"},
 		"the user may not":         {"", answers(403, `{"title":"Permission Denied","detail":"no","error":4000}`), "stuck", "not-permitted"},
 		"the password is wrong":    {"/security/user/authenticate", answers(401, `{"title":"Unauthorized","detail":"Invalid credentials"}`), "stuck", "credentials-refused"},
-		"the API is not ready yet": {"", readyAfter(2), "sealed", "is sealed"},
+		"the API is not ready yet": {"", readyAfter(2), "sealed", "c1"},
 		"3021, and delivered": {"", func(node *vaultfake.Server) http.HandlerFunc {
 			return func(w http.ResponseWriter, r *http.Request) {
 				node.Seal(true)
 				answers(500, apiTimeout)(node)(w, r)
 			}
-		}, "sealed", "is sealed"},
+		}, "sealed", "c1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,6 +9,8 @@ import (
 	"custom-vault/internal/platform/exit"
 
 	"github.com/tidwall/gjson"
+
+	"custom-vault/test/golden"
 )
 
 // An event that somebody has silenced comes all the same, says so, and calls nobody. A restart forgets no silence.
@@ -39,9 +41,11 @@ func TestWhatIsSilencedComesQuietly(t *testing.T) {
 	id := gjson.Get(m.prints("silence", "add", "--json", "--subject", "accessor:acc-1", "--why", "the \x1b[31mbackup"), "0.id").String()
 	must(t, m.end())
 	m.start()
-	if e := comes("1.2"); e.Get("level").Int() != 3 || e.Get("silence.id").String() != id || !strings.Contains(e.Get("sentence").String(), "silenced by ") {
-		t.Errorf("silenced: %s", e)
+	silenced := comes("1.2")
+	if silenced.Get("level").Int() != 3 || silenced.Get("silence.id").String() != id {
+		t.Errorf("silenced: %s", silenced)
 	}
+	golden.Check(t, "silenced", strings.ReplaceAll(withoutUser(t, silenced.Get("sentence").String()), id, "ID"))
 	for _, args := range [][]string{{"silence", "list"}, {"incident", "show", "last"}, {"ledger", "show"}} {
 		if text := m.prints(args...); !strings.Contains(text, id) || strings.Contains(text, "\x1b") {
 			t.Errorf("enrich %q says %q", args, text)

@@ -286,9 +286,11 @@ func TestOurOwnSealIsNoMystery(t *testing.T) {
 	})
 	for range 2 {
 		code, said := r.statusSays()
-		if code != exit.Failed || !strings.Contains(said, "custom-vault sealed Vault cluster prod because of ") ||
-			!strings.Contains(said, "enrich texts sealed-by-us") ||
-			!strings.Contains(said, "plan plan-") || !strings.Contains(said, "incident ") || strings.Contains(said, "Vault cluster prod does not answer") {
+		fault := r.hasFault(catalog.SealedByUs)
+		golden.Check(t, "", golden.MaskTimes(fault.Text))
+		_, s := r.status()
+		mystery := slices.ContainsFunc(s.Faults, func(f health.Fault) bool { return f.Code == catalog.VaultUnreachable && f.Of == "prod" })
+		if code != exit.Failed || !strings.Contains(said, fault.Text) || !strings.Contains(said, "enrich texts sealed-by-us") || mystery {
 			t.Errorf("exit code %d: %s", code, said)
 		}
 		must(t, r.cmd.Process.Kill())

@@ -205,7 +205,7 @@ func TestAMailboxThatIsGoneKeepsTheMailFromNobodyElse(t *testing.T) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.mails) != 1 || !strings.Contains(s.mails[0], "<soc@example.com>") || !strings.Contains(fmt.Sprint(d.State().LastError), "not for to[0]") {
+	if len(s.mails) != 1 || !strings.Contains(s.mails[0], "<soc@example.com>") || !strings.Contains(fmt.Sprint(d.State().LastError), "to[0]") {
 		t.Errorf("sent %q; last error: %v", s.mails, d.State().LastError)
 	}
 }

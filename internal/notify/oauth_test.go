@@ -10,6 +10,7 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/platform/strictyaml"
+	"custom-vault/test/golden"
 )
 
 // exchange takes no password, and only the token that is valid.
@@ -75,19 +76,21 @@ func TestAMailWaitsForAProviderThatGivesNoToken(t *testing.T) {
 func TestTheConfigurationSaysWhatEndsAndWhatOAuthLacks(t *testing.T) {
 	t.Parallel()
 	const mail = "kind: mail, url: 'smtp://smtp.office365.com:587', from: a@example.com, to: [b@example.com], user: a"
-	for keys, want := range map[string]string{
-		"kind: opsgenie": "5 April 2027", "kind: jsm": "", "kind: opsgenie, url: 'https://api.atlassian.com/jsm/ops/integration/v2/alerts'": "",
-		mail: "end of 2026", mail + ", oauth_url: 'https://x/token', oauth_client_id: app": "",
-		mail + ", oauth_url: 'http://x/token', oauth_client_id: app": "plain http", mail + ", oauth_url: 'https://x/token'": "needs oauth_client_id",
-		mail + ", oauth_client_id: app": "is missing",
+	for keys, objects := range map[string]bool{
+		"kind: opsgenie": true, "kind: jsm": false, "kind: opsgenie, url: 'https://api.atlassian.com/jsm/ops/integration/v2/alerts'": false,
+		mail: true, mail + ", oauth_url: 'https://x/token', oauth_client_id: app": false,
+		mail + ", oauth_url: 'http://x/token', oauth_client_id: app": true, mail + ", oauth_url: 'https://x/token'": true,
+		mail + ", oauth_client_id: app": true,
 	} {
 		cfg, err := config.File{Text: []byte("notify: [{name: n, token_file: /t, " + keys + "}]")}.Check(nil)
 		said := strings.Join(cfg.Doubts(), "")
 		if err != nil {
 			said = err.Error()
 		}
-		if !strings.Contains(said, want) || want == "" && said != "" {
-			t.Errorf("%s: %q, want %q", keys, said, want)
+		if objects {
+			golden.CheckLines(t, keys, said, "notify[0]")
+		} else if said != "" {
+			t.Errorf("%s: %q", keys, said)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/response"
+	"custom-vault/test/golden"
 )
 
 // allActs has rules that ask for each act because of a single read, in the modes of revoke, disable and seal.
@@ -74,8 +76,11 @@ func TestEachActHasItsOwnIntentOrApproval(t *testing.T) {
 		}
 		told := gjson.Get(w.outbox(t)[d.Event.ID], "custom_vault.decision")
 		if got := append(d.Event.Decision.Also, told.Get("action").String()); !slices.Equal(got, taken) ||
-			len(taken) > 1 && (!told.Get("also").IsArray() || !strings.Contains(w.outbox(t)[d.Event.ID], "It also")) {
+			len(taken) > 1 && !told.Get("also").IsArray() {
 			t.Errorf("%v: the event tells %s of %v", modes, told, taken)
+		}
+		if len(taken) > 1 {
+			golden.Check(t, fmt.Sprint(modes), d.Event.Sentence)
 		}
 	}
 }

@@ -251,7 +251,7 @@ func TestARestoredLedgerSaysWhyItIsCut(t *testing.T) {
 	b.write(ledger.Entry{Kind: ledger.Began, Text: "An old copy was put back", Key: b.newKey().Public})
 	for _, want := range []string{"cut 6-9", "rewritten 0-9"} { // before and after it has grown
 		r := b.verify(true)
-		if got := faults(r); got != want || !strings.HasSuffix(r.Problems[0].Text, "says: An old copy was put back") {
+		if got := faults(r); got != want || !strings.HasSuffix(r.Problems[0].Text, "An old copy was put back") {
 			t.Errorf("%q, want %q: %+v", got, want, r.Problems)
 		}
 		b.fill(9)

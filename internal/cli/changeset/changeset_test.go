@@ -425,9 +425,7 @@ func TestLinksAreNotFollowed(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.Symlink("/etc/passwd", filepath.Join(dir, "link")))
 	_, err := Compare(t.Context(), []Change{{Thing: File(filepath.Join(dir, "link")), Want: Exactly(text("x", 0o600))}})
-	if err == nil || !strings.Contains(err.Error(), "symbolic link") {
-		t.Errorf("error %v", err)
-	}
+	golden.CheckError(t, "", err)
 }
 
 func TestWhatPeopleSee(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"custom-vault/internal/wazuh/manager"
+	"custom-vault/test/golden"
 )
 
 // People replace the certificate of the Wazuh API, or let it expire.
@@ -32,7 +33,9 @@ func TestTheCertificateOfTheAPI(t *testing.T) {
 	if text := string(withAPI(nil, a, "/etc")); !strings.Contains(text, `server_name: "wazuh.example.com"`) {
 		t.Errorf("the configuration is\n%s", text)
 	}
-	if _, err := with("localhost", -time.Hour); err == nil || !strings.Contains(err.Error(), "expired on") {
-		t.Errorf("error %v", err)
+	_, err = with("localhost", -time.Hour)
+	if err == nil {
+		t.Fatal("an expired certificate is taken")
 	}
+	golden.Check(t, "expired", golden.MaskTimes(err.Error()))
 }

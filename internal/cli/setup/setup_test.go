@@ -573,17 +573,19 @@ func TestWrongAnswersChangeNothing(t *testing.T) {
 	t.Parallel()
 	dir := testManager(t, stock(t))
 	before := tree(t, dir)
-	for want, spoil := range map[string]func(*Answers){
-		"https":            func(a *Answers) { a.Nodes = []string{"001=http://127.0.0.1:1"} },
-		"on both":          func(a *Answers) { a.Nodes = []string{"001=https://127.0.0.1:1", "001=https://127.0.0.2:1"} },
-		"no absolute path": func(a *Answers) { a.AuditLog = "/a</location>" },
-		"no name":          func(a *Answers) { a.Group = "../rules" },
-		"--node":           func(a *Answers) { a.Nodes, a.APIPassword = nil, "file" },
+	for name, spoil := range map[string]func(*Answers){
+		"plain http":          func(a *Answers) { a.Nodes = []string{"001=http://127.0.0.1:1"} },
+		"one agent twice":     func(a *Answers) { a.Nodes = []string{"001=https://127.0.0.1:1", "001=https://127.0.0.2:1"} },
+		"markup in the path":  func(a *Answers) { a.AuditLog = "/a</location>" },
+		"a path as the group": func(a *Answers) { a.Group = "../rules" },
+		"a password, no node": func(a *Answers) { a.Nodes, a.APIPassword = nil, "file" },
 	} {
 		answers := connecting(dir)
 		spoil(&answers)
-		if _, err := setUp(t, dir, answers, (*Setup).Do); err == nil || !strings.Contains(err.Error(), want) || !cmp.Equal(before, tree(t, dir)) {
-			t.Errorf("want %q and no change: %v", want, err)
+		_, err := setUp(t, dir, answers, (*Setup).Do)
+		golden.CheckError(t, name, err)
+		if !cmp.Equal(before, tree(t, dir)) {
+			t.Errorf("%s: the files have changed", name)
 		}
 	}
 }

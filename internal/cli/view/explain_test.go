@@ -40,8 +40,8 @@ func TestForeignPlacesAreShownBoundedAndEscaped(t *testing.T) {
 	var out strings.Builder
 	must(t, report.WriteText(&out))
 	text := out.String()
-	if !strings.Contains(text, "other places: 140 alerts") || strings.Contains(text, "\x1b") ||
-		strings.Contains(text, strings.Repeat("x", maxLocation)) {
+	golden.CheckLines(t, "the other places", text, " 140 ")
+	if strings.Contains(text, "\x1b") || strings.Contains(text, strings.Repeat("x", maxLocation)) {
 		t.Errorf("%q", text)
 	}
 }

@@ -128,9 +128,10 @@ func TestTheMonthsPageShowsHostileNamesAsText(t *testing.T) {
 			t.Errorf("%q: the page has %q", name, found)
 		}
 		if shown := html.UnescapeString(string(page)); !strings.Contains(shown, display.Visible(name)) ||
-			strings.Contains(shown, "\u202e") || !strings.Contains(shown, "<h1>1 incident in November 2026</h1>") {
+			strings.Contains(shown, "\u202e") {
 			t.Errorf("%q is not shown as it is", name)
 		}
+		golden.CheckLines(t, "the heading", string(page), "<h1>")
 	}
 }
 

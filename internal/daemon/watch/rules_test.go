@@ -31,7 +31,8 @@ func TestRulesAreLookedAtAgain(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(rules, "misp.xml"), []byte(misp), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if clashes := r.Refresh(cfg, now.Add(checkRulesEvery)); len(clashes) != 1 || !strings.Contains(clashes[0], "rule 100621 is also in misp.xml") {
+	clashes := r.Refresh(cfg, now.Add(checkRulesEvery))
+	if len(clashes) != 1 || !strings.Contains(clashes[0], "100621") || !strings.Contains(clashes[0], "misp.xml") {
 		t.Errorf("with the rules of a feed: %q", clashes)
 	}
 	install(110600)

@@ -338,9 +338,7 @@ func compiledRules(t testing.TB, rules ...Rule) *RuleSet {
 
 func TestCompileRefusesARuleThatNamesWhatDoesNotExist(t *testing.T) {
 	_, err := Compile("test", []Rule{{Name: "typo", When: `rule.lvl > 3`}})
-	if err == nil || !strings.Contains(err.Error(), "lvl") || !strings.Contains(err.Error(), "rule 1, when, character ") {
-		t.Errorf("error %v", err)
-	}
+	golden.CheckError(t, "", err)
 	if _, err := Compile("test", []Rule{{Name: "number", When: `rule.level + 1`}}); err == nil {
 		t.Error("a condition that is no condition was taken")
 	}

@@ -203,9 +203,10 @@ func TestAFileOfTheWrongKindIsNamed(t *testing.T) {
 func TestOddLinesAreCounted(t *testing.T) {
 	t.Parallel()
 	report, _, err := run(t, text(slices.Insert(story(), 2, "what", "ever")))
-	if err != nil || len(report.Faults) != 1 || report.Faults[0].Line != 3 || !strings.Contains(report.Faults[0].Text, "2 such lines") {
-		t.Errorf("%v, %+v", err, report.Faults)
+	if err != nil || len(report.Faults) != 1 || report.Faults[0].Line != 3 {
+		t.Fatalf("%v, %+v", err, report.Faults)
 	}
+	golden.CheckLines(t, "", report.Faults[0].Text, "2 ")
 }
 
 func TestRootTokensAndWideRights(t *testing.T) {

@@ -4,8 +4,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 func listen(t *testing.T, path string) {
@@ -33,9 +34,8 @@ func TestWhatADeadProcessLeftIsTaken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Listen(path, 0o600); err == nil || !strings.Contains(err.Error(), "another process") {
-		t.Fatalf("taken from a process that listens: %v", err)
-	}
+	_, err = Listen(path, 0o600)
+	golden.CheckError(t, "a socket of a process that listens", err)
 	first.SetUnlinkOnClose(false)
 	if err := first.Close(); err != nil {
 		t.Fatal(err)

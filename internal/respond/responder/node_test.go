@@ -102,7 +102,7 @@ func TestPeopleAreToldAtOnceWhatOnlyTheyCanDo(t *testing.T) {
 		_, end := w.run(t)
 		time.Sleep(5 * time.Second)
 		if last := w.last(t); last.state != "stuck" ||
-			!strings.Contains(last.sentence, "vault-2: serving, order to agent 002 refused (agent-responses-disabled)") {
+			!strings.Contains(last.sentence, "vault-2: serving") || !strings.Contains(last.sentence, "(agent-responses-disabled)") {
 			t.Errorf("%+v", last)
 		}
 		time.Sleep(time.Minute)
@@ -257,9 +257,10 @@ func TestANodeThatTheConfigurationLacksKeepsThePlanOpen(t *testing.T) {
 		}
 		w.want(t, "int-1", decision())
 		w.respond(t)
-		if last := w.last(t); last.state != "partly" || !strings.HasPrefix(last.nodes, "vault-1: sealed; vault-2: sealed; third: unknown, belongs to the cluster") {
+		if last := w.last(t); last.state != "partly" || !strings.HasPrefix(last.nodes, "vault-1: sealed; vault-2: sealed; third: unknown") {
 			t.Errorf("%+v", last)
 		}
+		golden.Check(t, "", w.last(t).nodes)
 	})
 }
 

@@ -198,9 +198,10 @@ func TestAPlanThatReachedNobodyHasFailedAndTheNextAlertMayTryAgain(t *testing.T)
 		w.down = errors.New("connection refused")
 		w.want(t, "int-1", decision())
 		w.respond(t)
-		if last := w.last(t); last.state != "failed" || !strings.Contains(last.sentence, "was NOT sealed") {
+		if last := w.last(t); last.state != "failed" {
 			t.Errorf("%+v", last)
 		}
+		golden.Check(t, "", w.last(t).sentence)
 		w.change(func() { w.down = nil })
 		w.want(t, "int-2", decision())
 		w.respond(t)
@@ -375,9 +376,10 @@ func TestAPlanThatCannotBeReadEndsAndIsTold(t *testing.T) {
 		w.want(t, "int-1", decision())
 		w.respond(t)
 		all := w.eventState(t)
-		if got := w.states(t); got != "partly partly dispatched sealed" || !strings.Contains(all[1].detail, "newer release") {
-			t.Errorf("told %+v", all)
+		if got := w.states(t); got != "partly partly dispatched sealed" {
+			t.Fatalf("told %+v", all)
 		}
+		golden.Check(t, "", all[1].detail)
 	})
 }
 

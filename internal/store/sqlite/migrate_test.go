@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"custom-vault/internal/store/storetest"
+	"custom-vault/test/golden"
 )
 
 // plain opens a database without this program.
@@ -144,9 +146,10 @@ func TestANewerSchemaIsRefusedAndLeftAlone(t *testing.T) {
 	}
 	for range 2 { // the lock is given back
 		_, err := Open(t.Context(), dir)
-		if err == nil || !strings.Contains(err.Error(), "newer release") || !strings.Contains(err.Error(), "version 99") || !strings.Contains(err.Error(), path) {
-			t.Errorf("error %v", err)
+		if err == nil || !strings.Contains(err.Error(), " 99") || !strings.Contains(err.Error(), path) {
+			t.Fatalf("error %v", err)
 		}
+		golden.Check(t, "", regexp.MustCompile(`\b\d\d\b`).ReplaceAllString(err.Error(), "N"))
 	}
 	is, err := os.ReadFile(path)
 	if err != nil || !slices.Equal(was, is) {

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/storetest"
+	"custom-vault/test/golden"
 )
 
 func TestSuite(t *testing.T) {
@@ -133,9 +134,8 @@ func TestTheFolderMustBeOurs(t *testing.T) {
 		}
 	}
 	for name, dir := range map[string]string{"missing": filepath.Join(t.TempDir(), "none"), "a file": file} {
-		if _, err := Open(t.Context(), dir); err == nil || !strings.Contains(err.Error(), "store folder") {
-			t.Errorf("%s: %v", name, err)
-		}
+		_, err := Open(t.Context(), dir)
+		golden.CheckError(t, name, err)
 	}
 	// Root can open every folder, and would leave files behind that the daemon cannot.
 	if err := checkOwner("dir", 998, 0); err == nil || !strings.Contains(err.Error(), "sudo -u") {

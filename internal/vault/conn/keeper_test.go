@@ -169,9 +169,10 @@ func TestPeriodicTokenLivesOnByRenewal(t *testing.T) {
 			!slices.Equal(own.Accessors, []string{"acc", alert.HashPrefix + "acc"}) {
 			t.Errorf("State = %+v", own)
 		}
-		if all := notes(); len(all) != 1 || !strings.Contains(all[0].Text, "good for 1h0m0s, renewed in") {
-			t.Errorf("notes at start: %+v", all)
+		if all := notes(); len(all) != 1 {
+			t.Fatalf("notes at start: %+v", all)
 		}
+		golden.CheckLines(t, "at the start", notes()[0].Text, "1h0m0s")
 		time.Sleep(4 * time.Hour)
 		synctest.Wait()
 		// 4 hours at 20 minutes each, give or take a tenth.
@@ -369,9 +370,10 @@ func TestTokenThatCannotBeRenewedSaysSo(t *testing.T) {
 		if n := vault.count("auth/token/renew-self"); n != 0 {
 			t.Errorf("%d renewals of root", n)
 		}
-		if all := notes(); len(all) != 1 || !strings.Contains(all[0].Text, "never expires") {
-			t.Errorf("notes: %+v", all)
+		if all := notes(); len(all) != 1 {
+			t.Fatalf("notes: %+v", all)
 		}
+		golden.Check(t, "", notes()[0].Text)
 	})
 }
 
