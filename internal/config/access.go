@@ -23,7 +23,7 @@ type Access struct {
 type Person struct {
 	User    string         `yaml:"user" doc:"Name of a Unix user, or the numeric ID of one that is not in /etc/passwd, as with LDAP."`
 	Group   string         `yaml:"group" doc:"Or the name or ID of a Unix group: every user whose login session has it."`
-	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill and invite. invite is for enrich console, and lets its holder become any console user."`
+	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, drill, secrets and invite. secrets shows who uses which secret. invite is for enrich console, and lets its holder become any console user."`
 	Approve string         `yaml:"approve" doc:"The highest response that they may approve or reject: revoke, disable or seal. Empty: none."`
 }
 

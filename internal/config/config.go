@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/declared"
+	"custom-vault/internal/domain/usage"
 	"custom-vault/internal/domain/wazuh"
 )
 
@@ -190,6 +191,8 @@ type Store struct {
 	ServerName   string        `yaml:"server_name" doc:"Name or common name in the database's certificate. Empty: the host in store.url."`
 	Manager      string        `yaml:"manager" doc:"Name of this manager among those that share that database. Empty: its node_name in the Wazuh cluster, or else the host's name."`
 	Keep         time.Duration `yaml:"keep" doc:"How long incidents, their evidence, plans and events are kept after they were handled, at least 48h. What still waits is never deleted."`
+	UsageKeep    time.Duration `yaml:"usage_keep" doc:"How long the usage index keeps a row after its last use, at least 48h."`
+	UsageRows    int           `yaml:"usage_rows" doc:"How many rows about secrets the usage index keeps for one identity. Above it, the least recently used rows are deleted."`
 	MaxSize      int           `yaml:"max_size" doc:"Maximum size of the database in MiB. Above it, delivered events and alerts outside incidents are deleted after 48 hours. Incidents, responses, certificates and the ledger are never deleted early."`
 }
 
@@ -228,7 +231,7 @@ func Default() Config {
 			DrillEvery: time.Hour, StaleAfter: 15 * time.Minute, HaltFile: "/etc/custom-vault/halt",
 		},
 		Publish: Publish{What: "notable", Pace: 1500, SeenWithin: time.Minute, NotificationsPerDay: 20},
-		Store:   Store{Dir: "/var/lib/custom-vault", Keep: 30 * 24 * time.Hour, MaxSize: 4096},
+		Store:   Store{Dir: "/var/lib/custom-vault", Keep: 30 * 24 * time.Hour, MaxSize: 4096, UsageKeep: defaultUsageKeep, UsageRows: usage.DefaultMaxRows},
 		Control: Control{Socket: "/run/custom-vault/control.sock"},
 		Access:  Access{ApproveWithin: 15 * time.Minute, Approvers: Approvers{Seal: 1, Revoke: 1, Disable: 1}},
 		Console: Console{Session: time.Hour, OIDC: OIDC{GroupsClaim: "groups"}},

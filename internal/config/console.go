@@ -44,7 +44,7 @@ type ConsolePerson struct {
 	Group   string         `yaml:"group" doc:"Or a group at the provider."`
 	Subject string         `yaml:"subject" doc:"Or one person at the provider, by the claim sub."`
 	User    string         `yaml:"user" doc:"With name or subject: the same person's unix user, by name or number. Only with it can one approval come from the console and another from enrich approve."`
-	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke."`
+	May     []access.Right `yaml:"may" doc:"Any of halt, resume, silence, close, seal, revoke, secrets."`
 	Approve string         `yaml:"approve" doc:"The highest response that they may approve or reject: revoke, disable or seal. Empty: none."`
 }
 

@@ -15,6 +15,9 @@ import (
 // copy of a line may come hours after it. An alert that is forgotten earlier would be handled twice.
 const ShortestKeep = 48 * time.Hour
 
+// defaultUsageKeep covers a job that runs once a year.
+const defaultUsageKeep = 400 * 24 * time.Hour
+
 // maxSocketPath is what fits into a sockaddr_un with its closing NUL (unix(7)).
 const maxSocketPath = 107
 
@@ -57,6 +60,10 @@ const postgresHost = `(?:[\w.-]+|\[[0-9a-fA-F:.]+\])(?::\d{1,5})?`
 var postgresURL = regexp.MustCompile(`^postgres(?:ql)?://[\w.%-]+@` + postgresHost + `(?:,` + postgresHost + `){0,7}/[\w.-]+$`)
 
 func (cfg *Config) checkOperation(c *checker) {
+	c.within("$.store.usage_keep", cfg.Store.UsageKeep, ShortestKeep, 10*365*24*time.Hour)
+	if rows := cfg.Store.UsageRows; rows < 1000 || rows > 1_000_000 {
+		c.fail("$.store.usage_rows", "%d is not between 1000 and 1000000", rows)
+	}
 	c.within("$.store.keep", cfg.Store.Keep, ShortestKeep, 10*365*24*time.Hour)
 	c.count("$.store.max_size", cfg.Store.MaxSize, 64, 1_000_000)
 	if cfg.Store.URL != "" {

@@ -27,7 +27,7 @@ func (inst *instance) runPruning(ctx context.Context) error {
 
 func (inst *instance) pruneStore(ctx context.Context, now time.Time) error {
 	over, err := inst.store.Retain(ctx, store.Retention{
-		Keep: inst.cfg.Store.Keep, MaxBytes: int64(inst.cfg.Store.MaxSize) << 20,
+		Keep: inst.cfg.Store.Keep, UsageKeep: inst.cfg.Store.UsageKeep, MaxBytes: int64(inst.cfg.Store.MaxSize) << 20,
 		Stepped: func(table string, rows int) {
 			if inst.monitor.Pruned(table, rows); rows >= store.PruneRows {
 				wait.For(ctx, stepPause)

@@ -159,6 +159,11 @@ func (s *sharedState) restoreSuspects(ctx context.Context, cfg config.Config, no
 		return err
 	}
 	s.memory.Restore(waits)
+	wraps, err := s.store.Wraps(ctx)
+	if err != nil {
+		return err
+	}
+	s.memory.RestoreWraps(wraps)
 	if err := s.restoreLosses(ctx, now); err != nil {
 		return err
 	}

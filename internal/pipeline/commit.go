@@ -67,6 +67,7 @@ func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 		p.publish(j, *d.Event, d.Alert)
 	}
 	p.addLineage(j, d)
+	p.addUsage(j, &d.Identified, d.Input.Declared)
 	j.commit.Memories = append(j.commit.Memories, d.replacement()...)
 	p.addResponses(j, d, snap)
 	p.addSuspect(j, d, snap)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/declared"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/store"
@@ -124,6 +125,7 @@ func (p *Pipeline) decideBatch(j *job, snap *snapshot) {
 		switch {
 		case in.own():
 			j.commit.Alerts = append(j.commit.Alerts, in.row("own"))
+			p.addUsage(j, &j.identified[i], declared.Known{})
 		case in.awaited == pending.Response:
 			p.decideAfterResponse(j, in, snap)
 		case in.before != nil:

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/domain/loss"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/domain/repeat"
+	"custom-vault/internal/domain/usage"
 	"custom-vault/internal/pipeline/pending"
 	"custom-vault/internal/pipeline/screen"
 	"custom-vault/internal/store"
@@ -47,6 +48,7 @@ type Memory struct {
 	held      held
 	digests   map[string]*dailyDigest // by cluster
 	meters    meters
+	tracker   *usage.Tracker
 
 	unstored []store.Commit // what the pipeline before could not store, in its order; see TakeOver
 	restored []store.Wait   // alerts that waited when the process before ended; taken by the first pipeline
@@ -83,7 +85,7 @@ func NewMemory() *Memory {
 		Losses: loss.NewTracker(), windows: observe.New(observe.MaxSubjects), findings: observe.NewFindings(),
 		intruders: screen.NewIntruders(), foreign: screen.NewForeignLines(), newcomers: make(map[string]*newcomers),
 		pending: pending.New[*Decided](), baselines: baseline.New(), repeats: repeat.NewFolder(),
-		digests: make(map[string]*dailyDigest),
+		digests: make(map[string]*dailyDigest), tracker: usage.NewTracker(),
 	}
 }
 

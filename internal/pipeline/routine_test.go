@@ -42,6 +42,9 @@ func (w *world) routineReads(accessor string, n int) (lines []string) {
 
 func (w *world) retain(t *testing.T, maxBytes int64) (over bool) {
 	t.Helper()
+	if err := w.store.FoldUsage(t.Context(), w.cfg.Store.UsageRows); err != nil {
+		t.Fatal(err)
+	}
 	over, err := w.store.Retain(t.Context(), store.Retention{Keep: w.cfg.Store.Keep, MaxBytes: maxBytes, Stepped: func(string, int) {}}, w.clock.now())
 	if err != nil {
 		t.Fatal(err)

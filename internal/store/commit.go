@@ -11,6 +11,7 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/lineage"
+	"custom-vault/internal/domain/usage"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -67,6 +68,7 @@ type Commit struct {
 	Memories  []Memory
 	Edges     []lineage.Edge
 	Uses      []lineage.Use
+	Usage     []usage.Event
 	Entries   []ledger.Entry // for the ledger, beside those that intents bring along
 }
 
@@ -146,7 +148,7 @@ func (w *transaction) commit(c Commit) error {
 	if err := w.waits(c.Waits); err != nil {
 		return err
 	}
-	if err := errors.Join(w.memories(c.Memories), w.lineage(c.Edges, c.Uses)); err != nil {
+	if err := errors.Join(w.memories(c.Memories), w.lineage(c.Edges, c.Uses), w.usage(c.Usage)); err != nil {
 		return err
 	}
 	return w.marks(c)

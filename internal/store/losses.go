@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/loss"
+	"custom-vault/internal/domain/usage"
 )
 
 // losses is the kind of memory under which lost audit records are kept.
@@ -48,7 +49,14 @@ func (s *Store) KeepLosses(ctx context.Context, all []loss.Loss, meters ...loss.
 		subject := fmt.Sprintf("%s %+q", m.Agent, m.Location)
 		memories = append(memories, Memory{Kind: auditMeters, Cluster: m.Cluster, Subject: subject, Last: m.Used, Detail: string(detail)})
 	}
-	return s.write(ctx, func(w *transaction) error { return w.memories(memories) })
+	return s.write(ctx, func(w *transaction) error {
+		for _, l := range all { // the usage index outlives the memories
+			if err := w.usageSpans(l.Cluster, spanLost, []usage.Span{{From: l.From, Until: l.Until}}); err != nil {
+				return err
+			}
+		}
+		return w.memories(memories)
+	})
 }
 
 const selectLosses = `SELECT detail FROM memories WHERE kind=$1 AND last>=$2 ORDER BY last`

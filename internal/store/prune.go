@@ -16,6 +16,7 @@ const PruneRows = 300
 type rowSet struct {
 	table, key, old string
 	life            time.Duration // 0: Retention.Keep
+	usage           bool          // it lives for Retention.UsageKeep
 }
 
 // prunable has every table that is pruned. What is pending, waiting or running is in none of these conditions, and the
@@ -34,6 +35,9 @@ var prunable = []rowSet{
 	{table: "memories", key: "kind, cluster, subject", old: "last<$1 ORDER BY last"},
 	allOffspring,
 	allUses,
+	{table: "usage", key: "cluster, kind, path, op, subject", old: "last<$1 ORDER BY last", usage: true},
+	{table: "usage_identities", key: "cluster, subject", old: "last<$1 ORDER BY last", usage: true},
+	{table: "usage_spans", key: "cluster, origin, first", old: "last<$1", usage: true},
 	{table: "disabled", key: "plan", old: "ended<>0 AND ended<$1"},
 	{table: "approvals", key: "id", old: "state<>'waiting' AND ended<$1"},
 	{table: "plans", key: "id", old: "state<>'running' AND ended<$1"},
@@ -63,8 +67,9 @@ func Tables() []string {
 
 // Retention is what an operator allows the store.
 type Retention struct {
-	Keep     time.Duration
-	MaxBytes int64
+	Keep      time.Duration
+	UsageKeep time.Duration // 0: Keep
+	MaxBytes  int64
 	// Stepped is called after each step with the rows that it has deleted. It may pause, and ends Retain by ending the context.
 	Stepped func(table string, rows int)
 }
@@ -84,7 +89,11 @@ func (s *Store) Retain(ctx context.Context, r Retention, now time.Time) (over bo
 		return nil
 	}
 	for _, set := range prunable {
-		if err := steps(set, cmp.Or(set.life, r.Keep), func() (bool, error) { return true, nil }); err != nil {
+		life := set.life
+		if set.usage {
+			life = r.UsageKeep
+		}
+		if err := steps(set, cmp.Or(life, r.Keep), func() (bool, error) { return true, nil }); err != nil {
 			return false, err
 		}
 	}

@@ -63,7 +63,8 @@ func (l Lease) Over(now time.Time) bool { return !l.Until.IsZero() && !now.Befor
 type Store struct {
 	engine         Engine
 	writer, reader *sql.DB
-	statements     sync.Map // query text → *sql.Stmt of reader
+	statements     sync.Map   // query text → *sql.Stmt of reader
+	folding        sync.Mutex // keeps folding and learning of usage apart
 	routes         atomic.Pointer[[]event.Route]
 }
 

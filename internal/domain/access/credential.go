@@ -49,7 +49,7 @@ func (c Credential) Expired(now time.Time) bool { return !c.Expires.IsZero() && 
 
 // TokenRights are those that a token can have. An approval takes a person.
 func TokenRights() []Right {
-	return []Right{Look, Read, Halt, Resume, Silence, Close, Seal, Revoke, Drill}
+	return []Right{Look, Read, Halt, Resume, Silence, Close, Seal, Revoke, Drill, Secrets}
 }
 
 // Principal is whoever sends a token.

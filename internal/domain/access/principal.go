@@ -29,7 +29,7 @@ type Principal struct {
 }
 
 // StoreReader is whoever has opened the store's files.
-func StoreReader() Principal { return Principal{Method: ByFileAccess, Rights: []Right{Read}} }
+func StoreReader() Principal { return Principal{Method: ByFileAccess, Rights: []Right{Read, Secrets}} }
 
 // Check returns a *Refused unless the principal has the right. Any right implies Look.
 func (p Principal) Check(right Right) error {

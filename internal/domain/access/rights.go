@@ -18,6 +18,8 @@ const (
 	Seal    Right = "seal"
 	Revoke  Right = "revoke"
 	Drill   Right = "drill"
+	// Secrets is the right to see who uses which secret, and what is unused. It shows paths and names, and no value.
+	Secrets Right = "secrets"
 	// Invite is the right to give and take access to the console. Whoever has it can become anybody there.
 	Invite Right = "invite"
 )
@@ -36,7 +38,7 @@ const Accept Right = "accept rules"
 const Pin Right = "pin protected names"
 
 // Rights are those that are granted by name.
-func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill, Invite} }
+func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill, Secrets, Invite} }
 
 // Approving is the right to say yes or no to an act.
 func Approving(act escalation.Action) Right { return Right("approve " + act.String()) }

@@ -100,6 +100,10 @@ type Response struct {
 	SecretIDAccessor string    `json:"-"`
 	TTL              int64     `json:"-"` // of a secret id or an identity token, in seconds
 	Expires          time.Time `json:"-"` // of a certificate
+
+	// For the usage index.
+	HasData     bool `json:"-"` // the answer holds data, and not only the status of a deleted version
+	Unversioned bool `json:"-"` // the data is a secret of KV version 1
 }
 
 // HashPrefix is how an audit device marks a hashed value.
@@ -170,6 +174,8 @@ func (r *Record) readResponse(response object) {
 		WrapCreationPath: text(wrap.get("creation_path"), maxPath),
 		LeaseID:          text(response.get("secret").get("lease_id"), maxPath),
 	}
+	r.Response.Unversioned = r.MountType == "kv" && len(data) > 0 && response.get("secret").isObject()
+	r.Response.HasData = r.Response.Unversioned || (len(data) > 0 && !data.get("http_status_code").exists())
 	if r.Response.WrapAccessor != "" {
 		r.Response.WrapToken = HashOf(text(wrap.get("token"), maxName))
 	}

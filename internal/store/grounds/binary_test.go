@@ -28,6 +28,7 @@ var notFilled = []string{
 	".Alert.Record.SecretID", ".Alert.Record.SetsPassword", ".Alert.Record.Response.AuthToken", ".Alert.Record.Response.SecretID",
 	".Alert.Record.MountAccessor", ".Alert.Record.RoleID",
 	".Alert.Record.Response.SecretIDAccessor", ".Alert.Record.Response.TTL", ".Alert.Record.Response.Expires",
+	".Alert.Record.Response.HasData", ".Alert.Record.Response.Unversioned",
 	".Again.Cooling", ".Again.InSession", ".Again.Besides", ".Again.Found.Age", ".Again.Found.Same",
 }
 

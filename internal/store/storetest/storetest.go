@@ -70,6 +70,10 @@ func Run(t *testing.T, open Open) {
 		testAnInvitationIsUsedOnceAndInTime,
 		testPagesOfIncidentsMissNoneAndRepeatNone,
 		testTalliesFollowTheLedger,
+		testUsageIsCountedOnceAcrossRepeatedCommitsAndAReopening,
+		testStoredUsageEqualsUsageInMemory,
+		testAPeriodIsLearnedOnce,
+		testUsageOutlivesIncidents,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {
 			t.Parallel()

@@ -58,4 +58,4 @@ console:
 # Every command in the container runs as this user, and can read its secrets.
 access:
   people:
-    - {user: custom-vault, may: [halt, resume, silence, close, seal, revoke, drill, invite], approve: seal}
+    - {user: custom-vault, may: [halt, resume, silence, close, seal, revoke, drill, secrets, invite], approve: seal}
