@@ -30,11 +30,13 @@ var wings = [][]wing{
 // limits narrow the arrows further.
 var limits = []limit{
 	{from: in("respond"), never: in("config"), why: "respond gets its settings as values"},
-	{from: in("domain"), except: in("domain/rules", "domain/lineage"),
+	{from: in("domain"), except: in("domain/rules", "domain/lineage", "domain/usage"),
 		only: slices.Concat(pure, in("domain", "platform/display", "github.com/expr-lang/expr", "github.com/tidwall/gjson",
-			"github.com/dlclark/regexp2", "github.com/hashicorp/golang-lru/v2/simplelru")),
+			"github.com/dlclark/regexp2", "github.com/hashicorp/hcl", "github.com/hashicorp/golang-lru/v2/simplelru")),
 		why: "domain decides without clock, file or network: add a package that uses none of them to the list named pure"},
 	{from: in("domain/lineage"), only: slices.Concat(pure, in("context", "domain")), why: "it passes its caller's deadline to a source"},
+	{from: in("domain/usage"), why: "it passes its caller's deadline to a source",
+		only: slices.Concat(pure, in("context", "domain", "platform/display", "github.com/hashicorp/golang-lru/v2/simplelru"))},
 	{from: in("platform/display", "platform/report"), only: pure, why: "pure packages import them"},
 	{from: in("respond/order"), only: slices.Concat(pure, in("crypto", "domain/wazuh")), why: "whether an order is obeyed is a pure decision"},
 	{from: in("integrations", "wazuh/journal"), only: in(stdlib, "wazuh/journal"), why: "the hook starts once for each alert"},

@@ -94,6 +94,7 @@ func looking(m *machine) [][]string {
 		{"replay", file}, {"replay", "--json", "--rules", "default", "--rules", "article", file},
 		{"explain", file}, {"explain", "--json", file}, {"explain", "--why-not", "seal", file}, {"explain", "1.5"}, {"explain", "--why-not", "revoke", "1.5"},
 		{"incident", "list", "--least", "record"}, {"incident", "show", "inc-1"}, {"incident", "show", "--raw", "last"}, {"incident", "search", "prod"}, {"show", "--json", "inc-1"},
+		{"secret", "secret/x"}, {"unused"},
 		{"protected", "list"}, {"scan", file}, {"baseline", "show", "bob"}, {"report"}, {"report", "--json", "--month", "2026-01"},
 		{"rules", "show"}, {"rules", "lint", "default"}, {"rules", "test", "--run", "notable"}, {"rules", "reference"},
 		{"ruleset", "list"}, {"ruleset", "write", "--home", m.path("ossec"), m.path("ruleset")}, {"texts"}, {"manual"},
@@ -157,6 +158,7 @@ func TestACommandThatLooksNeverActs(t *testing.T) {
 		codes := map[string]int{
 			"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable,
 			"console": exit.Unreachable, "baseline": exit.Unreachable, "protected": exit.Unreachable, "notify": exit.Unreachable,
+			"secret": exit.Unreachable, "unused": exit.Unreachable,
 			"verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed,
 		}
 		if code != codes[name] {

@@ -17,6 +17,7 @@ func (inst *instance) serviceDeps() service.Deps {
 		Index: inst.store, InForce: inst.store, Credentials: inst.store, Vitals: inst.vitals,
 		Approvals: inst.approvals, Responder: inst.responder, Readiness: inst.drills, Revoker: inst.revoker,
 		Vault: operatorVault{inst.vaults, inst}, Learner: inst.memory, Arming: inst.arming, LoggedIn: inst.consoleMemory.LoggedIn,
+		Usage: inst.store.Reader(), UsageLearner: inst.store, Catalog: inst.vaults,
 		Pins: inst.vaults, Patience: &inst.patience, Receivers: inst.receivers, Status: inst.status, OnOrder: func() {},
 		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, SharedHalt: inst.sharedHalt(), Report: inst.report,
 	}

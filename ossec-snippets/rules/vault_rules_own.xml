@@ -1,5 +1,5 @@
 <!--
-  Requests of custom-vault itself. Ids 100809, 100880 to 100889. The daemon asks Vault who owns an accessor, revokes tokens and disables entities, and vault-seal
+  Requests of custom-vault itself. Ids 100809, 100879 to 100889. The daemon asks Vault who owns an accessor, revokes tokens and disables entities, and vault-seal
   seals Vault. Without these rules such requests raise alerts: ten look-ups within a minute raise 100617, each new identity 100853, each token that has ended
   100613, each entity that is disabled 100762, and each seal 100744.
 
@@ -22,7 +22,7 @@
 
   <rule id="100880" level="0">
     <if_sid>100619,100711</if_sid>
-    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
+    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^update$</field>
     <field name="request.path" type="pcre2">^(?:auth/token/(?:lookup-accessor|renew-self)|sys/capabilities-accessor|sys/audit-hash/(?!.*/\.).+)$</field>
     <description>Lookup token request about an accessor, or its renewal.</description>
@@ -30,7 +30,7 @@
 
   <rule id="100881" level="0">
     <if_sid>100619,100711</if_sid>
-    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
+    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^read$</field>
     <field name="request.path" type="pcre2">^(?:auth/token/lookup-self|sys/(?:audit|auth|ha-status|locked-users|quotas/config|quotas/rate-limit/[^/.][^/]*)|identity/(?:entity|group)/id/[^/]+|identity/entity/name/(?!(?:.*/)?\.).+|auth/(?:[^/.][^/]*/){1,2}(?:role|certs|users)/[^/.][^/]*|sys/policies/acl/(?!.*(?:^|/)\.).+)$</field>
     <description>Lookup token request about an identity, a policy or itself.</description>
@@ -38,14 +38,24 @@
 
   <rule id="100882" level="0">
     <if_sid>100619,100711</if_sid>
-    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
+    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="request.operation" type="pcre2">^list$</field>
     <field name="request.path" type="pcre2">^(?:auth/token/accessors|identity/entity-alias/id|sys/quotas/rate-limit)/?$</field>
     <description>Lookup token request about all accessors, aliases or rate limits.</description>
   </rule>
 
+  <!-- Operators add their own mounts to wazuh-inventory, so this rule takes any list that Vault has allowed. -->
+  <rule id="100879" level="0">
+    <if_sid>100619,100711</if_sid>
+    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-inventory\\?",\s*\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
+    <field name="auth.policy_results.allowed" type="pcre2">^true$</field>
+    <field name="request.operation" type="pcre2">^(?:list|read)$</field>
+    <field name="request.path" type="pcre2">^sys/mounts$|/$</field>
+    <description>Lookup token lists names for enrich unused.</description>
+  </rule>
+
   <rule id="100883" level="3">
-    <if_sid>100880,100881,100882</if_sid>
+    <if_sid>100879,100880,100881,100882</if_sid>
     <description>[Vault own] Look-up with a token of custom-vault: $(request.operation) $(request.path), from $(request.remote_address).</description>
   </rule>
 
@@ -54,7 +64,7 @@
   <rule id="100809" level="3">
     <if_sid>100611,100613,100800</if_sid>
     <field name="request.data.custom_vault_test" type="pcre2">\S</field>
-    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
+    <field name="auth.policies" type="pcre2">^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]$</field>
     <field name="auth.policy_results.allowed" type="pcre2">^false$</field>
     <field name="request.operation" type="pcre2">^read$</field>
     <description>[Vault own] Test with a token of custom-vault, which Vault denied, from $(request.remote_address).</description>

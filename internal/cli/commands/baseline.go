@@ -12,7 +12,8 @@ import (
 	"custom-vault/internal/daemon/api"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/baseline"
-	"custom-vault/internal/pipeline"
+	"custom-vault/internal/pipeline/scan"
+	"custom-vault/internal/platform/display"
 )
 
 func newBaseline(opts *cli.Options) *cobra.Command {
@@ -32,20 +33,45 @@ func newBaseline(opts *cli.Options) *cobra.Command {
 	return cli.Group("baseline", "Show or reset baselines", show, reset)
 }
 
-// teach hands what a scan has learned to the daemon, and says how many baselines it has taken. Parts count only with the last.
-func teach(ctx context.Context, daemon *api.Client, cluster string, memory *pipeline.Memory) (said string, err error) {
+// teach hands what a scan has learned to the daemon, and says what it has taken. Parts count only with the last.
+func teach(ctx context.Context, daemon *api.Client, cluster string, result scan.Result) (said string, err error) {
 	var rows []baseline.Row
-	memory.Baselines(func(b *baseline.Baselines) { rows = b.Rows() })
-	taken, all, lesson := 0, len(rows), service.Lesson{Cluster: cluster, Scan: rand.Text()}
-	for ; len(rows) > 0; lesson.Part++ {
-		n := 0
-		for size := 0; n < len(rows) && size < service.MaxLesson/2; n++ { // no row has a quarter of that
-			size += len(rows[n].Profile) + len(rows[n].Subject) + len(rows[n].Cluster)
+	result.Memory.Baselines(func(b *baseline.Baselines) { rows = b.Rows() })
+	lessons := baselineLessons(rows)
+	for _, part := range result.Usage.Fresh.Split() {
+		lessons = append(lessons, service.Lesson{Usage: part})
+	}
+	taken, id := 0, rand.Text()
+	for i, lesson := range lessons {
+		lesson.Cluster, lesson.Scan, lesson.Part = cluster, id, i
+		lesson.More = i < len(lessons)-1
+		if !lesson.More {
+			lesson.Spans = result.Usage.FreshSpans
 		}
-		lesson.Rows, lesson.More, rows = rows[:n], n < len(rows), rows[n:]
 		if taken, err = api.Learn.Call(ctx, daemon, lesson); err != nil {
 			return "", err
 		}
 	}
-	return fmt.Sprintf("the daemon imported %d of %d baselines; it keeps its own where they cover as much history", taken, all), nil
+	var requests int64
+	for _, identity := range result.Usage.Fresh.Identities {
+		requests += identity.Requests
+	}
+	said = fmt.Sprintf("the daemon imported %d of %d baselines; it keeps its own where they cover as much history\n", taken, len(rows))
+	said += fmt.Sprintf("the usage index got %s; periods that it already had were skipped", display.Count(requests, "request"))
+	if result.Usage.Incomplete {
+		said += "; the end of the log did not fit, so scan the later files again"
+	}
+	return said, nil
+}
+
+func baselineLessons(rows []baseline.Row) (lessons []service.Lesson) {
+	for len(rows) > 0 {
+		n := 0
+		for size := 0; n < len(rows) && size < service.MaxLesson/2; n++ { // no row has a quarter of that
+			size += len(rows[n].Profile) + len(rows[n].Subject) + len(rows[n].Cluster)
+		}
+		lessons = append(lessons, service.Lesson{Rows: rows[:n]})
+		rows = rows[n:]
+	}
+	return lessons
 }

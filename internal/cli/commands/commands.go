@@ -41,7 +41,8 @@ func NewRoot(version string) *cobra.Command {
 		sharing(opts, newSeal(opts)), newRelease(opts),
 		sharing(opts, newHalting(opts, "halt", "Stop all responses until enrich resume", haltAll(opts))),
 		sharing(opts, newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume)))
-	cli.Section(root, "Investigate", newShow(opts), newBaseline(opts), sharing(opts, newExplain(opts)), newTail(opts), newTexts())
+	cli.Section(root, "Investigate",
+		newShow(opts), newSecret(opts), newUnused(opts), newBaseline(opts), sharing(opts, newExplain(opts)), newTail(opts), newTexts())
 	cli.Section(root, "Tune and test",
 		newSilence(opts), newProtected(opts), newRules(opts), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
 	cli.Section(root, "Audit", newLedger(opts), newVerify(opts), newReport(opts))

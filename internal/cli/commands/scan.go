@@ -15,6 +15,7 @@ import (
 	"custom-vault/internal/cli/view"
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/api"
+	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/baseline"
 	"custom-vault/internal/domain/rules"
 	"custom-vault/internal/pipeline/replay"
@@ -43,7 +44,7 @@ func newScan(opts *cli.Options) *cobra.Command {
 	command.Flags().StringVar(&flags.html, "html", "", "also write the report to an HTML `file` with charts")
 	command.Flags().BoolVar(&flags.asJSON, "json", false, "print the report as JSON")
 	command.Flags().BoolVar(&flags.propose, "propose", false, "print a proposed allowlist instead of the report")
-	command.Flags().BoolVar(&flags.learn, "learn", false, "send the baselines to the running daemon; this reads its configuration")
+	command.Flags().BoolVar(&flags.learn, "learn", false, "send the baselines and the usage to the running daemon; this reads its configuration")
 	command.Flags().StringVar(&flags.cluster, "cluster", "", "`name` of the cluster that --learn is for, if there are several")
 	command.MarkFlagsMutuallyExclusive("propose", "json")
 	return command
@@ -97,6 +98,10 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
 	go process.CollectRarely(ctx)
+	var unreached error // the report is still shown
+	if flags.learn {
+		settings.Counted, unreached = api.Counted.Call(ctx, api.Find(opts.Config, ""), service.InCluster{Cluster: flags.cluster})
+	}
 	result, err := scan.Run(ctx, files, settings)
 	if err != nil {
 		return cli.Failed(cmp.Or(cli.Interrupted(cmd.Context()), err))
@@ -107,7 +112,10 @@ func runScan(cmd *cobra.Command, opts *cli.Options, flags scanOptions, files []s
 	if result.Unread != nil { // the daemon would keep a baseline with a hole
 		return cli.Failed(fmt.Errorf("no baselines were sent, because a file was not read completely: %w", result.Unread))
 	}
-	said, err := teach(ctx, api.Find(opts.Config, ""), flags.cluster, result.Memory)
+	if unreached != nil {
+		return cli.Coded(unreached)
+	}
+	said, err := teach(ctx, api.Find(opts.Config, ""), flags.cluster, result)
 	if err == nil {
 		cmd.PrintErrln(said)
 	}

@@ -17,7 +17,7 @@ const (
 	maxSecretsShown   = 3
 )
 
-// WriteText prints the summary, the incidents, the gaps in coverage and the overview.
+// WriteText prints the summary, the incidents, the gaps in coverage, the overview and the hygiene.
 func (s Scan) WriteText(w io.Writer) error {
 	p := &page{colours: terminal.ColoursOf(w)}
 	fmt.Fprintln(p, p.colours.Paint(terminal.Bold, s.Headline()))
@@ -47,7 +47,7 @@ func (s Scan) WriteText(w io.Writer) error {
 		p.list(indent, "", lack.Fix)
 		p.line("%*s$ %s", indent, "", lack.Command) // in one line, to be copied
 	}
-	for _, f := range s.overview(maxActorsShown) {
+	for _, f := range append(s.overview(maxActorsShown), s.hygiene(maxActorsShown)...) {
 		writeScanFact(p, f)
 	}
 	for i, note := range s.Notes() {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"math"
 	"time"
 
 	"custom-vault/internal/domain/incidentview"
@@ -39,17 +40,18 @@ const (
 
 type scanPage struct {
 	Scan
-	Style        template.CSS
-	StyleHash    string // the page allows no other style
-	Summary      []fact
-	FirstSteps   []firstStep
-	Shown        []scanEntry
-	More         int
-	Observations fact
-	Chart        activityChart
-	Usage        string
-	Root, Rights fact
-	Written      time.Time
+	Style                template.CSS
+	StyleHash            string // the page allows no other style
+	Summary              []fact
+	FirstSteps           []firstStep
+	Shown                []scanEntry
+	More                 int
+	Observations         fact
+	Chart                activityChart
+	Usage                string
+	Root, Rights         fact
+	Read, Shared, Unused fact
+	Written              time.Time
 }
 
 // scanEntry is an incident on the page.
@@ -77,6 +79,8 @@ func (s Scan) Page(now time.Time) ([]byte, error) {
 		Observations: s.shortLogObservations(len(s.Watched)), Chart: s.activityChart(),
 		Usage: s.usageText(), Root: s.rootTokens(len(s.Overview.Root)), Rights: s.wideRights(len(s.Overview.Wide)),
 	}
+	hygiene := s.hygiene(math.MaxInt)
+	v.Read, v.Shared, v.Unused = hygiene[0], hygiene[1], hygiene[2]
 	for i, n := range firstOf(s.Incidents, maxIncidentsDrawn) {
 		entry := scanEntry{Incident: n, Number: i + 1}
 		entry.Origins = firstOf(n.View.Origins, maxOriginsDrawn)

@@ -86,6 +86,18 @@ var (
 	Trust = route("GET", "/v1/trust", access.Read, noRequest((*service.Service).Trust),
 		"Get the responses that rules asked for in the last 30 days, with the verdicts")
 
+	Secrets = route("GET", "/v1/secrets", access.Secrets, (*service.Service).Secrets,
+		"List the secrets that were used, by path")
+	Secret = route("GET", "/v1/secret", access.Secrets, (*service.Service).Secret,
+		"Show who used a secret or a folder, and who could; asks Vault for policies")
+	Unused = route("GET", "/v1/unused", access.Secrets, (*service.Service).Unused,
+		"List unused secrets, entities, roles, secret ids and policies; asks Vault what exists")
+	Identities = route("GET", "/v1/identities", access.Secrets, (*service.Service).Identities,
+		"List the identities that sent requests, by name")
+	IdentityUsage = route("GET", "/v1/identity/usage", access.Secrets, (*service.Service).IdentityUsage,
+		"List the secrets, roles and policies that an identity used")
+	Counted = route("GET", "/v1/usage/counted", access.Silence, (*service.Service).Counted, socketOnly)
+
 	NewRules    = route("GET", "/v1/rules/unaccepted", access.Accept, noRequest((*service.Service).NewRules), socketOnly)
 	AcceptRules = route("POST", "/v1/rules/accept", access.Accept, (*service.Service).AcceptRules, socketOnly)
 

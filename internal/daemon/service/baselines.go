@@ -76,7 +76,7 @@ func (s *Service) ResetBaseline(ctx context.Context, who access.Principal, r Res
 	return Said{said}, s.commit(ctx, store.Commit{At: entry.At, Entries: []ledger.Entry{entry}, Memories: rows})
 }
 
-// Learn takes the baselines of a scan wherever they reach further back than the daemon's, and returns how many those were.
+// Learn takes the usage of a scan, and its baselines wherever they reach further back than the daemon's. It returns how many those were.
 func (s *Service) Learn(ctx context.Context, who access.Principal, l Lesson) (taken int, err error) {
 	if err := who.Check(access.Silence); err != nil {
 		return 0, err
@@ -92,15 +92,22 @@ func (s *Service) Learn(ctx context.Context, who access.Principal, l Lesson) (ta
 	if l.More {
 		return 0, nil
 	}
+	if err := s.learnUsage(ctx, cluster.Name, all); err != nil {
+		return 0, err
+	}
 	now := time.Now()
 	rows := s.deps.Learner.ChangeBaselines(now, func(b *baseline.Baselines) (rows []baseline.Row) {
-		rows, err = b.Adopt(cluster.Name, all, now)
+		rows, err = b.Adopt(cluster.Name, all.rows, now)
 		return rows
 	})
 	if err != nil {
-		return 0, held(errors.Join(errors.New("nothing was learned"), err))
+		return 0, held(errors.Join(errors.New("no baseline was learned"), err))
 	}
 	said := fmt.Sprintf("%s imported %s from a scan", who.Name, display.Count(len(rows), "baseline"))
+	if len(all.spans) > 0 {
+		said += fmt.Sprintf(", and the usage from %s to %s", all.spans[0].From.UTC().Format(time.RFC3339),
+			all.spans[len(all.spans)-1].Until.UTC().Format(time.RFC3339))
+	}
 	entry := ledger.Entry{Kind: ledger.Taught, At: now, By: who.Name, Text: said, Cluster: cluster.Name}
 	return len(rows), s.commit(ctx, store.Commit{At: now, Entries: []ledger.Entry{entry}, Memories: rows})
 }

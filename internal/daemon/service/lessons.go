@@ -2,11 +2,11 @@ package service
 
 import (
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/usage"
 )
 
 // Lesson is a part of what a scan has learned. The daemon takes nothing before it has the last part.
@@ -16,6 +16,9 @@ type Lesson struct {
 	Part    int            `json:"part"`              // counted from 0
 	More    bool           `json:"more,omitempty"`    // a further part follows
 	Rows    []baseline.Row `json:"rows"`
+	// Usage is a part of the usage index. Spans are its periods, and come with the last part.
+	Usage usage.Part   `json:"usage,omitzero"`
+	Spans []usage.Span `json:"spans,omitempty"`
 }
 
 // MaxLesson bounds a Lesson, in bytes of JSON.
@@ -25,8 +28,9 @@ const MaxLesson = 4 << 20
 func (Lesson) MaxBytes() int64 { return MaxLesson }
 
 const (
-	maxParts  = 256
-	partsWait = time.Minute // for the next one
+	maxParts      = 256         // with baselines
+	maxUsageParts = 2048        // enough for the largest usage index of a scan
+	partsWait     = time.Minute // for the next one
 )
 
 var errPartMissing = errors.New("an earlier part is gone: the daemon has reloaded, or another scan has begun to hand over")
@@ -36,12 +40,19 @@ type lessons struct {
 	mu      sync.Mutex
 	scan    string
 	parts   int
-	rows    []baseline.Row
+	all     gathered
 	expires *time.Timer
 }
 
-// add takes a part, and with the last one returns the rows of all.
-func (l *lessons) add(part Lesson) (all []baseline.Row, err error) {
+// gathered is the content of all parts.
+type gathered struct {
+	rows  []baseline.Row
+	usage []usage.Part
+	spans []usage.Span
+}
+
+// add takes a part, and with the last one returns the content of all.
+func (l *lessons) add(part Lesson) (all gathered, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if part.Part == 0 {
@@ -49,14 +60,24 @@ func (l *lessons) add(part Lesson) (all []baseline.Row, err error) {
 		l.scan = part.Scan
 	}
 	if part.Scan != l.scan || part.Part != l.parts {
-		return nil, errPartMissing
+		return all, errPartMissing
 	}
-	if l.parts == maxParts {
+	if l.parts-len(l.all.usage) == maxParts || len(l.all.usage) == maxUsageParts {
 		l.drop()
-		return nil, fmt.Errorf("the baselines have more than %d parts", maxParts)
+		return all, errors.New("the scan has too many parts")
 	}
-	if l.parts, l.rows = l.parts+1, append(l.rows, part.Rows...); !part.More {
-		all = l.rows
+	if !part.Usage.IsValid() || (len(part.Rows) > 0 && part.Usage.Size() > 0) {
+		l.drop()
+		return all, errors.New("a part has invalid usage")
+	}
+	l.parts++
+	l.all.rows = append(l.all.rows, part.Rows...)
+	l.all.spans = part.Spans
+	if part.Usage.Size() > 0 {
+		l.all.usage = append(l.all.usage, part.Usage)
+	}
+	if !part.More {
+		all = l.all
 		l.drop()
 		return all, nil
 	}
@@ -68,11 +89,11 @@ func (l *lessons) add(part Lesson) (all []baseline.Row, err error) {
 		})
 	}
 	l.expires.Reset(partsWait)
-	return nil, nil
+	return all, nil
 }
 
 func (l *lessons) drop() {
-	if l.scan, l.parts, l.rows = "", 0, nil; l.expires != nil {
+	if l.scan, l.parts, l.all = "", 0, (gathered{}); l.expires != nil {
 		l.expires.Stop()
 	}
 }

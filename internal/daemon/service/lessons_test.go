@@ -33,8 +33,8 @@ func TestALessonIsTakenWholeOrNotAtAll(t *testing.T) {
 		} {
 			time.Sleep(step.after)
 			all, err := l.add(Lesson{Scan: step.scan, Part: step.part, More: step.more, Rows: make([]baseline.Row, 1)})
-			if len(all) != step.rows || !errors.Is(err, step.err) {
-				t.Errorf("step %d gives %d rows, %v", i, len(all), err)
+			if len(all.rows) != step.rows || !errors.Is(err, step.err) {
+				t.Errorf("step %d gives %d rows, %v", i, len(all.rows), err)
 			}
 		}
 	})

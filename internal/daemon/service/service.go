@@ -92,25 +92,28 @@ type Vault interface {
 
 // Deps are the parts that a Service works with.
 type Deps struct {
-	Config      config.Config
-	Rules       []escalation.Rule
-	Store       Store
-	Silences    SilenceStore
-	Records     Records
-	Index       casefile.Index
-	InForce     InForceStore
-	Credentials CredentialStore
-	LoggedIn    func() []access.Account // the account of each session at the console; nil: there is no console
-	Approvals   Approvals
-	Responder   Responder
-	Readiness   Readiness
-	Revoker     Revoker
-	Vault       Vault
-	Learner     Learner
-	Arming      Arming
-	Pins        Pins
-	Receivers   []*notify.Destination
-	Patience    *wait.Patience // bounds the reads of a manual response
+	Config       config.Config
+	Rules        []escalation.Rule
+	Store        Store
+	Silences     SilenceStore
+	Records      Records
+	Index        casefile.Index
+	InForce      InForceStore
+	Credentials  CredentialStore
+	LoggedIn     func() []access.Account // the account of each session at the console; nil: there is no console
+	Approvals    Approvals
+	Responder    Responder
+	Readiness    Readiness
+	Revoker      Revoker
+	Vault        Vault
+	Learner      Learner
+	Usage        UsageIndex
+	UsageLearner UsageLearner
+	Catalog      Catalog
+	Arming       Arming
+	Pins         Pins
+	Receivers    []*notify.Destination
+	Patience     *wait.Patience // bounds the reads of a manual response
 
 	Started    time.Time // of the daemon
 	LedgerSize func(context.Context) (int64, error)

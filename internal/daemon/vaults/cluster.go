@@ -33,6 +33,7 @@ type Cluster struct {
 	hashed    bool                 // an audit device hashes accessors
 	index     *accessorindex.Index // nil: hashed accessors are not looked up
 	names     nameCache
+	policies  policyCache
 	addresses atomic.Pointer[[]netip.Addr] // of the nodes; nil before Set.Begin
 	retry     wait.Signal                  // given when Vault can be asked again, or the index grew; nil: nobody waits for it
 }

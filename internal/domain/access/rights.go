@@ -38,7 +38,9 @@ const Accept Right = "accept rules"
 const Pin Right = "pin protected names"
 
 // Rights are those that are granted by name.
-func Rights() []Right { return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill, Secrets, Invite} }
+func Rights() []Right {
+	return []Right{Halt, Resume, Silence, Close, Seal, Revoke, Drill, Secrets, Invite}
+}
 
 // Approving is the right to say yes or no to an act.
 func Approving(act escalation.Action) Right { return Right("approve " + act.String()) }

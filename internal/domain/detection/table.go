@@ -1513,7 +1513,7 @@ var table = []row{
 		groups:      []string{"vault", "vault_own"},
 		description: "Lookup token request about an accessor, or its renewal.",
 		when: []condition{
-			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
+			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"request.operation", `^update\n?$`},
 			{"request.path", `^(?:auth/token/(?:lookup-accessor|renew-self)|sys/capabilities-accessor|sys/audit-hash/(?!.*/\.).+)\n?$`},
 		},
@@ -1523,7 +1523,7 @@ var table = []row{
 		groups:      []string{"vault", "vault_own"},
 		description: "Lookup token request about an identity, a policy or itself.",
 		when: []condition{
-			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
+			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"request.operation", `^read\n?$`},
 			{"request.path", `^(?:auth/token/lookup-self|sys/(?:audit|auth|ha-status|locked-users|quotas/config|quotas/rate-limit/[^/.][^/]*)|identity/(?:entity|group)/id/[^/]+|identity/entity/name/(?!(?:.*/)?\.).+|auth/(?:[^/.][^/]*/){1,2}(?:role|certs|users)/[^/.][^/]*|sys/policies/acl/(?!.*(?:^|/)\.).+)\n?$`},
 		},
@@ -1533,13 +1533,24 @@ var table = []row{
 		groups:      []string{"vault", "vault_own"},
 		description: "Lookup token request about all accessors, aliases or rate limits.",
 		when: []condition{
-			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
+			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"request.operation", `^list\n?$`},
 			{"request.path", `^(?:auth/token/accessors|identity/entity-alias/id|sys/quotas/rate-limit)/?\n?$`},
 		},
 	},
 	{
-		id: 100883, level: 3, parents: []int{100880, 100881, 100882},
+		id: 100879, level: 0, parents: []int{100619, 100711},
+		groups:      []string{"vault", "vault_own"},
+		description: "Lookup token lists names for enrich unused.",
+		when: []condition{
+			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-inventory\\?",\s*\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
+			{"auth.policy_results.allowed", `^true\n?$`},
+			{"request.operation", `^(?:list|read)\n?$`},
+			{"request.path", `^sys/mounts\n?$|/\n?$`},
+		},
+	},
+	{
+		id: 100883, level: 3, parents: []int{100879, 100880, 100881, 100882},
 		groups:      []string{"vault", "vault_own"},
 		description: "[Vault own] Look-up with a token of custom-vault: $(request.operation) $(request.path), from $(request.remote_address).",
 		when:        []condition{},
@@ -1550,7 +1561,7 @@ var table = []row{
 		description: "[Vault own] Test with a token of custom-vault, which Vault denied, from $(request.remote_address).",
 		when: []condition{
 			{"request.data.custom_vault_test", `\S`},
-			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
+			{"auth.policies", `^\[\s*(?:\\?"default\\?",\s*)?(?:\\?"wazuh-inventory\\?",\s*)?\\?"wazuh-lookup(?:-list|\\?",\s*\\?"wazuh-lookup-list)?\\?"\s*\]\n?$`},
 			{"auth.policy_results.allowed", `^false\n?$`},
 			{"request.operation", `^read\n?$`},
 		},

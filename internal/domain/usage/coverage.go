@@ -120,3 +120,31 @@ func NewCoverage(counted, lost []Span, capped int) Coverage {
 	c.Gaps = c.Gaps[:min(len(c.Gaps), MaxGaps)]
 	return c
 }
+
+// NotBefore returns the coverage of an index that has forgotten what was last used before a time.
+func (c Coverage) NotBefore(oldest time.Time) Coverage {
+	if c.Since.Before(oldest) && c.Until.After(oldest) {
+		c.Since = oldest.UTC().Truncate(time.Second)
+	}
+	return c
+}
+
+// Without returns the parts of the spans that are outside others.
+func (s Spans) Without(others Spans) Spans {
+	var rest Spans
+	for _, span := range s {
+		for _, other := range others[others.search(span.From):] {
+			if other.From.After(span.Until) {
+				break
+			}
+			if other.From.After(span.From) {
+				rest = append(rest, Span{span.From, other.From.Add(-time.Millisecond)})
+			}
+			span.From = other.Until.Add(time.Millisecond)
+		}
+		if !span.From.After(span.Until) {
+			rest = append(rest, span)
+		}
+	}
+	return rest
+}

@@ -32,7 +32,7 @@ type Row struct {
 
 	// These are of the last use.
 	Address string `json:"address,omitempty"`
-	// Request is the path that policies had to allow. For OpCreate it is the digest of the secret id's accessor.
+	// Request is the path that policies had to allow. For OpCreate it is the digest of the accessor, and for a policy the namespace.
 	Request string `json:"request,omitempty"`
 	// Policies allowed the request. For OpHold they are all that the token had.
 	Policies []string `json:"policies,omitempty"`
@@ -146,10 +146,10 @@ func (x *Index) Add(e *Event) {
 		x.addRow(a, &row)
 	}
 	for _, policy := range e.Held {
-		add(OpHold, e.Namespace+policy, "", e.Held)
+		add(OpHold, e.Namespace+policy, e.Namespace, e.Held)
 	}
 	for _, policy := range e.Granting {
-		add(OpGrant, e.Namespace+policy, "", nil)
+		add(OpGrant, e.Namespace+policy, e.Namespace, nil)
 	}
 	switch {
 	case e.Op == OpCreate:

@@ -35,6 +35,8 @@ type Report struct {
 	Coverage   []coverage.Lack `json:"coverage" doc:"The signals that the log is missing."`
 
 	Thefts int `json:"likely_thefts" doc:"Number of incidents whose type is a credential theft."`
+
+	Hygiene Hygiene `json:"hygiene" doc:"The most widely read secrets, shared credentials, and what is unused."`
 }
 
 // Incident is what one actor did, from the first request that was worth watching.

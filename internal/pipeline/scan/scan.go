@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
+	"custom-vault/internal/domain/usage"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/replay"
 	"custom-vault/internal/platform/exit"
@@ -31,12 +32,16 @@ type Options struct {
 	Progress   io.Writer            // gets a bar if it is a terminal; may be nil
 
 	OnRevocation func(observe.Revocation) // takes each revocation that counts as carried out; may be nil
+
+	// Counted are the periods that a daemon's usage index has. If there are any, Result.Usage also has the rest of the log apart.
+	Counted usage.Spans
 }
 
 // Result is what a scan has found, and what the pipeline has learnt.
 type Result struct {
 	Report Report
 	Memory *pipeline.Memory
+	Usage  Usage
 	Unread error // why a file was not read to its end; nil: all were
 }
 
@@ -69,13 +74,20 @@ func Run(ctx context.Context, files []string, opts Options) (Result, error) {
 	report, err := s.tally.report()
 	report.Rules, report.Disordered, report.TimedOut = opts.Rules.Name(), lines.Early, p.matcher.TimedOut
 	report.Coverage = s.lacks(report)
-	return Result{Report: report, Memory: s.replay.Memory(), Unread: s.tally.unread}, exit.With(exit.Usage, err)
+	result := Result{Report: report, Memory: s.replay.Memory(), Unread: s.tally.unread}
+	if err != nil {
+		return result, exit.With(exit.Usage, err)
+	}
+	result.Usage = s.indexer.result(s.losses(report))
+	result.Report.Hygiene, err = hygieneOf(ctx, result.Usage.Table, s.indexer.sharing.top())
+	return result, err
 }
 
 // scanner decides, and counts what it sees.
 type scanner struct {
 	replay     *replay.Replay
 	tally      *tally
+	indexer    *indexer
 	onDecision func(Decision) error
 }
 
@@ -88,7 +100,7 @@ func newScanner(opts Options) *scanner {
 	as.Who = func(_ *alert.Alert, recorded identity.Identity) (identity.Identity, bool) {
 		return replay.Confirmed(recorded, true), true
 	}
-	return &scanner{replay: replay.New(as), tally: newTally(), onDecision: opts.OnDecision}
+	return &scanner{replay: replay.New(as), tally: newTally(), indexer: newIndexer(opts), onDecision: opts.OnDecision}
 }
 
 // lacks returns the signals that the log is missing.
@@ -103,6 +115,15 @@ func (s *scanner) lacks(report Report) []coverage.Lack {
 	return memory.Lacks(cluster, coverage.Site{Gaps: gaps}, learning)
 }
 
+// losses returns the periods in which agents have reported lost records.
+func (s *scanner) losses(report Report) []usage.Span {
+	var lost []usage.Span
+	for _, loss := range s.replay.Memory().Losses.Between(s.replay.Cluster(), report.From, report.To) {
+		lost = append(lost, usage.Span{From: loss.From, Until: loss.Until})
+	}
+	return lost
+}
+
 func (s *scanner) decide(ctx context.Context, b batch) error {
 	s.tally.note(b.faults)
 	room := make([]pipeline.Decided, 1)
@@ -113,7 +134,11 @@ func (s *scanner) decide(ctx context.Context, b batch) error {
 		}
 		for i := range decided {
 			d := &decided[i]
-			s.tally.add(d, d.Alert.Key == a.Key && i == 0)
+			first := d.Alert.Key == a.Key && i == 0
+			s.tally.add(d, first)
+			if first {
+				s.indexer.add(d)
+			}
 			if s.onDecision == nil || d.Decision.Action < escalation.Notify {
 				continue
 			}

@@ -73,6 +73,8 @@ func Run(t *testing.T, open Open) {
 		testUsageIsCountedOnceAcrossRepeatedCommitsAndAReopening,
 		testStoredUsageEqualsUsageInMemory,
 		testAPeriodIsLearnedOnce,
+		testTheStoreAnswersAsATableDoes,
+		testPagesOfIdentitiesMissNone,
 		testUsageOutlivesIncidents,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {

@@ -145,3 +145,63 @@ func testUsageOutlivesIncidents(t *testing.T, open Open) {
 		t.Errorf("rows: %+v", rows)
 	}
 }
+
+// mixedUsage has every operation, a bulk reader, and two identities of one name.
+func mixedUsage() (events []usage.Event) {
+	ops := []usage.Op{usage.OpRead, usage.OpWrite, usage.OpRead, usage.OpDelete, usage.OpIssue, usage.OpLogin, usage.OpCreate}
+	for i := range 200 {
+		e := readEvent(fmt.Sprint("u", i%9), fmt.Sprintf("secret/%c/%d", "aB%"[i%3], i%11), now.Add(time.Duration(i*i)*time.Minute))
+		e.Op, e.Actor.Job, e.Actor.Name = ops[i%len(ops)], i%9 == 0, fmt.Sprint("Name-", i%9/2)
+		e.SecretID, e.Accessor = fmt.Sprint(i%5), fmt.Sprint("accessor", i%5)
+		e.Held = append(e.Held, fmt.Sprint("extra", i/50))
+		events = append(events, e)
+	}
+	return events
+}
+
+func testTheStoreAnswersAsATableDoes(t *testing.T, open Open) {
+	s, index := open(t), usage.NewIndex(usage.DefaultMaxRows)
+	for events := range slices.Chunk(mixedUsage(), 64) {
+		commitUsage(t, s, events...)
+		foldedReaders(t, s, "", usage.DefaultMaxRows)
+		for _, e := range events {
+			index.Add(&e)
+		}
+	}
+	answers := func(from usage.Source) []any {
+		one, err1 := usage.Secret(t.Context(), from, "prod", "secret/a/3", nil)
+		folder, err2 := usage.Secret(t.Context(), from, "prod", "secret/B", nil)
+		unused, err3 := usage.FindUnused(t.Context(), from, usage.UnusedQuery{Cluster: "prod", Period: 48 * time.Hour})
+		summaries, err4 := from.UsageSummaries(t.Context(), "prod", usage.KindSecret, usage.WithPrefix("").After("secret/%/1"), 20)
+		identities, err5 := from.UsageIdentities(t.Context(), "prod", usage.WithPrefix("entity:"), 8)
+		if err := errors.Join(err1, err2, err3, err4, err5); err != nil || len(one.Uses) == 0 || len(unused.Unused) == 0 {
+			t.Fatalf("%d uses, %d unused: %v", len(one.Uses), len(unused.Unused), err)
+		}
+		return []any{one, folder, unused, summaries, identities}
+	}
+	if diff := cmp.Diff(answers(index.Table(nil)), answers(s.Reader())); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func testPagesOfIdentitiesMissNone(t *testing.T, open Open) {
+	s := open(t)
+	commitUsage(t, s, mixedUsage()...)
+	foldedReaders(t, s, "", usage.DefaultMaxRows)
+	for prefix, want := range map[string]string{"": "012345678", "nAME-1": "23", "other": ""} {
+		got := ""
+		for after, more := (usage.Actor{}), true; more; {
+			page, err := s.Reader().UsageIdentitiesNamed(t.Context(), "prod", prefix, after, 3)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, n := range page {
+				got, after = got+strings.TrimPrefix(n.Subject, "entity:u"), n.Actor
+			}
+			more = len(page) == 3
+		}
+		if got != want {
+			t.Errorf("%q finds %q, want %q", prefix, got, want)
+		}
+	}
+}

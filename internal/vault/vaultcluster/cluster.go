@@ -257,7 +257,7 @@ func (c *Cluster) send(ctx context.Context, n *node, q *question) (Answer, vault
 	answer, err := n.send(ctx, *q)
 	failure := vaultclient.Classify(err)
 	if !q.knocks { // its refusal is no failure, and a metric must not give a honey path away
-		c.count(q.path, failure)
+		c.count(q.operation, q.path, failure)
 	}
 	if q.heard != nil && !failure.TurnsAway() {
 		*q.heard = true

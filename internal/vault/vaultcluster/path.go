@@ -3,6 +3,7 @@ package vaultcluster
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 
 	"custom-vault/internal/domain/alert"
@@ -33,6 +34,8 @@ const (
 	EntityByName   = "identity/entity/name" // with a name behind it
 	Aliases        = "identity/entity-alias/id"
 	AuthMounts     = "sys/auth"
+	Mounts         = "sys/mounts"
+	Policies       = "sys/policies/acl"
 	GroupByID      = "identity/group/id" // with an id behind it
 	AuditHash      = "sys/audit-hash"    // with a device behind it
 
@@ -50,8 +53,8 @@ func Paths() []string {
 }
 
 // kindOf cuts what names one object off a path, so that a metric has few labels.
-func kindOf(path string) string {
-	for _, prefix := range []string{EntityByID, EntityByName, GroupByID, AuditHash} {
+func kindOf(operation Operation, path string) string {
+	for _, prefix := range []string{EntityByID, EntityByName, GroupByID, AuditHash, Policies} {
 		if strings.HasPrefix(path, prefix+"/") {
 			return prefix
 		}
@@ -61,6 +64,9 @@ func kindOf(path string) string {
 	}
 	if below := belowRole.FindStringSubmatch(path); below != nil {
 		return "auth/+/role/+/" + below[1]
+	}
+	if operation == List && !slices.Contains([]string{Accessors, Aliases, EntityByID, Policies}, path) {
+		return "+" // a folder of secrets or of roles
 	}
 	return path
 }

@@ -54,10 +54,10 @@ func (s Stats) SilentBecause() []string {
 	return names
 }
 
-func (c *Cluster) count(path string, failure vaultclient.Failure) {
+func (c *Cluster) count(operation Operation, path string, failure vaultclient.Failure) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.calls[kindOf(path)]++
+	c.calls[kindOf(operation, path)]++
 	if failure != vaultclient.None {
 		c.failures[failure]++
 	}
