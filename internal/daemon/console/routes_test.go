@@ -26,6 +26,7 @@ var needs = map[string]string{
 	"/act/approve": "approve", "/act/deny": "approve", "/act/seal": "seal", "/act/release": "seal", "/act/revoke": "revoke",
 	"/act/undo": "revoke", "/act/halt": "halt", "/act/resume": "resume", "/act/silence": "silence", "/act/unsilence": "silence",
 	"/act/teach": "close", "/status": "read", "/ledger": "read", "/access": "read", "/triage": "close", "/close": "close",
+	"/secrets": "secrets", "/secret": "secrets", "/identities": "secrets",
 	"/incidents/{id}/acknowledge": "close", "/incidents/{id}/assign": "close", "/incidents/{id}/comments": "close",
 }
 

@@ -30,6 +30,7 @@ import (
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/usage"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/report"
 	"custom-vault/internal/respond/approval"
@@ -91,6 +92,7 @@ func newWorld(t testing.TB, dir string, people ...config.ConsolePerson) *world {
 			},
 			ClusterState: func(context.Context, string) (escalation.State, error) { return escalation.State{}, nil },
 		}),
+		Usage: s.Reader(), Catalog: noVault{},
 		Responder: noVault{}, Readiness: noVault{}, Vault: noVault{},
 		Status: func(context.Context) service.Status { return service.Status{} }, Vitals: func() []service.Vitals { return nil },
 		LedgerSize: s.LedgerSize, HaltLock: new(sync.Mutex), Committed: func() {}, Report: report.Nobody,
@@ -111,6 +113,10 @@ type noVault struct {
 func (noVault) Preview(_ context.Context, c response.Command) (response.Preview, error) {
 	return response.Preview{Cluster: "prod", Action: c.Action}, nil
 }
+
+func (noVault) PolicyTexts(string) usage.PolicyTexts { return nil }
+
+func (noVault) Inventory(context.Context, string, string) *usage.Inventory { return nil }
 
 func (noVault) Drilled(context.Context, string) (time.Time, error) { return time.Time{}, nil }
 

@@ -64,7 +64,7 @@ func TestHostileTextInEachFieldStaysText(t *testing.T) {
 	contents := []Content{
 		new(Queue), new(Status), new(Ledger), new(Access), new(BulkClosing),
 		new(Incidents), new(Incident), new(Identity), new(Trust), new(Closing), new(Confirmation), new(Response), new(Login),
-		new(Invitation), new(Account), new(Refusal),
+		new(Invitation), new(Account), new(Refusal), new(Secrets), new(Secret), new(Identities), new(IdentityUsage),
 	}
 	if len(contents) != len(set.byName) {
 		t.Errorf("%d pages are tried, of %d", len(contents), len(set.byName))
