@@ -315,6 +315,14 @@ SEQUENCES ?= 1000
 model-check: lab-vault ## play random sequences on the simulator's model of Vault and on a real one, and compare: [SEQUENCES=1000] [SEED=] [VAULT_BIN=PATH]
 	$(LAB_TEST) -v ./vault/modelcheck -sequences $(SEQUENCES) $(if $(SEED),-seed $(SEED))
 
+.PHONY: policy-check
+policy-check: lab-vault ## compare the policy evaluator with sys/capabilities of a real Vault: [POLICIES=10000] [SEED=] [VAULT_BIN=PATH]
+	$(LAB_TEST) -v ./vault/policycheck -cases $(or $(POLICIES),10000) $(if $(SEED),-seed $(SEED))
+
+.PHONY: usage-check
+usage-check: ## compare the usage index with an independent count of a company's raw records: COMPANY=DIR
+	$(GO_TEST) -count=1 -v -run TheIndexAgrees ./internal/pipeline/scan -company "$(abspath $(COMPANY))"
+
 .PHONY: seal-faults
 seal-faults: build lab-vault ## respond on a real Vault with each fault of the table in lab/scenario/e2e/faults_test.go: [ROW=token]
 	$(LAB_TEST) -v -run "FaultTable/($(ROW))" ./scenario/e2e -kills 100
