@@ -102,6 +102,13 @@ demo-console: ## play a theft and more in mode approve, and serve the web consol
 	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/democonsole ./cmd/democonsole
 	@$(BIN)/democonsole
 
+.PHONY: demo-leak
+demo-leak: ## trace a leaked password, verify its rotation and trip a decoy, on a real Vault: [VAULT_BIN=PATH]
+	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
+	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
+	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demoleak ./cmd/demoleak
+	@$(BIN)/demoleak
+
 .PHONY: quickstart
 quickstart: vaultserver
 	@cd lab && go build -o ../$(BIN)/quickstart ./cmd/quickstart

@@ -26,7 +26,7 @@ func Asking(opts *Options, use, short string, args cobra.PositionalArgs, ask fun
 		if err != nil {
 			return Coded(err)
 		}
-		err = Show(cmd, *asJSON, answer, func(w io.Writer) error { return answer.Write(w, time.Now()) })
+		err = Show(cmd, *asJSON, answer, func(w io.Writer) error { return writeAnswer(cmd, w, answer) })
 		if coded, ok := answer.(exit.Coder); ok && err == nil && coded.ExitCode() != exit.Done {
 			return &exit.Error{Code: coded.ExitCode()}
 		}

@@ -12,6 +12,9 @@ import (
 
 // Suggest has a command, and all below it, say what somebody may have meant who typed an unknown command or flag.
 func Suggest(cmd *cobra.Command) {
+	if cmd.Annotations[neverQuotes] != "" {
+		return
+	}
 	if cmd.HasSubCommands() {
 		cmd.Args = knownCommand
 	} else if fits := cmd.Args; fits != nil {

@@ -309,6 +309,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { process.LimitMemory(ctx); return nil })
 	running.Go(func() error { return inst.runPruning(ctx) })
 	running.Go(func() error { inst.foldUsage(ctx); return nil })
+	running.Go(func() error { return inst.runDecoys(ctx) })
 	running.Go(func() error { inst.recorder.Run(ctx, inst.cfg, inst.ruleHash, inst.wakePublishers); return nil })
 	running.Go(func() error { return inst.runStore(ctx) })
 	for _, c := range inst.canaries {

@@ -121,6 +121,8 @@ func (inst *instance) assemble() (err error) {
 	}
 	if inst.store != nil {
 		deps.Unaccepted = inst.arming.Unaccepted
+		deps.Decoys = inst.decoys
+		deps.FingerprintKey = inst.fingerprintKey
 		deps.History, deps.Hooks, inst.sources = clusterHistory{&inst.history, inst.vaults}, inst.hooks(), inst.newSources()
 		if err := inst.watchSeals(); err != nil {
 			return err

@@ -94,7 +94,7 @@ func looking(m *machine) [][]string {
 		{"replay", file}, {"replay", "--json", "--rules", "default", "--rules", "article", file},
 		{"explain", file}, {"explain", "--json", file}, {"explain", "--why-not", "seal", file}, {"explain", "1.5"}, {"explain", "--why-not", "revoke", "1.5"},
 		{"incident", "list", "--least", "record"}, {"incident", "show", "inc-1"}, {"incident", "show", "--raw", "last"}, {"incident", "search", "prod"}, {"show", "--json", "inc-1"},
-		{"secret", "secret/x"}, {"unused"},
+		{"secret", "secret/x"}, {"unused"}, {"decoy", "list"},
 		{"protected", "list"}, {"scan", file}, {"baseline", "show", "bob"}, {"report"}, {"report", "--json", "--month", "2026-01"},
 		{"rules", "show"}, {"rules", "lint", "default"}, {"rules", "test", "--run", "notable"}, {"rules", "reference"},
 		{"ruleset", "list"}, {"ruleset", "write", "--home", m.path("ossec"), m.path("ruleset")}, {"texts"}, {"manual"},
@@ -106,6 +106,7 @@ func looking(m *machine) [][]string {
 
 // acting are the commands that may change what the daemon does.
 var acting = []string{
+	"enrich leak", "enrich decoy create", "enrich decoy test", "enrich decoy remove",
 	"enrich incident ack", "enrich incident assign", "enrich incident comment",
 	"enrich console invite", "enrich console token", "enrich console remove", "enrich rules accept", "enrich protected pin",
 	"enrich setup", "enrich baseline reset", "enrich store restore", "enrich store move", "enrich store retire",

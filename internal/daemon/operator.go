@@ -20,6 +20,7 @@ func (inst *instance) serviceDeps() service.Deps {
 		Usage: inst.store.Reader(), UsageLearner: inst.store, Catalog: inst.vaults,
 		Pins: inst.vaults, Patience: &inst.patience, Receivers: inst.receivers, Status: inst.status, OnOrder: func() {},
 		Committed: inst.stepWritten, HaltLock: &inst.recorder.HaltLock, SharedHalt: inst.sharedHalt(), Report: inst.report,
+		Decoys: inst.decoys, BulkReaders: inst.store.Reader(), LeakSearch: inst.leakSearch, LeakLimit: &inst.leakLimit,
 	}
 }
 

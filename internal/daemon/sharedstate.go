@@ -14,12 +14,15 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/arming"
 	"custom-vault/internal/daemon/console"
+	"custom-vault/internal/daemon/decoys"
+	"custom-vault/internal/daemon/leak"
 	"custom-vault/internal/daemon/managers"
 	"custom-vault/internal/daemon/recorder"
 	"custom-vault/internal/daemon/vaults"
 	"custom-vault/internal/daemon/watch"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/baseline"
+	"custom-vault/internal/domain/fingerprint"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/pipeline/screen"
@@ -52,9 +55,13 @@ type sharedState struct {
 	recorder      *recorder.Recorder // nil in a dry run
 	hosts         watch.Hosts
 	restarts      vaults.Restarts
-	accepted      *arming.Record // nil in a dry run
+	accepted      *arming.Record   // nil in a dry run
+	decoys        *decoys.Registry // nil in a dry run
 	consoleMemory console.Memory
 	rules         watch.InstalledRules
+
+	fingerprintKey *fingerprint.Key // nil: it cannot be read, or this is a dry run
+	leakLimit      leak.Limit
 
 	dir           string    // that of the store
 	spool         string    // the responder's
@@ -95,10 +102,14 @@ func openSharedState(ctx context.Context, cfg config.Config, o Options, log logr
 	if err == nil {
 		err = s.restoreWindows(ctx, log)
 	}
+	if err == nil {
+		s.decoys, err = decoys.Load(ctx, s.store, s.hashingVault, s.reporter(log))
+	}
 	if err != nil {
 		_ = s.store.Close() // the error that matters is the other one
 		return nil, err
 	}
+	s.loadFingerprintKey(log)
 	return s, nil
 }
 

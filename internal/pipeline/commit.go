@@ -68,6 +68,7 @@ func (p *Pipeline) addDecided(j *job, d *Decided, snap *snapshot) {
 	}
 	p.addLineage(j, d)
 	p.addUsage(j, &d.Identified, d.Input.Declared)
+	p.addFingerprints(j, &d.Identified)
 	j.commit.Memories = append(j.commit.Memories, d.replacement()...)
 	p.addResponses(j, d, snap)
 	p.addSuspect(j, d, snap)

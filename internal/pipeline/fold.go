@@ -14,6 +14,7 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/identity"
+	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/repeat"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/store"
@@ -44,6 +45,10 @@ func (p *Pipeline) fold(d *Decided) bool {
 		}
 	} else if line := d.Alert.Operational; line != nil {
 		in.Target = line.Message
+	}
+	if used := d.Alert.UsedDecoy(); used != nil { // a series of its own, for both records of a request
+		in.Key = repeat.Key{Cluster: d.Cluster, Actor: incident.DecoySubject(used.ID), Rule: escalation.DecoyRule}
+		in.Name = "the decoy in " + used.Place
 	}
 	p.telling.Lock()
 	defer p.telling.Unlock()

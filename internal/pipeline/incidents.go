@@ -36,6 +36,7 @@ func (p *Pipeline) loadIncidents(ctx context.Context, snap *snapshot, j *job) er
 		if in := &j.identified[i]; !in.own() {
 			snap.needIncident(in.incidentKey())
 			snap.needIncident(p.linkedKeyAhead(*in))
+			snap.needIncident(in.decoyKey())
 		}
 	}
 	for _, e := range p.pending.List(pending.Proof) { // the batch may prove it
@@ -82,6 +83,9 @@ func (snap *snapshot) joinIncident(d *Decided) *incident.Incident {
 			return n
 		}
 		return nil
+	}
+	if n := snap.joinDecoy(d); n != nil {
+		return n
 	}
 	if n := snap.joinLinked(d); n != nil {
 		return n

@@ -95,6 +95,7 @@ func (p *Pipeline) runStages(ctx context.Context, j *job) error {
 		if err != nil {
 			return err
 		}
+		p.rehashDecoys(ctx, accepted)
 		p.screen(accepted)
 		j.identified, j.step = p.identify(ctx, accepted, j.identified), stepIdentified
 	}

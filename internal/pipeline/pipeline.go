@@ -17,6 +17,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/internal/domain/fingerprint"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/lineage"
@@ -91,11 +92,14 @@ type Deps struct {
 	Rules    *escalation.RuleSet
 	Seals    Seals   // nil: nothing is known of sealing but what plans did
 	History  History // nil: nothing was forgotten
+	Decoys   Decoys  // nil: there are no decoy credentials
 	Memory   *Memory // of the pipeline before this one, which has ended; nil for a new one
 	Now      func() time.Time
 	Report   report.Func // for the log and the metrics; see Hooks
 	Hooks
 
+	// FingerprintKey keys the fingerprints of secrets and tokens; nil: none are stored.
+	FingerprintKey *fingerprint.Key
 	// Meaning is the id in docs/detections.md of a rule that was moved to another one; nil where none was.
 	Meaning func(rule string) string
 	// Tuned says whether the operator has changed a frequency rule on the manager, or made exceptions; nil: none.
@@ -234,6 +238,7 @@ type Pipeline struct {
 
 	inFlight          *inFlight
 	notedUses         *notedUses
+	fingerprinter     *fingerprinter // nil: no fingerprints are stored
 	otherManager      screen.OtherManager
 	rulesKept         time.Time   // when the store was last told which rules decide
 	outwaited         time.Time   // when Vault last had no answer at all for alerts that could not wait
@@ -259,6 +264,8 @@ func New(cfg config.Config, deps Deps) *Pipeline {
 		notedUses:    newNotedUses(),
 		snap:         newSnapshot(),
 		crowds:       crowdsOf(cfg.Clusters),
+
+		fingerprinter: newFingerprinter(deps.FingerprintKey, cfg.Clusters),
 	}
 }
 

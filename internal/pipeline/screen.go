@@ -19,7 +19,7 @@ func (p *Pipeline) screen(batch []Accepted) {
 	now := p.deps.Now()
 	p.deps.Screen.Read(now)
 	for i := range batch {
-		batch[i].Verdict = p.deps.Screen.Judge(batch[i].Alert, batch[i].Cluster, now)
+		batch[i].Verdict = p.judge(&batch[i], now)
 		screened := Screened{Verdict: batch[i].Verdict, Cluster: batch[i].Cluster}
 		if record := batch[i].Alert.Record; record != nil {
 			screened.RequestID, screened.Path = record.RequestID, record.Path

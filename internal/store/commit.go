@@ -70,6 +70,8 @@ type Commit struct {
 	Uses      []lineage.Use
 	Usage     []usage.Event
 	Entries   []ledger.Entry // for the ledger, beside those that intents bring along
+
+	Fingerprints Fingerprints
 }
 
 // statements are what a commit consists of. Rows that are there already stay as they are: the same line, the same event
@@ -151,12 +153,15 @@ func (w *transaction) commit(c Commit) error {
 	if err := errors.Join(w.memories(c.Memories), w.lineage(c.Edges, c.Uses), w.usage(c.Usage)); err != nil {
 		return err
 	}
+	if err := w.fingerprints(c.Fingerprints); err != nil {
+		return err
+	}
 	return w.marks(c)
 }
 
 // alerts keeps alerts, and notes which of them somebody has taken before.
 func (w *transaction) alerts(alerts []Alert, at time.Time) error {
-	prints := make([]fingerprint, len(alerts))
+	prints := make([]alertPrint, len(alerts))
 	for i := range alerts {
 		prints[i] = fingerprintOf(alerts[i].Key, alerts[i].At)
 	}

@@ -8,7 +8,8 @@ import (
 
 // AllTables lists the tables of the schema, but for the one with its version.
 func AllTables() []string {
-	return append(Tables(), "bookmarks", "credentials", "faults", "history", "ledger", "seals", "silences", "suspects", "usage_journal", "waits")
+	return append(Tables(),
+		"bookmarks", "credentials", "decoys", "faults", "history", "ledger", "seals", "silences", "suspects", "usage_journal", "waits")
 }
 
 // copiedAtOnce is how many rows one statement inserts. Times the columns it must stay below 32,766, SQLite's limit.

@@ -16,25 +16,25 @@ import (
 // DedupeWindow is how long after its commit an alert is known to have been handled.
 const DedupeWindow = config.ShortestKeep
 
-// fingerprint is what dedupe keeps of an alert. Only alerts of the same millisecond have to differ in the hash, and the
+// alertPrint is what dedupe keeps of an alert. Only alerts of the same millisecond have to differ in the hash, and the
 // time in front keeps the rows of a commit on few pages.
-type fingerprint struct{ at, hash int64 }
+type alertPrint struct{ at, hash int64 }
 
-func fingerprintOf(key alert.Key, at time.Time) fingerprint {
-	return fingerprint{millis(at), int64(binary.BigEndian.Uint64(key[:]))}
+func fingerprintOf(key alert.Key, at time.Time) alertPrint {
+	return alertPrint{millis(at), int64(binary.BigEndian.Uint64(key[:]))}
 }
 
 // take notes that alerts are handled, and reports of each whether nobody has taken it before. Whoever inserts an alert has taken it: to
 // look first whether it is there, and then insert, would be a gap between both.
-func (w *transaction) take(prints []fingerprint, now time.Time) (first []bool, err error) {
-	taken := make(map[fingerprint]bool, len(prints))
+func (w *transaction) take(prints []alertPrint, now time.Time) (first []bool, err error) {
+	taken := make(map[alertPrint]bool, len(prints))
 	for some := range batches(prints, w.s.engine.BatchRows()) {
 		args := make([]any, 0, 3*len(some))
 		for _, f := range some {
 			args = append(args, f.at, f.hash, millis(now))
 		}
 		rows, err := w.rows(insertHandled(len(some)), args...)
-		inserted, err := scanned(rows, err, func(f *fingerprint) []any { return []any{&f.at, &f.hash} })
+		inserted, err := scanned(rows, err, func(f *alertPrint) []any { return []any{&f.at, &f.hash} })
 		if err != nil {
 			w.failed = cmp.Or(w.failed, err)
 			return nil, fmt.Errorf("note alerts as handled: %w", err)
@@ -80,7 +80,7 @@ func (s *Store) Known(ctx context.Context, alerts []*alert.Alert) (map[alert.Key
 			f := fingerprintOf(a.Key, a.Timestamp)
 			args = append(args, f.at, f.hash)
 		}
-		found, err := list(ctx, s, "known alerts", func(f *fingerprint) []any { return []any{&f.at, &f.hash} }, selectKnown(len(batch)), args...)
+		found, err := list(ctx, s, "known alerts", func(f *alertPrint) []any { return []any{&f.at, &f.hash} }, selectKnown(len(batch)), args...)
 		if err != nil {
 			return nil, err
 		}
@@ -111,7 +111,7 @@ func (w *transaction) takeKept() error {
 		rows, err := w.rows(`SELECT key, at, kept FROM alerts WHERE kept>=$1 AND kept<$2`, from, from+step)
 		all, err := scanned(rows, err, func(r *row) []any { return []any{(*key)(&r.key), (*unixMillis)(&r.at), (*unixMillis)(&r.kept)} })
 		for i := 0; i < len(all) && err == nil; i++ {
-			_, err = w.take([]fingerprint{fingerprintOf(all[i].key, all[i].at)}, all[i].kept)
+			_, err = w.take([]alertPrint{fingerprintOf(all[i].key, all[i].at)}, all[i].kept)
 		}
 		if err != nil {
 			return err

@@ -38,6 +38,10 @@ var prunable = []rowSet{
 	{table: "usage", key: "cluster, kind, path, op, subject", old: "last<$1 ORDER BY last", usage: true},
 	{table: "usage_identities", key: "cluster, subject", old: "last<$1 ORDER BY last", usage: true},
 	{table: "usage_spans", key: "cluster, origin, first", old: "last<$1", usage: true},
+	{table: "secret_histories", key: "cluster, secret, device", old: "last<$1 ORDER BY last", usage: true},
+	{table: "secret_fingerprints", key: "fingerprint, cluster, secret", old: "last<$1 ORDER BY last", usage: true},
+	{table: "rekeyings", key: "cluster, at", old: "at<$1", usage: true},
+	allTokens,
 	{table: "disabled", key: "plan", old: "ended<>0 AND ended<$1"},
 	{table: "approvals", key: "id", old: "state<>'waiting' AND ended<$1"},
 	{table: "plans", key: "id", old: "state<>'running' AND ended<$1"},
@@ -47,13 +51,14 @@ var prunable = []rowSet{
 var (
 	doneEvents   = rowSet{table: "outbox", key: "event_id, destination", old: "state IN ('seen', 'fault') AND created<$1 ORDER BY created"}
 	allOffspring = rowSet{table: "offspring", key: "cluster, parent, child", old: "at<$1 ORDER BY at"}
+	allTokens    = rowSet{table: "token_fingerprints", key: "fingerprint, cluster", old: "last<$1 ORDER BY last"}
 	allUses      = rowSet{table: "uses", key: "cluster, credential, address", old: "last<$1 ORDER BY last"}
 )
 
 // spare are the only rows that go early to make room, in this order. Incidents with their evidence, responses,
 // certificates, baselines and the ledger are not among them.
 var spare = []rowSet{
-	{table: "alerts", key: "key", old: "incident='' AND leads=0 AND kept<$1 ORDER BY kept"}, doneEvents, allOffspring, allUses,
+	{table: "alerts", key: "key", old: "incident='' AND leads=0 AND kept<$1 ORDER BY kept"}, doneEvents, allOffspring, allUses, allTokens,
 }
 
 // Tables are the tables that are pruned, for metrics that begin at zero.

@@ -70,6 +70,13 @@ func split(c Commit) (parts []commitPart, rest Commit) {
 	for i := range c.Uses {
 		add("the use of a credential", Commit{Uses: c.Uses[i : i+1]})
 	}
+	for i := range c.Fingerprints.Secrets {
+		add("the fingerprints of a secret", Commit{Fingerprints: Fingerprints{Secrets: c.Fingerprints.Secrets[i : i+1]}})
+	}
+	for i := range c.Fingerprints.Tokens {
+		add("the fingerprint of a token", Commit{Fingerprints: Fingerprints{Tokens: c.Fingerprints.Tokens[i : i+1]}})
+	}
+	c.Fingerprints = Fingerprints{Rekeyings: c.Fingerprints.Rekeyings}
 	c.Incidents, c.Alerts, c.Routine, c.Late, c.LeadUps, c.Events, c.Intents = nil, nil, nil, nil, nil, nil, nil
 	c.Entries, c.Approvals, c.Suspects, c.Waits, c.Memories, c.Edges, c.Uses = nil, nil, nil, nil, nil, nil, nil
 	return parts, c

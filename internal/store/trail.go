@@ -72,7 +72,7 @@ var insertTrail = forRows(func(rows int) string {
 })
 
 func (w *transaction) routine(alerts []Routine, now time.Time) error {
-	prints := make([]fingerprint, len(alerts))
+	prints := make([]alertPrint, len(alerts))
 	for i := range alerts {
 		prints[i] = fingerprintOf(alerts[i].Key, alerts[i].At)
 	}

@@ -6,10 +6,13 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/access"
+	"custom-vault/internal/domain/decoy"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/fingerprint"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/lineage"
+	"custom-vault/internal/domain/usage"
 	"custom-vault/internal/respond/approval"
 	"custom-vault/internal/respond/ledger"
 	"custom-vault/internal/respond/response"
@@ -63,6 +66,11 @@ func fill(ctx context.Context, s *store.Store) error {
 		func() error {
 			return s.KeepSeals(ctx, sealwatch.Seal{Cluster: "prod", Witness: sealwatch.Nodes, At: now})
 		},
+		func() error { return s.Commit(ctx, usageOf("folded")) },
+		func() error { return s.FoldUsage(ctx, usage.DefaultMaxRows) },
+		func() error { return s.Commit(ctx, usageOf("in the journal")) },
+		func() error { return s.SaveDecoys(ctx, []decoy.Decoy{decoy.New(decoy.Token, decoy.Seed{})}) },
+		func() error { return s.Commit(ctx, store.Commit{At: now, Fingerprints: fingerprints}) },
 	} {
 		if err := step(); err != nil {
 			return err
@@ -92,6 +100,21 @@ func commitOf(id string) store.Commit {
 		Uses:      []lineage.Use{{Cluster: "prod", Credential: id, Address: "10.0.0.7", At: now}},
 		Memories:  []store.Memory{{Kind: "findings", Cluster: "prod", Subject: "entity:" + id, Last: now, Detail: "{}"}},
 	}
+}
+
+var fingerprints = store.Fingerprints{
+	Secrets:   []fingerprint.Sighting{{Cluster: "prod", Secret: "secret/db", At: now, Values: []fingerprint.Value{{Field: "key", Print: 1}}}},
+	Tokens:    []fingerprint.Token{{Cluster: "prod", Print: 2, Credential: "waiting", Seen: now}},
+	Rekeyings: []fingerprint.Rekeying{{Cluster: "prod", At: now}},
+}
+
+// usageOf has one read of a secret.
+func usageOf(id string) store.Commit {
+	read := usage.Event{
+		Key: sha256.Sum256([]byte(id)), Cluster: "prod", At: now, Actor: usage.Actor{Subject: "entity:reader", Name: "reader"},
+		Access: usage.Access{Op: usage.OpRead, Path: "secret/db"},
+	}
+	return store.Commit{At: now, Usage: []usage.Event{read}}
 }
 
 func planOf(id string) response.Plan {

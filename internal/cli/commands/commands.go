@@ -43,6 +43,7 @@ func NewRoot(version string) *cobra.Command {
 		sharing(opts, newHalting(opts, "resume", "Allow responses again after enrich halt", (*api.Client).Resume)))
 	cli.Section(root, "Investigate",
 		newShow(opts), newSecret(opts), newUnused(opts), newBaseline(opts), sharing(opts, newExplain(opts)), newTail(opts), newTexts())
+	cli.Section(root, "Leaks and decoys", newLeak(opts), newDecoy(opts))
 	cli.Section(root, "Tune and test",
 		newSilence(opts), newProtected(opts), newRules(opts), newReplay(opts), sharing(opts, newAlert(opts)), newDrill(opts))
 	cli.Section(root, "Audit", newLedger(opts), newVerify(opts), newReport(opts))

@@ -126,6 +126,9 @@ func (n Incident) furtherFacts() []fact {
 	if v.Totals.Requests > 0 {
 		facts = append(facts, n.activity())
 	}
+	if r := v.Rotation; r != nil {
+		facts = append(facts, fact{Name: "rotation", Text: r.Text, List: r.Warnings})
+	}
 	facts = append(facts, fact{Name: "when", Text: n.when()})
 	from := fact{Name: "from"}
 	for _, origin := range v.Origins[:min(len(v.Origins), fewPlaces)] {
@@ -152,6 +155,9 @@ func (n Incident) furtherFacts() []fact {
 
 // who says who it was, and how sure that is.
 func (n Incident) who() fact {
+	if n.View.Actor.Kind == incidentview.KindDecoy {
+		return fact{Name: "place", Text: n.View.Actor.Name}
+	}
 	a := n.Actor
 	who := fact{Name: "who", Text: display.Word(n.View.Actor.Name, maxText)}
 	switch kind := n.View.Actor.Text; {

@@ -99,6 +99,11 @@ func (c Checklist) Write(w io.Writer, _ time.Time) error {
 			line += " (" + item.Proof + ")"
 		}
 		s.Say(item.ID, line)
+		if item.Rotation != nil {
+			for _, note := range item.Rotation.Notes {
+				s.Say("", "    "+note)
+			}
+		}
 	}
 	for _, note := range c.Notes {
 		s.Say("note", note)

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"path"
 
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
@@ -14,6 +16,9 @@ import (
 // ErrNoLeader says that a request was not carried out, because none of the managers that share the store leads, or this one cannot
 // reach it.
 var ErrNoLeader = errors.New("no manager decides now")
+
+var errLeakOnFollower = fmt.Errorf("%w: this manager does not lead, and never passes a leaked value on: "+
+	"run the command on the leader, which enrich status names", service.ErrHeld)
 
 // Relayed is a request on its way to the leading manager. Managers of two releases exchange it as JSON: fields are only ever added.
 type Relayed struct {
@@ -63,6 +68,9 @@ func (relay Relay) pass(r *http.Request, authenticate Authenticator) (Reply, err
 	}
 	if err := who.Check(access.Look); err != nil {
 		return Reply{}, err
+	}
+	if path.Clean(r.URL.Path) == Leak.path { // a relayed request is a row in the database
+		return Reply{}, errLeakOnFollower
 	}
 	limit := int64(maxBody)
 	if r.URL.Path == Learn.path && who.Check(Learn.right) == nil {

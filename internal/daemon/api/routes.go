@@ -97,6 +97,16 @@ var (
 	IdentityUsage = route("GET", "/v1/identity/usage", access.Secrets, (*service.Service).IdentityUsage,
 		"List the secrets, roles and policies that an identity used")
 	Counted = route("GET", "/v1/usage/counted", access.Silence, (*service.Service).Counted, socketOnly)
+	Leak    = route("POST", "/v1/leak", access.Secrets, (*service.Service).Leak,
+		"Find the secrets that hold a value, or the owner of a token; rate-limited")
+	Decoys = route("GET", "/v1/decoys", access.Secrets, noRequest((*service.Service).Decoys),
+		"List the decoys, without their credentials")
+	CreateDecoy = route("POST", "/v1/decoys", access.Secrets, (*service.Service).CreateDecoy,
+		"Create a decoy for one place")
+	TestDecoy = route("POST", "/v1/decoys/{id}/test", access.Secrets, (*service.Service).TestDecoy,
+		"Use a decoy, and wait for its audit record")
+	RemoveDecoy = route("DELETE", "/v1/decoys/{id}", access.Silence, (*service.Service).RemoveDecoy,
+		"Remove a decoy")
 
 	NewRules    = route("GET", "/v1/rules/unaccepted", access.Accept, noRequest((*service.Service).NewRules), socketOnly)
 	AcceptRules = route("POST", "/v1/rules/accept", access.Accept, (*service.Service).AcceptRules, socketOnly)

@@ -88,6 +88,7 @@ var statuses = []struct {
 	{http.StatusBadRequest, []error{service.ErrInvalid}},
 	{http.StatusConflict, []error{service.ErrHeld, approval.ErrOver, approval.ErrReplaced, approval.ErrHalted, store.ErrSilences,
 		store.ErrCredentials}},
+	{http.StatusTooManyRequests, []error{service.ErrHeld, service.ErrRateLimited}},
 	{http.StatusServiceUnavailable, []error{ErrStarting}},
 	{http.StatusBadGateway, []error{ErrNoLeader}},
 }

@@ -43,6 +43,7 @@ func ReadChecklist(ctx context.Context, from Store, id string, gone Gone) (c Che
 func checklistOf(ctx context.Context, from Store, m material, gone Gone) (Checklist, error) {
 	c := Checklist{Incident: m.row.ID, Cluster: m.row.Cluster, Items: itemsOf(m.suspectAlerts())}
 	suspects := map[string]bool{m.row.Subject: true}
+	rotations := incidentview.Rotations(new(m.facts(time.Time{})))
 	for i := range c.Items { // tokens come first
 		item := &c.Items[i]
 		switch item.Kind {
@@ -55,6 +56,7 @@ func checklistOf(ctx context.Context, from Store, m material, gone Gone) (Checkl
 				return c, err
 			}
 			item.tickByLog(at, suspects[by])
+			item.tickByRotation(rotations[item.secret])
 		}
 		for _, e := range m.entries {
 			item.tickByWord(e)

@@ -23,6 +23,7 @@ type material struct {
 	alerts  []seen // by their time
 	entries []ledger.Entry
 	goals   []goal // the oldest first
+	secrets incidentview.SecretFacts
 
 	sealed    time.Time // since when the cluster is sealed by a plan
 	halted    bool

@@ -60,7 +60,7 @@ func (m *material) readResponses(ctx context.Context, from Store) (err error) {
 
 // facts translates what is stored into what a view is built from.
 func (m *material) facts(now time.Time) incidentview.Facts {
-	f := incidentview.Facts{Incident: m.row, Now: now}
+	f := incidentview.Facts{Incident: m.row, Secrets: m.secrets, Now: now}
 	f.Sealed, f.Halted = m.sealed, m.halted
 	f.Approvals = waitingApprovals(m.entries, now)
 	for _, s := range m.ofActor() {

@@ -10,6 +10,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/endpoint"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/incidentview"
 	"custom-vault/internal/platform/display"
 )
 
@@ -35,7 +36,10 @@ type Item struct {
 	Do    string `json:"do"`
 	Done  bool   `json:"done"`
 	Proof string `json:"proof,omitempty"` // why it is done, or what Vault says of an open one
+	// Rotation is what fingerprints show of a secret; nil: there are none.
+	Rotation *incidentview.Rotation `json:"rotation,omitempty"`
 
+	secret  string    // the name of an ItemSecret in the view
 	sum     string    // of kind and name; the id is its beginning
 	taken   time.Time // last, by Vault's clock
 	noticed time.Time // when the daemon learned of that
@@ -53,7 +57,8 @@ type items struct {
 	place map[string]int
 }
 
-func (l *items) add(r *request, kind, name, do string) {
+// add returns the item, which is valid until the next call.
+func (l *items) add(r *request, kind, name, do string) *Item {
 	hash := sha256.Sum256([]byte(kind + " " + name))
 	sum := hex.EncodeToString(hash[:])
 	at, known := l.place[sum]
@@ -64,11 +69,12 @@ func (l *items) add(r *request, kind, name, do string) {
 	if item := &l.all[at]; !known || r.Ended != event.CallDenied {
 		item.taken, item.noticed = latest(item.taken, r.at()), latest(item.noticed, r.in.Now)
 	}
+	return &l.all[at]
 }
 
 // named adds an item whose name ends the instruction.
-func (l *items) named(r *request, kind, do, name string) {
-	l.add(r, kind, name, do+" "+display.Word(name, maxItem))
+func (l *items) named(r *request, kind, do, name string) *Item {
+	return l.add(r, kind, name, do+" "+display.Word(name, maxItem))
 }
 
 // itemsOf lists what the alerts of an incident leave to revoke or replace. It is pure.
@@ -129,7 +135,8 @@ func (l *items) addTaken(r *request) {
 	case record.Serial != "" && r.Writes() && !record.Replaces():
 		l.named(r, ItemCertificate, "revoke the certificate issued at "+r.at().Format(time.RFC3339)+":", record.Asset())
 	case record.MountType == "kv" && (r.ReadsSecret() || r.Writes() && r.Route.Name == endpoint.Data):
-		l.named(r, ItemSecret, "rotate the secret", record.Asset())
+		item := l.named(r, ItemSecret, "rotate the secret", record.Asset())
+		item.secret = record.Namespace + r.Secret()
 	case record.Response.LeaseID != "":
 		l.named(r, ItemLease, "revoke the lease", record.Response.LeaseID)
 	case r.ReadsSecret():

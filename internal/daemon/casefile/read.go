@@ -41,6 +41,7 @@ const (
 
 // Store is what casefile reads of a store. Lists of incidents have the newest first.
 type Store interface {
+	SecretStore
 	Incidents(ctx context.Context, since time.Time) ([]incident.Incident, error)
 	IncidentsLike(ctx context.Context, prefix string) ([]incident.Incident, error)
 	NewestIncident(ctx context.Context) ([]incident.Incident, error)
@@ -140,7 +141,10 @@ func read(ctx context.Context, from Store, id string, mostBefore int) (m materia
 		}
 		m.certified = m.certified || text != ""
 	}
-	notes, err = m.readAlerts(ctx, from, mostBefore)
+	if notes, err = m.readAlerts(ctx, from, mostBefore); err != nil {
+		return m, nil, err
+	}
+	err = m.readSecrets(ctx, from)
 	return m, notes, err
 }
 

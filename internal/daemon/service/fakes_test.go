@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"custom-vault/internal/daemon/casefile"
 	"custom-vault/internal/daemon/service"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
@@ -22,6 +23,8 @@ import (
 
 // memoryStore is a second store: slices instead of SQL. It has all that the service and the approvals declare.
 type memoryStore struct {
+	casefile.SecretStore // it has no fingerprints, so only HasFingerprints is called
+
 	incidents []incident.Incident
 	entries   []ledger.Entry
 	events    []event.Message
@@ -201,3 +204,5 @@ func (readyCluster) Drilled(context.Context, string) (time.Time, error) { return
 func (readyCluster) SilenceSubject(_ context.Context, _, typed string) (string, error) {
 	return typed, nil
 }
+
+func (*memoryStore) HasFingerprints(context.Context) (bool, error) { return false, nil }

@@ -15,6 +15,8 @@ import (
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/daemon/decoys"
+	"custom-vault/internal/daemon/leak"
 	"custom-vault/internal/domain/access"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
@@ -114,6 +116,11 @@ type Deps struct {
 	Pins         Pins
 	Receivers    []*notify.Destination
 	Patience     *wait.Patience // bounds the reads of a manual response
+
+	Decoys      *decoys.Registry
+	BulkReaders BulkReaders
+	LeakSearch  func(cluster string) (*leak.Search, error)
+	LeakLimit   *leak.Limit
 
 	Started    time.Time // of the daemon
 	LedgerSize func(context.Context) (int64, error)

@@ -72,13 +72,14 @@ func TestEveryMethodChecksItsRightFirst(t *testing.T) {
 	for right, methods := range map[access.Right]string{
 		access.Look: "Status Approvals Answer Silences Ordered Destinations Baseline ProtectedNames",
 		access.Halt: "Halt", access.Resume: "Resume",
-		access.Silence: "Silence EndSilence ResetBaseline Learn Counted", access.Close: "CloseIncident CloseIncidents Acknowledge Assign " +
+		access.Silence: "Silence EndSilence RemoveDecoy ResetBaseline Learn Counted",
+		access.Close: "CloseIncident CloseIncidents Acknowledge Assign " +
 			"AddComment Rotate", access.Seal: "Release Preview Conditions Order",
 		access.Revoke: "Revoke Revocable Undo", access.Drill: "SendSample",
 		access.Read: "Incidents Incident Alerts Month Certificate Ledger Explain WriteTest " +
 			"Queue Headers Restrictions SealImpact LedgerPage AccessList " +
 			"Browse Case Checklist Profile Trust Overview InviteSelf RecordSignature",
-		access.Secrets: "Secret Unused Secrets Identities IdentityUsage",
+		access.Secrets: "Secret Unused Secrets Identities IdentityUsage Leak Decoys CreateDecoy TestDecoy",
 		access.Invite:  "Invite IssueToken Credentials RemoveCredentials", access.Accept: "NewRules AcceptRules", access.Pin: "Pin",
 	} {
 		for method := range strings.FieldsSeq(methods) {

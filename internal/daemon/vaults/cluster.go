@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/netip"
 	"path/filepath"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -29,6 +28,8 @@ type Cluster struct {
 	*conn.Conn
 	Responder *Responder // nil: nobody can be revoked or disabled
 
+	nodeConfigs []vaultclient.Config // for a client without our token
+
 	cfg       config.Cluster
 	hashed    bool                 // an audit device hashes accessors
 	index     *accessorindex.Index // nil: hashed accessors are not looked up
@@ -41,7 +42,7 @@ type Cluster struct {
 func open(cfg config.Config, cluster config.Cluster, ca []byte, own conn.Own, log logrus.FieldLogger) (_ *Cluster, err error) {
 	log = log.WithField("cluster", cluster.Name)
 	to := cluster.Conn(vaultclient.Config{CAPEM: ca, Timeout: cfg.Lookup.Timeout, MaxAnswer: vaultlookup.MaxAnswer})
-	v := &Cluster{cfg: cluster, hashed: len(to.HashedDevices) > 0}
+	v := &Cluster{cfg: cluster, nodeConfigs: to.Nodes, hashed: len(to.HashedDevices) > 0}
 	v.names = nameCache{cluster: cluster.Name, changed: wait.NewSignal(), log: log}
 	if v.Conn, err = conn.Open(to, own, conn.Options{Report: logAs("lookup", log), OnRecovery: v.recovered}); err != nil {
 		return nil, err
@@ -127,10 +128,7 @@ func (v *Cluster) Hashes(ctx context.Context, accessor string) ([]string, error)
 
 // DataHashes gives a value of a request or an answer as each audit device writes it. Those are hashed even where accessors are not.
 func (v *Cluster) DataHashes(ctx context.Context, value string) ([]string, error) {
-	var devices []string
-	for _, device := range v.cfg.AuditDevices {
-		devices = append(devices, strings.Trim(device.Name, "/"))
-	}
+	devices := v.AuditDevices()
 	if len(devices) == 0 {
 		return nil, revoke.ErrNoDevice
 	}

@@ -25,11 +25,7 @@ func (s *Set) Unhide(ctx context.Context, cluster string, record *alert.Record) 
 	if !ok {
 		return
 	}
-	var devices []string
-	for _, device := range v.cfg.AuditDevices { // all hash what is written, also those that do not hash accessors
-		devices = append(devices, strings.Trim(device.Name, "/"))
-	}
-	unhide(vaultcluster.Needed(ctx), v.Nodes.Hash, devices, s.cfg.Declared.Policies, record)
+	unhide(vaultcluster.Needed(ctx), v.Nodes.Hash, v.AuditDevices(), s.cfg.Declared.Policies, record)
 }
 
 // unhide has the audit devices hash what is looked for. Where Vault does not, the record stays as it is.

@@ -54,6 +54,10 @@ type Record struct {
 	Policy     string `json:",omitempty"` // text of a policy that is written: hashed, else its TextSum
 	Unreviewed bool   `json:",omitempty"` // somebody has compared it, and it is not the text that was reviewed
 
+	Payload Payload `json:"-"` // for fingerprints; empty in a scan
+
+	Decoy *Decoy `json:",omitempty"` // nil: the request presents no decoy credential
+
 	HasAuth  bool     `json:",omitempty"`
 	Auth     Auth     `json:",omitzero"`
 	Response Response `json:",omitzero"`
@@ -113,7 +117,10 @@ const HashPrefix = "hmac-sha256:"
 func Hashed(value string) bool { return strings.HasPrefix(value, HashPrefix) }
 
 func newRecord(doc object) *Record {
-	return recordFrom(doc, objectOf(doc.get("request")), objectOf(doc.get("response")), newAuth(objectOf(doc.get("auth"))))
+	request, response := objectOf(doc.get("request")), objectOf(doc.get("response"))
+	r := recordFrom(doc, request, response, newAuth(objectOf(doc.get("auth"))))
+	r.readPayload(request, response)
+	return r
 }
 
 func recordFrom(doc, request, response object, auth Auth) *Record {
@@ -273,6 +280,7 @@ func lengthOf(list value) int {
 func (r *Record) cut(cut bool) {
 	if cut {
 		r.Cut, r.Undated, r.Response = true, false, Response{Failed: r.Response.Failed}
+		r.Payload = Payload{}
 	}
 }
 

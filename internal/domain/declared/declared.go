@@ -82,6 +82,11 @@ func (d *Declared) PlaceOf(record *alert.Record) Place {
 	return place
 }
 
+// IsDecoy reports whether HoneyPaths has a secret, which is named as Vault's CLI does.
+func (d *Declared) IsDecoy(secret string) bool {
+	return haveSecret(d.HoneyPaths, alert.CleanPath(secret))
+}
+
 // IsCritical reports whether a request is about a secret in CriticalPaths.
 func (d *Declared) IsCritical(record *alert.Record) bool {
 	if len(d.CriticalPaths) == 0 {

@@ -9,6 +9,14 @@ import (
 // Decide lets every rule look, and takes each act that one asks for and all guards allow. If all acts are held back, they
 // become a notification that says so, unless nothing but a refuted claim is behind them.
 func Decide(rules *RuleSet, in Input) Decision {
+	d := decideByRules(rules, in)
+	if used := in.Alert.UsedDecoy(); used != nil {
+		d.pageForDecoy(used)
+	}
+	return d
+}
+
+func decideByRules(rules *RuleSet, in Input) Decision {
 	l := rules.review(&in)
 	defer evaluators.Put(l.evaluator)
 	d := Decision{Rule: "none", Severity: in.Alert.Rule.Level, Found: l.found, InSession: l.own, Problems: l.problems}

@@ -31,6 +31,8 @@ func nextSteps(in escalation.Input, d escalation.Decision, incident string) []St
 		return append(IsolateSteps(in), review...)
 	case d.Carried():
 		return UnsealSteps(SourceOf(record))
+	case in.Alert.UsedDecoy() != nil:
+		return DecoySteps(record)
 	case movedOn(d):
 		return stepsAfterSeal(in)
 	case loweredBy(in, d) != "":

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/repeat"
 	"custom-vault/internal/platform/display"
 )
@@ -29,8 +30,12 @@ func Repeated(s repeat.Series) Event {
 			Targets: s.Targets, Addresses: s.Addresses,
 		},
 	}
-	a := account{did: fmt.Sprintf("Repeated: %s of Wazuh rule %s about %s since %s, %d of them without an event of their own",
-		display.Count(s.Alerts, "alert"), display.Word(s.Rule, maxShown), display.Word(s.Name, maxShown),
+	rule := "Wazuh rule " + display.Word(s.Rule, maxShown)
+	if s.Rule == escalation.DecoyRule {
+		rule = "rule " + s.Rule
+	}
+	a := account{did: fmt.Sprintf("Repeated: %s of %s about %s since %s, %d of them without an event of their own",
+		display.Count(s.Alerts, "alert"), rule, display.Word(s.Name, maxShown),
 		s.Began.UTC().Format("2006-01-02 15:04 UTC"), s.Folded)}
 	if len(s.Targets) > 0 {
 		a.extent = "Among them: " + display.Words(s.Targets, maxShown)

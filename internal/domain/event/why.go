@@ -24,6 +24,9 @@ var label = regexp.MustCompile(`^\s*(?:\[[^\]]*\]\s*)?(?:Critical: )?`)
 // Why says why an alert matters: by what was counted, by the rules that looked at it, by the detection, or else by
 // Wazuh's rule. What that says may have a stranger's words in it, so all of it is quoted.
 func Why(in escalation.Input, d escalation.Decision) string {
+	if used := in.Alert.UsedDecoy(); used != nil && d.Rule == escalation.DecoyRule {
+		return escalation.DecoyReason(used)
+	}
 	rule := in.Alert.Rule
 	if e := in.Evidence; e != nil {
 		if e.Verdict() != escalation.Proved {

@@ -18,6 +18,9 @@ func Classify(in *escalation.Input, d *escalation.Decision) Type {
 	if d.Wanted < escalation.Watch && len(d.Rested) == 0 {
 		return ""
 	}
+	if in.Alert.UsedDecoy() != nil {
+		return DecoyUsed
+	}
 	candidates := slices.Concat(typesOfFindings(in), typesOfRows(in, d, PagingLevel), typesOfCount(in))
 	if d.Wanted > escalation.Notify && slices.Contains(d.Implies, escalation.OtherHands) {
 		candidates = append(candidates, CompromisedCredential)

@@ -12,6 +12,9 @@ const maxActor = 80
 
 // Title says what happened, and to which identity: "Stolen token: search-indexer".
 func (i *Incident) Title() string {
+	if i.IsOfDecoy() {
+		return "Decoy credential used: " + display.Line(i.ActorName(), maxActor)
+	}
 	label := i.Type.Label()
 	if tentative := i.Type.info().tentative; tentative != "" && i.Severity < High {
 		label = tentative

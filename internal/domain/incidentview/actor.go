@@ -16,6 +16,9 @@ const namedPolicies = 3
 
 func (b *builder) actor() Actor {
 	a := Actor{Name: display.Line(b.Incident.ActorName(), maxPath), Kind: escalation.KindOf(b.who)}
+	if b.Incident.IsOfDecoy() {
+		a.Kind = KindDecoy
+	}
 	if method := escalation.MethodOf(b.who); method != "token" {
 		a.Method = display.Line(method, maxName)
 	}
@@ -39,7 +42,10 @@ func (b *builder) actor() Actor {
 	return a
 }
 
-var kindTexts = map[string]string{"root": "a root token, with full access", identity.Person: "a person", identity.Machine: "a machine"}
+var kindTexts = map[string]string{
+	"root": "a root token, with full access", identity.Person: "a person", identity.Machine: "a machine",
+	KindDecoy: "a decoy credential, which gives no access",
+}
 
 // describe says what the actor is, and how it logs in.
 func (b *builder) describe(a *Actor) string {

@@ -42,6 +42,7 @@ func Build(f Facts) View {
 	}
 	v.Totals, v.Secrets = b.count()
 	v.Evidence = b.evidence(v.Totals)
+	b.addRotations(&v)
 	v.Summary = b.summary(&v)
 	v.FirstResponse = b.firstResponse(v.Totals.SecretsRead)
 	v.Next = b.nextSteps(&v)

@@ -13,7 +13,8 @@ type Facts struct {
 	Incident incident.Incident
 	Alerts   []Alert // in the order of Vault's clock
 	Handling
-	Now time.Time
+	Secrets SecretFacts
+	Now     time.Time
 	// Replayed says that the alerts come from an old log, so that no response was possible.
 	Replayed bool
 }

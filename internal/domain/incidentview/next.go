@@ -93,6 +93,9 @@ func (b *builder) stopSteps(v *View) []event.Step {
 	if in.Alert.Record == nil {
 		return event.ServerSteps(in.Alert)
 	}
+	if b.Incident.IsOfDecoy() && in.Alert.UsedDecoy() != nil {
+		return slices.Concat(event.IsolateSteps(in), event.DecoySteps(in.Alert.Record))
+	}
 	var steps []event.Step
 	disable, canDisable := event.DisableStep(b.who)
 	canDisable = canDisable && !b.containment.disabled && !b.awaitsApproval(escalation.Disable)
@@ -186,8 +189,8 @@ func (b *builder) remainingSteps(v *View) (steps []event.Step) {
 
 // repairSteps undo the damage.
 func (b *builder) repairSteps(v *View) (steps []event.Step) {
-	if v.Totals.SecretsRead > 0 {
-		rotate := event.Step{Text: "Rotate " + display.Count(v.Totals.SecretsRead, "exposed secret"), Action: event.StepRotate, Target: v.ID}
+	if open := secretsToRotate(v); open > 0 {
+		rotate := event.Step{Text: "Rotate " + display.Count(open, "exposed secret"), Action: event.StepRotate, Target: v.ID}
 		if v.ID != "" && !b.Replayed {
 			rotate.Commands = []string{"enrich incident rotate " + v.ID}
 		}

@@ -24,6 +24,8 @@ func (b *builder) summary(v *View) string {
 		return fmt.Sprintf("%s. Their details are not stored.", display.Count(b.Incident.Alerts, "alert"))
 	case len(b.suspect) == 0 || b.main.Input.Alert.Record == nil:
 		return strings.TrimSuffix(event.Description(b.main.Input), ".") + "."
+	case b.Incident.IsOfDecoy():
+		return "The decoy was presented in " + display.Count(v.Totals.Requests, "request") + originText(v.Origins) + ". It opens nothing."
 	}
 	did, span := b.deeds()
 	text := event.Capitalize(did)

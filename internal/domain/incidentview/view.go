@@ -24,6 +24,8 @@ type View struct {
 	// Activities says by kind what the suspect requests did, the worst first, with the first paths.
 	Activities []string `json:"activities"`
 	Secrets    []Secret `json:"secrets"` // that were exposed, in the order of their first read; at most MaxSecrets
+	// Rotation is nil until the log shows a write to an exposed secret, or a copy of one.
+	Rotation *RotationSummary `json:"rotation,omitempty"`
 
 	FirstResponse *FirstResponse `json:"first_response,omitempty"` // nil: no rule asked for a response
 	Responses     []Response     `json:"responses"`                // the oldest first
@@ -74,13 +76,16 @@ func (n Need) Urgency() int { return urgencies[n] }
 // Actor is the identity whose credential was used.
 type Actor struct {
 	Name     string   `json:"name"`
-	Kind     string   `json:"kind,omitempty"`   // root, person or machine; empty if unknown
+	Kind     string   `json:"kind,omitempty"`   // root, person, machine or KindDecoy; empty if unknown
 	Method   string   `json:"method,omitempty"` // type of its auth method; empty if it has none, or that is unknown
 	Text     string   `json:"text,omitempty"`   // "a person, logs in with userpass"
 	Entity   string   `json:"entity,omitempty"`
 	Policies []string `json:"policies,omitempty"`
 	Others   []string `json:"others,omitempty"` // further identities that the attack has used
 }
+
+// KindDecoy is the kind of the actor in the incident of a decoy credential. Its name is the place of the decoy.
+const KindDecoy = "decoy"
 
 // Totals counts the suspect requests, each once. The owner's own requests are only in OtherRequests.
 type Totals struct {
@@ -118,6 +123,8 @@ type Secret struct {
 	Path  string    `json:"path"`
 	First time.Time `json:"first"`
 	Decoy bool      `json:"decoy,omitempty"`
+	// Rotation is nil if the store has no fingerprints of the secret.
+	Rotation *Rotation `json:"rotation,omitempty"`
 }
 
 // FirstResponse is the first moment at which a rule asked for a response.

@@ -45,6 +45,9 @@ const (
 	Assigned     Kind = "assigned"     // an incident has another assignee, or none
 	Commented    Kind = "commented"    // an operator has added a note to an incident
 
+	Decoyed  Kind = "decoy" // a decoy credential was created or removed
+	Searched Kind = "leak"  // a leaked value was looked up; the entry has nothing of it
+
 	Credentialed Kind = "credentialed" // a passkey, an invitation or a token of the console was added or removed
 	Asserted     Kind = "asserted"     // a person has signed for an act with a passkey
 )

@@ -26,7 +26,7 @@ import (
 var notFilled = []string{
 	".Alert.Key", ".Identity", ".Past", ".Asking", ".Approved",
 	".Alert.Record.SecretID", ".Alert.Record.SetsPassword", ".Alert.Record.Response.AuthToken", ".Alert.Record.Response.SecretID",
-	".Alert.Record.MountAccessor", ".Alert.Record.RoleID",
+	".Alert.Record.MountAccessor", ".Alert.Record.RoleID", ".Alert.Record.Payload",
 	".Alert.Record.Response.SecretIDAccessor", ".Alert.Record.Response.TTL", ".Alert.Record.Response.Expires",
 	".Alert.Record.Response.HasData", ".Alert.Record.Response.Unversioned",
 	".Again.Cooling", ".Again.InSession", ".Again.Besides", ".Again.Found.Age", ".Again.Found.Same",
@@ -37,7 +37,7 @@ var later = []string{
 	".Again.Implies", ".Again.ByFindings",
 	".Alert.Record.OpenBao", ".Alert.Record.Forwarded", ".Alert.Record.MaybeForwarded", ".Alert.Record.Undated", ".Declared.Misnamed", ".Evidence.Own",
 	".Alert.Record.Detaches", ".Alert.Record.Response.AuthTTL", ".Again.Also", ".Again.Below", ".Seen.Maker", ".Seen.Lately",
-	".Seen.Baseline", ".Seen.Findings", ".Seen.Session", ".State.Unaccepted",
+	".Seen.Baseline", ".Seen.Findings", ".Seen.Session", ".State.Unaccepted", ".Alert.Record.Decoy",
 }
 
 // filled gives most fields a value that depends only on the seed and on the name of the field.

@@ -26,6 +26,10 @@ var now = time.Date(2026, 11, 24, 14, 0, 0, 0, time.UTC)
 func TestForgottenRoomIsUsedAgain(t *testing.T) {
 	t.Parallel()
 	s := openIn(t, folder(t))
+	empty, err := s.Size(t.Context()) // each table and index takes a page
+	if err != nil {
+		t.Fatal(err)
+	}
 	sizes := make([]int64, 2)
 	for i := range sizes {
 		c := store.Commit{At: now}
@@ -35,13 +39,12 @@ func TestForgottenRoomIsUsedAgain(t *testing.T) {
 		if err := s.Commit(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
-		var err error
 		if sizes[i], err = s.Size(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		storetest.ForgetAll(t, s, now.Add(time.Second))
 	}
-	if small, err := s.Size(t.Context()); err != nil || small > sizes[0]/4 {
+	if small, err := s.Size(t.Context()); err != nil || small-empty > (sizes[0]-empty)/10 {
 		t.Errorf("%d bytes in use after everything was forgotten, %d before: %v", small, sizes[0], err)
 	}
 	if sizes[1] > sizes[0]*5/4 {

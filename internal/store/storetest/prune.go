@@ -50,6 +50,7 @@ func testWhatIsDoneWithIsForgotten(t *testing.T, open Open) {
 		"trail": 0, "handled": 0, "alerts": 0, "outbox": 0, "approvals": 0, "incidents": 0, "plans": 0, "intents": 0,
 		"memories": 0, "told": 0, "offspring": 0, "uses": 0, "disabled": 0, "places": 0, "asks": 0, "tallies": 0,
 		"usage": 0, "usage_identities": 0, "usage_spans": 0,
+		"secret_histories": 0, "secret_fingerprints": 0, "token_fingerprints": 0, "rekeyings": 0,
 	}
 	if gone := ForgetAll(t, s, now); cmp.Diff(gone, nothing) != "" {
 		t.Fatalf("what is no older than the time was forgotten: %v", gone)
@@ -58,6 +59,7 @@ func testWhatIsDoneWithIsForgotten(t *testing.T, open Open) {
 		"trail": 0, "handled": 1, "alerts": 1, "outbox": 3, "approvals": 1, "incidents": 1, "plans": 1, "intents": 1,
 		"memories": 1, "told": 1, "offspring": 1, "uses": 1, "disabled": 0, "places": 0, "asks": 0, "tallies": 0,
 		"usage": 0, "usage_identities": 0, "usage_spans": 0,
+		"secret_histories": 0, "secret_fingerprints": 0, "token_fingerprints": 0, "rekeyings": 0,
 	}
 	if diff := cmp.Diff(want, ForgetAll(t, s, now.Add(time.Second))); diff != "" {
 		t.Error(diff)

@@ -75,6 +75,10 @@ func Run(t *testing.T, open Open) {
 		testAPeriodIsLearnedOnce,
 		testTheStoreAnswersAsATableDoes,
 		testPagesOfIdentitiesMissNone,
+		testDecoysAreThereAfterAReopening,
+		testASecretIsFoundByItsLastVersions,
+		testTokensAndRekeyingsAreStoredOnce,
+		testReadersAreListedForManySecrets,
 		testUsageOutlivesIncidents,
 	} {
 		t.Run(nameOf(test), func(t *testing.T) {

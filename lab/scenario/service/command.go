@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os/exec"
 )
 
@@ -21,8 +22,18 @@ func (s *Service) Run(ctx context.Context, args ...string) (Output, error) {
 
 // RunWith is Run with another configuration file.
 func (s *Service) RunWith(ctx context.Context, config string, args ...string) (Output, error) {
+	return s.run(ctx, config, nil, args)
+}
+
+// Feed is Run with standard input.
+func (s *Service) Feed(ctx context.Context, stdin io.Reader, args ...string) (Output, error) {
+	return s.run(ctx, s.config, stdin, args)
+}
+
+func (s *Service) run(ctx context.Context, config string, stdin io.Reader, args []string) (Output, error) {
 	cmd := exec.CommandContext(ctx, s.Enrich(), append(args, "--config", config)...)
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
+	cmd.Stdin = stdin
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err := cmd.Run()
