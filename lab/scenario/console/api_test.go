@@ -35,12 +35,14 @@ func (n *night) api(t *testing.T) {
 	spec, err := openapi3.NewLoader().LoadFromData(text)
 	must(t, err)
 	must(t, spec.Validate(t.Context()))
-	reader, closer := n.enrich(t, "console", "token", "siem", "--may", "read"), n.enrich(t, "console", "token", "soar", "--may", "close")
+	reader := n.enrich(t, "console", "token", "siem", "--may", "read,secrets")
+	closer := n.enrich(t, "console", "token", "soar", "--may", "close")
 	_, text = call(reader, "GET", "/v1/incidents/"+n.theft, "")
 	subject, plan := gjson.GetBytes(text, "subject").Str, gjson.GetBytes(text, "responses.0.plan").Str
 	paths := map[string]string{
 		"/v1/identity": "/v1/identity?cluster=prod&subject=" + subject, "/v1/baselines/{id}": "/v1/baselines/katya",
 		"/v1/responses/{id}": "/v1/responses/" + plan, "/v1/incidents/{id}/certificate": "",
+		"/v1/secret": "/v1/secret?path=secret/", "/v1/identity/usage": "/v1/identity/usage?subject=" + subject,
 	}
 	for pattern, item := range spec.Paths.Map() {
 		path, special := paths[pattern]

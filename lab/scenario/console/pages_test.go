@@ -22,6 +22,10 @@ func (n *night) eachPage(t *testing.T) {
 	ann.open("/incidents/" + n.incidentOf(t, "katya"))
 	identity := eval[string](ann, `document.querySelector("[href^='/identity']").href`)
 	plan := "/responses/" + gjson.Get(n.enrich(t, "ledger", "show", "--json", "--incident", n.theft), `..#(kind=="planned").act`).Str
+	ann.open("/secrets")
+	secret := eval[string](ann, `document.querySelector(".headline").href`)
+	ann.open(secret)
+	reader := eval[string](ann, `document.querySelector(".headline").href`)
 	ann.open("/status")
 	ann.has("[data-canary=alive]")
 	for name, page := range map[string]string{
@@ -29,6 +33,7 @@ func (n *night) eachPage(t *testing.T) {
 		"incidents": "/incidents", "incident": "/incidents/" + waiting, "incident-closed": "/incidents/" + n.theft,
 		"identity": identity, "trust": "/trust", "approve": approve, "close": "/incidents/" + n.incidentOf(t, "katya") + "/close",
 		"account": "/account", "response": plan, "refusal": "/nowhere",
+		"secrets": "/secrets", "secret": secret, "identities": "/identities", "identity-usage": reader,
 	} {
 		n.inspect(t, ann, name, page)
 	}

@@ -132,7 +132,7 @@ func (c *Console) serve(ctx context.Context) (err error) {
 		return err
 	}
 	type section = map[string]any
-	all := []any{"halt", "resume", "silence", "close", "seal", "revoke"}
+	all := []any{"halt", "resume", "silence", "close", "seal", "revoke", "secrets"}
 	c.settings = section{
 		"clusters": []any{section{"responder_token_file": responder}}, "decide": section{"revoke": "approve", "disable": "approve"},
 		"lookup": section{"canary_every": "15s"},
