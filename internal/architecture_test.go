@@ -59,8 +59,9 @@ var limits = []limit{
 
 // pure lists the standard packages that cannot touch the world. It is an allowlist, since what does touch it has many
 // names: os/user, os/signal, io/ioutil.
-var pure = in("bufio", "bytes", "cmp", "container", "crypto/hmac", "crypto/sha256", "encoding", "errors", "fmt", "hash", "io$", "iter", "maps",
-	"math$", "math/bits", "net/netip", "path$", "reflect", "regexp", "slices", "sort", "strconv", "strings", "sync", "time", "unicode", "unique")
+var pure = in("bufio", "bytes", "cmp", "container", "crypto/hmac", "crypto/sha256", "encoding", "errors", "fmt", "hash", "io$", "iter",
+	"maps", "math$", "math/bits", "net/netip", "path$", "reflect", "regexp", "slices", "sort", "strconv", "strings", "sync", "time",
+	"unicode", "unique")
 
 const stdlib = "$stdlib"
 

@@ -8,7 +8,9 @@ import (
 
 func TestAValueIsReadInTheEncodingsOfWindows(t *testing.T) {
 	t.Parallel()
-	for _, saved := range []string{"pä€", "\ufeffpä€", "\xff\xfep\x00\xe4\x00\xac\x20", "\xfe\xff\x00p\x00\xe4\x20\xac", "p\xe4\x80", "pä€\x1a"} {
+	for _, saved := range []string{
+		"pä€", "\ufeffpä€", "\xff\xfep\x00\xe4\x00\xac\x20", "\xfe\xff\x00p\x00\xe4\x20\xac", "p\xe4\x80", "pä€\x1a",
+	} {
 		if got, err := ReadValue(t.Context(), "", strings.NewReader(saved), io.Discard); got != "pä€" || err != nil {
 			t.Errorf("%q: %q, %v", saved, got, err)
 		}

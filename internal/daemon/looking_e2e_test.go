@@ -159,7 +159,7 @@ func TestACommandThatLooksNeverActs(t *testing.T) {
 		codes := map[string]int{
 			"status": exit.Unreachable, "check": exit.Failed, "approvals": exit.Unreachable, "silence": exit.Unreachable,
 			"console": exit.Unreachable, "baseline": exit.Unreachable, "protected": exit.Unreachable, "notify": exit.Unreachable,
-			"secret": exit.Unreachable, "unused": exit.Unreachable,
+			"secret": exit.Unreachable, "unused": exit.Unreachable, "decoy": exit.Unreachable,
 			"verify": exit.Unproved, "head": exit.Failed, "keys": exit.Failed,
 		}
 		if code != codes[name] {

@@ -31,7 +31,8 @@ func theftOfDB(later ...fingerprint.Version) Facts {
 	return Facts{
 		Incident: incident.Incident{ID: "inc-1", Subject: "entity:app", Severity: incident.High},
 		Alerts: []Alert{{
-			Input: escalation.Input{Alert: &alert.Alert{Record: record, Timestamp: stolenAt}}, Decision: escalation.Decision{Wanted: escalation.Notify},
+			Input:    escalation.Input{Alert: &alert.Alert{Record: record, Timestamp: stolenAt}},
+			Decision: escalation.Decision{Wanted: escalation.Notify},
 		}},
 		Secrets: SecretFacts{Histories: map[string][]fingerprint.History{
 			"secret/db":    {{Versions: append([]fingerprint.Version{versionWith(1, "", 0)}, later...)}},
@@ -63,7 +64,8 @@ func TestCopiesAndReadersOfARotatedSecretAreNamed(t *testing.T) {
 	t.Parallel()
 	f := theftOfDB(versionWith(2, "entity:mia", time.Hour))
 	f.Secrets.Histories["secret/copy\x1b"] = []fingerprint.History{{Versions: []fingerprint.Version{versionWith(1, "", 0)}}}
-	f.Secrets.Histories["secret/former"] = []fingerprint.History{{Versions: []fingerprint.Version{versionWith(1, "", 0), versionWith(3, "", 1)}}}
+	replaced := []fingerprint.Version{versionWith(1, "", 0), versionWith(3, "", 1)}
+	f.Secrets.Histories["secret/former"] = []fingerprint.History{{Versions: replaced}}
 	f.Secrets.Readers = map[string][]usage.Row{"secret/db": {
 		{Subject: "entity:waits", Name: "waits", Last: stolenAt},
 		{Subject: "entity:has-it", Last: stolenAt.Add(2 * time.Hour)},
