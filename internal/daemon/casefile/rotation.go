@@ -70,13 +70,11 @@ func (i *Item) tickByRotation(r *incidentview.Rotation) {
 	i.Rotation = r
 	switch {
 	case r == nil:
-	case r.IsFalse():
+	case r.IsFalse(), r.Outcome == fingerprint.Unverified:
 		i.Done = false
 		i.Proof = r.Text
 	case r.IsDone() && r.At.After(i.taken):
 		i.Done = true
-		i.Proof = r.Text
-	case r.Outcome == fingerprint.Unverified && i.Done:
 		i.Proof = r.Text
 	}
 }
