@@ -6,12 +6,16 @@ import (
 	"slices"
 
 	"custom-vault/internal/daemon/casefile"
+	"custom-vault/internal/daemon/leak"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/coverage"
+	"custom-vault/internal/domain/decoy"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/domain/fingerprint"
 	"custom-vault/internal/domain/incident"
 	"custom-vault/internal/domain/incidentview"
+	"custom-vault/internal/domain/usage"
 	"custom-vault/internal/respond/response"
 )
 
@@ -115,6 +119,34 @@ var answerSchemas = map[string]answerSchema{
 	"casefile.ActionTrust":       {"ActionTrust", "The evidence for arming one response."},
 	"casefile.Verdicts":          {"VerdictCounts", "Incidents by verdict."},
 	"casefile.RuleTrust":         {"RuleTrust", "One rule's incidents by verdict."},
+
+	"service.SecretList":           {"SecretPage", "A page of the secrets that were used, by path."},
+	"service.IdentityList":         {"IdentityPage", "A page of the identities that sent requests, by name."},
+	"service.IdentityUsage":        {"IdentityUsage", "The secrets, roles and policies that an identity has used."},
+	"usage.SecretReport":           {"SecretReport", "Who has used a secret or a folder, and who could."},
+	"usage.Use":                    {"SecretUse", "How one identity has used the secrets of a report in one way."},
+	"usage.Summary":                {"SecretSummary", "The use of one secret, by all identities."},
+	"usage.Rights":                 {"SecretAccess", "The policies that give access to a secret."},
+	"usage.Grant":                  {"PolicyGrant", "A policy that gives access, with its holders."},
+	"usage.Holder":                 {"PolicyHolder", "An identity whose token had a policy."},
+	"usage.Coverage":               {"UsageCoverage", "The period that an answer is based on, with its gaps."},
+	"usage.Gap":                    {"UsageGap", "A period for which the usage index may lack requests."},
+	"usage.UnusedReport":           {"UnusedReport", "What was not used in a period."},
+	"usage.Unused":                 {"UnusedItem", "A secret, entity, role, secret id or policy that was not used."},
+	"usage.Identity":               {"IdentitySummary", "The requests of one identity, summed up."},
+	"usage.Row":                    {"UsageRow", "How one identity has used one path in one way."},
+	"leak.Report":                  {"LeakReport", "What a leaked value belongs to. It has neither the value nor a hash."},
+	"leak.Secret":                  {"LeakedSecret", "A secret that has held the value."},
+	"leak.Reader":                  {"SecretReader", "An identity that has read a secret."},
+	"leak.Credential":              {"LeakedCredential", "The token or secret id that the value is."},
+	"leak.Node":                    {"LeakedCredentialNode", "A node of a leaked credential's graph."},
+	"leak.Decoy":                   {"LeakedDecoy", "The decoy that the value belongs to."},
+	"service.Decoy":                {"Decoy", "A decoy, without its credential."},
+	"service.CreatedDecoy":         {"CreatedDecoy", "A new decoy. Its credential is shown only this once."},
+	"service.BulkReader":           {"BulkReader", "An identity that may read a decoy secret without being an attacker."},
+	"service.DecoyTest":            {"DecoyTest", "The result of using a decoy."},
+	"incidentview.Rotation":        {"Rotation", "Whether an exposed secret has a new value."},
+	"incidentview.RotationSummary": {"RotationSummary", "How many exposed secrets are rotated."},
 }
 
 type requestSchema struct {
@@ -135,6 +167,8 @@ var requestSchemas = map[string]requestSchema{
 	"response.Command":    {"SealRequest", "A seal or a drill. A seal needs why. The token determines by.", []string{"action"}},
 	"service.Revoking":    {"RevokeRequest", "The token to revoke, or the entity to disable.", []string{"whom", "why"}},
 	"service.Undoing":     {"UndoRequest", "The incident, response or entity to undo a disable for.", []string{"of"}},
+	"service.Leaked":      {"LeakRequest", "A value of at most 64 KiB to look up.", []string{"value"}},
+	"service.NewDecoy":    {"DecoyRequest", "A new decoy for one place.", []string{"place"}},
 }
 
 // enums returns the values of each type that has a closed set.
@@ -161,6 +195,17 @@ func enums() map[reflect.Type][]string {
 	addEnum(all, catalog.Error, catalog.Warning, catalog.Info, catalog.Note)
 	addEnum(all, coverage.Addresses, coverage.UserAgent, coverage.History, coverage.Records)
 	addEnum(all, response.Met, response.Expired, response.Withdrawn)
+	addEnum(all, usage.UnusedKinds()...)
+	addEnum(all, usage.OpRead, usage.OpWrite, usage.OpDelete, usage.OpIssue, usage.OpUse, usage.OpLogin, usage.OpCreate, usage.OpPresent,
+		usage.OpHold, usage.OpGrant)
+	addEnum(all, usage.Idle, usage.NeverUsed, usage.BulkOnly, usage.HeldOnly)
+	addEnum(all, usage.ByText, usage.ByTemplate, usage.ByLog)
+	addEnum(all, usage.GapSilent, usage.GapLost)
+	addEnum(all, decoy.Kinds()...)
+	addEnum(all, leak.Live, leak.Dead, leak.Unchecked)
+	addEnum(all, fingerprint.StillCurrent, fingerprint.Replaced, fingerprint.Deleted, fingerprint.Undetermined)
+	addEnum(all, fingerprint.Pending, fingerprint.Rotated, fingerprint.Unchanged, fingerprint.Partial, fingerprint.Unverified,
+		incidentview.ByAttacker)
 	for _, status := range slices.Sorted(maps.Keys(errorKinds)) {
 		addEnum(all, errorKinds[status].code)
 	}
