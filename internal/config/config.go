@@ -231,7 +231,9 @@ func Default() Config {
 			DrillEvery: time.Hour, StaleAfter: 15 * time.Minute, HaltFile: "/etc/custom-vault/halt",
 		},
 		Publish: Publish{What: "notable", Pace: 1500, SeenWithin: time.Minute, NotificationsPerDay: 20},
-		Store:   Store{Dir: "/var/lib/custom-vault", Keep: 30 * 24 * time.Hour, MaxSize: 4096, UsageKeep: defaultUsageKeep, UsageRows: usage.DefaultMaxRows},
+		Store: Store{
+			Dir: "/var/lib/custom-vault", Keep: 30 * 24 * time.Hour, MaxSize: 4096, UsageKeep: defaultUsageKeep, UsageRows: usage.DefaultMaxRows,
+		},
 		Control: Control{Socket: "/run/custom-vault/control.sock"},
 		Access:  Access{ApproveWithin: 15 * time.Minute, Approvers: Approvers{Seal: 1, Revoke: 1, Disable: 1}},
 		Console: Console{Session: time.Hour, OIDC: OIDC{GroupsClaim: "groups"}},

@@ -69,7 +69,8 @@ func (l *jsonList) Scan(column any) error {
 // Rows outlive their identity only between two steps of pruning.
 var selectUsage = fmt.Sprintf(`SELECT u.op, u.path, u.subject, u.first, u.last, u.n, u.address, u.request, u.policies, COALESCE(i.name, ''),
   CASE WHEN i.job=1 OR i.secrets>=%d THEN 1 ELSE 0 END
-  FROM usage AS u LEFT JOIN usage_identities AS i ON i.cluster=u.cluster AND i.subject=u.subject WHERE u.cluster=$1 AND `, usage.BulkSecrets)
+  FROM usage AS u LEFT JOIN usage_identities AS i ON i.cluster=u.cluster AND i.subject=u.subject
+  WHERE u.cluster=$1 AND `, usage.BulkSecrets)
 
 func usageFields(r *usage.Row) []any {
 	return []any{

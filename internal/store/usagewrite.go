@@ -45,7 +45,8 @@ const (
 )
 
 var upsertUsage = forRows(func(rows int) string {
-	return `INSERT INTO usage AS t (cluster, kind, path, op, subject, first, last, n, address, request, policies) VALUES ` + tuples(rows, 11) + `
+	return `INSERT INTO usage AS t (cluster, kind, path, op, subject, first, last, n, address, request, policies)
+  VALUES ` + tuples(rows, 11) + `
   ON CONFLICT (cluster, kind, path, op, subject) DO UPDATE SET n=t.n+excluded.n, ` +
 		takeIf(isEarlier, "first") + `, ` + takeIf(isNewer, "last", "address", "request", "policies") + ` RETURNING path, op, subject, n`
 })

@@ -44,7 +44,8 @@ func newScan(opts *cli.Options) *cobra.Command {
 	command.Flags().StringVar(&flags.html, "html", "", "also write the report to an HTML `file` with charts")
 	command.Flags().BoolVar(&flags.asJSON, "json", false, "print the report as JSON")
 	command.Flags().BoolVar(&flags.propose, "propose", false, "print a proposed allowlist instead of the report")
-	command.Flags().BoolVar(&flags.learn, "learn", false, "send the baselines and the usage to the running daemon; this reads its configuration")
+	command.Flags().BoolVar(&flags.learn, "learn", false,
+		"send the baselines and the usage to the running daemon; this reads its configuration")
 	command.Flags().StringVar(&flags.cluster, "cluster", "", "`name` of the cluster that --learn is for, if there are several")
 	command.MarkFlagsMutuallyExclusive("propose", "json")
 	return command

@@ -129,7 +129,7 @@ func holdersText(g usage.Grant) string {
 func (s Secret) Notes() []string {
 	notes := coverageNotes(s.Coverage)
 	if s.Incomplete {
-		notes = append(notes, fmt.Sprintf("Only the first %s rows of the index are counted. Ask for a narrower path.", grouped(usage.MaxReportRows)))
+		notes = append(notes, "Only the first "+grouped(usage.MaxReportRows)+" rows of the index are counted. Ask for a narrower path.")
 	}
 	switch access := s.Access; {
 	case len(access.Evaluated) == 0:
@@ -150,7 +150,9 @@ func (s Secret) Notes() []string {
 
 // WriteCSV writes a row for each use, and one for each holder of each policy.
 func (s Secret) WriteCSV(w io.Writer) error {
-	header := []string{"path", "relation", "identity", "subject", "bulk", "count", "secrets", "first", "last", "address", "policy", "capabilities"}
+	header := []string{
+		"path", "relation", "identity", "subject", "bulk", "count", "secrets", "first", "last", "address", "policy", "capabilities",
+	}
 	var rows [][]string
 	for _, use := range s.Uses {
 		rows = append(rows, []string{

@@ -87,7 +87,8 @@ func (u Unused) Notes() []string {
 		notes = append(notes, "The log is shorter than the period that you asked for.")
 	}
 	if !u.Listed {
-		notes = append(notes, "Vault was not asked what exists: what the log never shows is missing, and what is named may be deleted or expired. "+
+		notes = append(notes, "Vault was not asked what exists: what the log never shows is missing, "+
+			"and what is named may be deleted or expired. "+
 			"The daemon can list with the policy wazuh-inventory.")
 	}
 	if len(u.Unlisted) > 0 {

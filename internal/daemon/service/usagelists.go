@@ -126,7 +126,8 @@ func (s *Service) IdentityUsage(ctx context.Context, who access.Principal, of Wh
 	if len(found) > 0 {
 		u.Identity = &found[0]
 	}
-	for kind, list := range map[usage.Kind]*[]usage.Row{usage.KindSecret: &u.Secrets, usage.KindRole: &u.Roles, usage.KindPolicy: &u.Policies} {
+	lists := map[usage.Kind]*[]usage.Row{usage.KindSecret: &u.Secrets, usage.KindRole: &u.Roles, usage.KindPolicy: &u.Policies}
+	for kind, list := range lists {
 		rows, err := s.deps.Usage.UsageOf(ctx, u.Cluster, of.Subject, kind, MaxIdentityRows+1)
 		if err != nil {
 			return u, err

@@ -148,7 +148,9 @@ func TestWhatIsUnused(t *testing.T) {
 
 func TestPeriods(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]time.Duration{"": 90 * day, "30d": 30 * day, "12h": 12 * time.Hour, "0d": 0, "-1h": 0, "65535d": 0, "d": 0} {
+	for text, want := range map[string]time.Duration{
+		"": 90 * day, "30d": 30 * day, "12h": 12 * time.Hour, "0d": 0, "-1h": 0, "65535d": 0, "d": 0,
+	} {
 		if got, err := ParsePeriod(text); got != want || (err == nil) != (want > 0) {
 			t.Errorf("%q: %s, %v", text, got, err)
 		}
