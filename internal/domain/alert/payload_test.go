@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -30,4 +31,27 @@ func TestWhatCannotBeReadOfASecretIsMarked(t *testing.T) {
 			t.Errorf("%.40s: %d values, incomplete: %t", sent, len(got.Values), got.Incomplete)
 		}
 	}
+}
+
+func FuzzPayload(f *testing.F) {
+	f.Add(`{"data":{"db":{"password":"hmac-sha256:1"},"hosts":["hmac-sha256:2",5432],"old":null},"metadata":{"version":4}}`)
+	f.Add(`{"password":"in clear","a":[[{"b":true}]]}`)
+	f.Fuzz(func(t *testing.T, data string) {
+		if !json.Valid([]byte(data)) { // a payload is part of a valid record
+			t.Skip()
+		}
+		p := Payload{Sent: []byte(strings.TrimSpace(data)), Answer: []byte(strings.TrimSpace(data))}
+		for _, content := range []Content{p.Written(true), p.Written(false), p.Returned(true), p.Returned(false)} {
+			if len(content.Values) > MaxValues {
+				t.Fatalf("%d values", len(content.Values))
+			}
+			for _, v := range content.Values {
+				isScalar := v.Logged == "" || json.Valid([]byte(v.Logged)) || len(v.Logged) >= maxName/2
+				isClearText := !Hashed(v.Logged) && !isScalar
+				if len(v.Field) > maxField || isClearText {
+					t.Errorf("%+v is too long, or a text in clear", v)
+				}
+			}
+		}
+	})
 }

@@ -184,3 +184,17 @@ func TestAValueIsFoundAsPeopleSaveIt(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func FuzzSpellings(f *testing.F) {
+	f.Add("export DB_PASSWORD='hunter2'\r\n")
+	f.Add("Authorization: Bearer hvs.CAESIA")
+	f.Add("-----BEGIN KEY-----\r\nabc\r\n")
+	f.Fuzz(func(t *testing.T, input string) {
+		const most = 8
+		got := Spellings(input)
+		isBlank := strings.TrimSpace(input) == ""
+		if len(got) > most || slices.Contains(got, input) == isBlank || slices.Contains(got, "") {
+			t.Errorf("%q has the spellings %q", input, got)
+		}
+	})
+}

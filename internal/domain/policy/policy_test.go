@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -57,4 +58,19 @@ func TestMalformedPoliciesAreErrors(t *testing.T) {
 			t.Errorf("%.40q was accepted", text)
 		}
 	}
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add(`path "secret/+/db*" { capabilities = ["read"] } path "secret/a/*" { policy = "deny" }`, "secret/a/db")
+	f.Add(`{"path":{"kv/{{identity.entity.name}}/*":{"capabilities":["update"]}}}`, "kv/bob/")
+	f.Fuzz(func(t *testing.T, text, path string) {
+		p, err := Parse(text)
+		if err != nil {
+			return
+		}
+		once, twice := Capabilities(path, p), Capabilities(path, p, p)
+		if !slices.Equal(once, twice) || slices.Contains(once, Deny) || slices.Contains(p.Templated(path), Deny) {
+			t.Errorf("the policy gives %v, and twice %v", once, twice)
+		}
+	})
 }
