@@ -274,6 +274,14 @@ docs: build lab-vault ## write the generated parts of the manual, and the table 
 	cd lab && go test -count=1 -run TestTheManualShowsRealOutput ./scenario/quickstart -update
 	cd lab && go test -run 'TestTheProductsTableIsThePack|TestTheTableOfDetectionsIsThePack' ./snippets -update
 
+# The packages of a module whose tests use a golden file.
+WITH_GOLDEN = $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/\/golden[] ].*\]/ && $$1 !~ /golden$$/ {print $$1}')
+
+.PHONY: golden
+golden: docs ## after a rewording: write the golden files and the generated parts of the manual
+	$(GO_TEST) -p 1 $(WITH_GOLDEN) -update
+	$(LAB_TEST) -p 1 $(WITH_GOLDEN) -update
+
 .PHONY: fmt
 fmt: ## format the Go code and its comments
 	@mkdir -p $(TOOLS)

@@ -42,16 +42,6 @@ func Check(t T, label string, lines ...string) {
 	}
 }
 
-// CheckError is Check for an error's message. A nil error fails the test, also with -update.
-func CheckError(t T, label string, err error) {
-	t.Helper()
-	if err == nil {
-		t.Errorf("%s: got no error", label)
-		return
-	}
-	Check(t, label, err.Error())
-}
-
 // CheckLines is Check for the lines of a long output that mention a datum, such as a name or a path. It masks times and
 // ignores alignment. An output without the datum fails the test, also with -update.
 func CheckLines(t T, label, output, datum string) {

@@ -1,5 +1,5 @@
-// Package golden keeps wording out of tests. A test adds the sentences that it has produced, and they are compared with
-// testdata/NAME.golden when it ends. After a rewording, `go test -update` writes the files again.
+// Package golden keeps wording out of tests. Check compares a text with the package's testdata/wording.golden. New
+// collects the texts of one test for a file of its own. After a rewording, `go test -update` writes both again.
 package golden
 
 import (

@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"custom-vault/lab/scenario/demo"
+	"custom-vault/lab/testbed/golden"
 )
 
 // patience only ends what hangs.
@@ -140,6 +141,13 @@ func (p *phone) sees(text string) {
 	p.until(`document.body.innerText.includes(%q)`, text)
 }
 
+// reads waits for an element with a text, and compares the text with the golden file.
+func (p *phone) reads(label, selector string) {
+	p.t.Helper()
+	p.until(control+`?.innerText`, selector)
+	golden.Check(p.t, label, golden.MaskTimes(eval[string](p, control+`.innerText`, selector)))
+}
+
 // has waits for an element.
 func (p *phone) has(selector string) {
 	p.t.Helper()
@@ -164,18 +172,27 @@ func (p *phone) leaving(do func()) {
 	p.until(`!window.left`)
 }
 
-// control finds a link or a button by the beginning of its text.
-const control = `[...document.querySelectorAll("a, button")].find((one) => one.innerText.trim().startsWith(%q))`
+// Selectors of the controls that several tests use. A control is found by where it leads, not by its label.
+const (
+	approveLink    = "a[href^='/act/approve']"
+	registerButton = "form[action='/register'] button"
+	passkeyLogin   = "form[action='/login'] button"
+	logoutButton   = "form[action='/logout'] button"
+	signButton     = "form[data-passkey][action^='/act/'] button"
+)
+
+// control is the script that finds an element by its selector.
+const control = `document.querySelector(%q)`
 
 // press uses the keyboard, and waits for the next page. A live page keeps the focus where it is.
-func (p *phone) press(text string) {
+func (p *phone) press(selector string) {
 	p.t.Helper()
-	p.leaving(func() { p.enter(text) })
+	p.leaving(func() { p.enter(selector) })
 }
 
-func (p *phone) enter(text string) {
+func (p *phone) enter(selector string) {
 	p.t.Helper()
-	p.until(`((one) => (one?.focus(), one === document.activeElement))(`+control+`)`, text)
+	p.until(`((one) => (one?.focus(), one === document.activeElement))(`+control+`)`, selector)
 	p.do(chromedp.KeyEvent("\r"))
 }
 
@@ -188,15 +205,16 @@ func (p *phone) fill(name, value string) {
 func (p *phone) login(link, name string) {
 	p.t.Helper()
 	p.open(link)
-	p.press("Log in with single sign-on")
-	p.press(name)
+	p.press("a[href^='/login/oidc']")
+	p.press("button[value='" + name + "']")
 }
 
 // sign goes through the page of an act.
-func (p *phone) sign(button, why string) {
+func (p *phone) sign(act, why string) {
 	p.t.Helper()
 	p.fill("why", why)
-	p.press(button + " with my passkey")
+	p.reads("the button to "+act, signButton)
+	p.press(signButton)
 }
 
 // assertion has the passkey sign the form of this page, and returns what would be sent. post and ceremony are the console's own.

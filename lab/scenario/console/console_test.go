@@ -139,17 +139,17 @@ func (n *night) approve(t *testing.T) {
 	ann.sees("payments-api")
 	ann.sees("198.51.100.23")
 	ann.has("main[data-status=open] #next [data-action=approve]")
-	if bottom := eval[float64](ann, control+`.getBoundingClientRect().bottom`, "Review and approve"); bottom > phoneHeight {
+	if bottom := eval[float64](ann, control+`.getBoundingClientRect().bottom`, approveLink); bottom > phoneHeight {
 		t.Errorf("the next step ends at %v, below the first screen", bottom)
 	}
 	n.trial(t)
-	ann.press("Review and approve")
-	ann.press("Register a passkey")
+	ann.press(approveLink)
+	ann.press(registerButton)
 	ann.has("[data-seconds]")
 	if !n.alive(t, stolen) {
 		t.Fatal("the token is gone before anybody has approved it")
 	}
-	ann.sign("Approve", "this is no job of ours")
+	ann.sign("approve", "this is no job of ours")
 	ann.has("[data-effect=active]") // without a reload
 	if n.alive(t, stolen) {
 		t.Fatal("Vault still takes the token")
@@ -195,10 +195,10 @@ func (n *night) twoApprovers(t *testing.T) {
 	must(t, err)
 	ann, ben := n.ann, n.ben
 	ann.open("/incidents/" + incident) // her login has outlived the reload
-	ann.press("Review and approve")
-	ann.sign("Approve", "")
-	ann.sees("1 of 2 approvals: ann")
-	ann.press("Review and approve")
+	ann.press(approveLink)
+	ann.sign("approve", "")
+	ann.reads("the question after one approval", "#next p:has(> strong.whole)")
+	ann.press(approveLink)
 	if status := ann.send("/act/approve", ann.assertion("again")); status != http.StatusForbidden {
 		t.Errorf("her second yes gets %d", status)
 	}
@@ -210,9 +210,9 @@ func (n *night) twoApprovers(t *testing.T) {
 		t.Fatal("one person was enough")
 	}
 	ben.login("/incidents/"+incident, "ben")
-	ben.press("Review and approve")
-	ben.press("Register a passkey")
-	ben.sign("Approve", "")
+	ben.press(approveLink)
+	ben.press(registerButton)
+	ben.sign("approve", "")
 	ben.has("[data-effect=active]")
 	if n.alive(t, stolen) {
 		t.Fatal("Vault still takes the token")
@@ -246,17 +246,17 @@ func (n *night) proofs(t *testing.T) {
 	ann.open("/status")
 	ann.has("[data-halted]")
 	ann.sees("a migration is under way")
-	ann.press("Resume")
-	ann.sign("Resume", "it is over")
+	ann.press("a[href='/act/resume']")
+	ann.sign("resume", "it is over")
 	expect("replayed", ann.send("/act/halt", good), 403, false)
 
 	incident := "/incidents/" + n.incidentOf(t, "deploy-bot")
 	ann.open(incident)
-	ann.press("Review and approve")
+	ann.press(approveLink)
 	late := ann.assertion("")
 	ben.open(incident)
-	ben.press("Reject")
-	ben.sign("Reject", "a test of the honey path")
+	ben.press("a[href^='/act/deny']")
+	ben.sign("reject", "a test of the honey path")
 	expect("after the question has ended", ann.send("/act/approve", late), 409, false)
 	if entries := n.enrich(t, "ledger", "show", "--json"); len(gjson.Get(entries, `..#(kind=="asserted")#`).Array()) != 7 {
 		t.Errorf("the ledger is to have four approvals, a halt, a resume and a refusal:\n%s", gjson.Get(entries, `..#(kind=="asserted")#.text`))
@@ -267,36 +267,37 @@ func (n *night) invitation(t *testing.T) {
 	link := n.enrich(t, "console", "invite", "ida")
 	ida, other := newPhone(t, n.browser, n.Console), newPhone(t, n.browser, n.Console)
 	ida.open(link)
-	ida.press("Register a passkey")
+	ida.press(registerButton)
 	ida.has("[data-count]")
 	other.open(link)
-	other.enter("Register a passkey")
+	other.enter(registerButton)
 	other.has(".error:not(:empty)")
 
 	ida.open("/account")
-	ida.press("Add a passkey")
-	ida.sign("Get a link", "")
+	ida.press("a[href='/act/passkey']")
+	ida.sign("add a passkey", "")
 	second := eval[string](ida, `document.querySelector(".notice code").textContent`)
 	other.open("/login")
 	other.open(second)
-	other.press("Register a passkey")
+	other.press(registerButton)
 	other.has("[data-count]")
 
-	ida.press("Log out")
+	ida.press(logoutButton)
 	ida.open("/trust")
-	ida.press("Log in with a passkey")
-	ida.sees("What the rules would have done")
+	ida.press(passkeyLogin)
+	ida.until(`location.pathname === "/trust"`)
+	ida.reads("the page that she asked for", "h1")
 	n.enrich(t, "console", "remove", "ida")
 	ida.open("/trust")
-	ida.enter("Log in with a passkey")
-	ida.sees("The passkey is not accepted")
+	ida.enter(passkeyLogin)
+	ida.reads("a removed passkey", ".error")
 }
 
 // The product's own tests try each route with each right. Here the rights come from the provider's groups.
 func (n *night) rights(t *testing.T) {
 	p := newPhone(t, n.browser, n.Console)
 	p.login("/", "sam")
-	p.sees("does not name you")
+	p.reads("no rights", ".door p")
 	p.login("/incidents/"+n.incidentOf(t, "root"), "rita")
 	p.has("[data-unauthorized]")
 	if links := eval[int](p, `document.querySelectorAll("[href^='/act/'], [href$='/close']").length`); links > 0 {
@@ -314,25 +315,25 @@ func (n *night) tidy(t *testing.T) {
 	ann := n.ann
 	ann.open("/status")
 	ann.sees("her password was guessed")
-	ann.press("Enable")
-	ann.sign("Enable", "")
+	ann.press("a[href^='/act/undo']")
+	ann.sign("enable", "")
 	_, _, err := n.Work(t.Context(), "mia")
 	must(t, err)
 
 	ann.fill("of", "dmitri")
-	ann.press("Revoke…")
-	ann.sign("Disable", "he has made himself an orphan token")
-	ann.sees("Not confirmed")
-	ann.sees("change to sys/policies/acl/default-extra") // the policy that he wrote is left to a person
+	ann.press("form[action='/act/revoke'] button")
+	ann.sign("disable", "he has made himself an orphan token")
+	ann.has("[data-state=partly]")
+	ann.sees("sys/policies/acl/default-extra") // the policy that he wrote is left to a person
 	if _, _, err := n.Work(t.Context(), "dmitri"); vault.StatusOf(err) != http.StatusForbidden {
 		t.Errorf("dmitri works: %v", err)
 	}
 
 	ann.open("/incidents/" + n.incidentOf(t, "cleanup-job"))
-	ann.press("Silence for 4 hours")
-	ann.sign("Silence", "the team is told")
-	ann.press("End") // the one that ends first
-	ann.sign("End the silence", "")
+	ann.press("a[href^='/act/silence']")
+	ann.sign("silence", "the team is told")
+	ann.press("a[href^='/act/unsilence']") // the one that ends first
+	ann.sign("end a silence", "")
 	if left := gjson.Get(n.enrich(t, "silence", "list", "--json"), "#.why").Raw; left != `["the export runs until tonight"]` {
 		t.Errorf("silences: %s", left)
 	}
@@ -340,14 +341,15 @@ func (n *night) tidy(t *testing.T) {
 	ann.open("/incidents/" + n.theft)
 	eval[bool](ann, `[...document.querySelectorAll(".checklist label")].find((l) => l.innerText.includes("billing/tls")).firstElementChild.checked = true`)
 	ann.fill("why", "issued anew")
-	ann.enter("Tick off")
-	ann.sees("says ann")
+	ann.enter("#rotate button")
+	const ticked = `[...document.querySelectorAll(".checklist label:has(:checked:disabled)")]`
+	ann.until(ticked + `.some((l) => /billing\/tls.*\bann\b/s.test(l.innerText))`)
 	for name, verdict := range map[string]string{"payments-api": "true", "deploy-bot": "benign"} {
 		id := n.incidentOf(t, name)
 		ann.open("/incidents/" + id + "/close")
 		eval[bool](ann, `document.querySelector("[value=%s]").checked = true`, verdict)
 		ann.fill("why", "the team has confirmed it")
-		ann.press("Close the incident")
+		ann.press("form.verdict button")
 		if got := gjson.Get(n.enrich(t, "incident", "show", "--json", id), "verdict.is").Str; got != verdict {
 			t.Errorf("%s is closed as %q", name, got)
 		}
@@ -398,12 +400,12 @@ func (n *night) certified(t *testing.T) {
 	must(t, err)
 	ann := n.ann
 	ann.open("/incidents/" + incident)
-	ann.press("Review and approve")
+	ann.press(approveLink)
 	ann.has("[data-cut-off]")
 	ann.sees("lena")
-	ann.sign("Approve", "")
+	ann.sign("approve", "")
 	ann.has("#certificate pre")
-	got := eval[string](ann, `fetch(`+control+`.href).then((r) => r.text())`, "Download")
+	got := eval[string](ann, `fetch(`+control+`.href).then((r) => r.text())`, "a[href$='/certificate']")
 	if want := n.enrich(t, "incident", "certificate", incident); strings.TrimSpace(got) != want {
 		t.Errorf("the certificate is\n%s\nwant\n%s", got, want)
 	}
@@ -417,14 +419,14 @@ func (n *night) certified(t *testing.T) {
 func (n *night) sealed(t *testing.T) {
 	ann := n.ann
 	n.inspect(t, ann, "seal", "/act/seal?cluster=prod")
-	ann.sign("Seal", "a root token is in other hands")
+	ann.sign("seal", "a root token is in other hands")
 	ann.has("[data-state=closed]")
 	if status, err := n.Vault.SealStatus(t.Context()); err != nil || !status.Sealed {
 		t.Fatalf("Vault says %+v, %v", status, err)
 	}
 	n.Manager.Stop()
 	n.ben.open("/account")
-	n.ben.press("Log out")
+	n.ben.press(logoutButton)
 	n.ben.login("/status", "ben")
 	n.ben.sees("a root token is in other hands")
 	for _, page := range []string{"/incidents", "/incidents/" + n.theft, "/incidents/" + n.theft + "?vault=1", "/trust"} {
@@ -434,7 +436,7 @@ func (n *night) sealed(t *testing.T) {
 		n.ben.has("[data-sealed=prod]")
 	}
 	n.inspect(t, n.ben, "sealed", "/status")
-	n.ben.press("Release")
-	n.ben.sign("Release", "")
-	n.ben.sees("Only the key holders unseal it")
+	n.ben.press("a[href^='/act/release']")
+	n.ben.sign("release", "")
+	n.ben.reads("released", "[role=status] .notice.good")
 }

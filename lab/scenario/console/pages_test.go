@@ -18,7 +18,7 @@ func (n *night) eachPage(t *testing.T) {
 	_, waiting, err := n.Steal(t.Context(), "search-indexer")
 	must(t, err)
 	ann.open("/incidents/" + waiting)
-	approve := eval[string](ann, control+".href", "Review and approve")
+	approve := eval[string](ann, control+".href", approveLink)
 	ann.open("/incidents/" + n.incidentOf(t, "katya"))
 	identity := eval[string](ann, `document.querySelector("[href^='/identity']").href`)
 	plan := "/responses/" + gjson.Get(n.enrich(t, "ledger", "show", "--json", "--incident", n.theft), `..#(kind=="planned").act`).Str

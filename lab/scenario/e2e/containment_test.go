@@ -61,7 +61,8 @@ func TestAllThatTheThiefHasMadeEndsOrIsListed(t *testing.T) {
 
 	takeBait(t, w.thief)
 	remaining := w.revocationEnds("partly")
-	wantText(t, remaining, "vault delete auth/userpass/users/dormant", "identity token of request")
+	wantText(t, remaining, "vault delete auth/userpass/users/dormant")
+	wantWording(t, remaining)
 	w.wantReads(false, clients{
 		"his secret id": w.tryLogin(thiefsAddress, "auth/approle/login", thiefs), "the orphan of a cut record": cut,
 		"his user's token": used, "his user": w.tryLogin(thiefsAddress, "auth/userpass/login/used", password),
@@ -106,7 +107,7 @@ func TestAStolenLoginEndsAndItsNeighboursWorkOn(t *testing.T) {
 		t.Parallel()
 		w := newTheft(t, "revoke: armed")
 		takeBait(t, w.logIn(w.bob, thiefsAddress))
-		wantText(t, w.revocationEnds("partly"), "decide.disable is not armed", "vault write auth/userpass/users/bob/password")
+		wantText(t, w.revocationEnds("partly"), "decide.disable", "vault write auth/userpass/users/bob/password")
 		again := w.logIn(w.bob, thiefsAddress)
 		awaitFor(t, patience, "his next token is revoked", func() bool { return !works(t, again) })
 		w.wantReads(true, clients{"the owner": w.owner})
@@ -233,7 +234,7 @@ func TestAProtectedEntitysTokenShieldsItsParent(t *testing.T) {
 	protected := w.makes(w.owner, "create/issuer", map[string]any{"entity_alias": "glass"})
 	spare := w.makes(w.thief, "create-orphan", nil)
 	takeBait(t, w.thief)
-	wantText(t, w.revocationEnds("partly"), "a protected one, which would end with it")
+	wantWording(t, w.revocationEnds("partly"))
 	w.wantReads(true, clients{"the protected token": protected})
 	w.wantReads(false, clients{"the thief's orphan": spare})
 }
@@ -275,7 +276,8 @@ func TestSlowRevocationsOutlastASeal(t *testing.T) {
 	}
 	w.enrich(t, 0, "approve", question)
 	waiting := w.revocationIs("stuck", "partly", "failed", "held")
-	wantText(t, waiting.Get("sentence").String(), "Vault is unsealed")
+	first, _, _ := strings.Cut(waiting.Get("sentence").String(), ". ") // the rest lists the tokens that are known by then
+	wantWording(t, first)
 	must(t, w.Daemon.Stop())
 	must(t, w.Daemon.Start(t.Context()))
 	must(t, w.Vault.Unseal(t.Context()))

@@ -17,8 +17,10 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/golden"
 	"custom-vault/lab/vault"
 	"custom-vault/lab/vault/vaultproxy"
 	"custom-vault/lab/vault/vaulttest"
@@ -57,6 +59,18 @@ func wantText(t *testing.T, got string, texts ...string) {
 			t.Errorf("%q is missing in %s", text, got)
 		}
 	}
+}
+
+// accessor matches what Vault generates: accessors of tokens, and of its mounts.
+var accessor = regexp.MustCompile(`\b[A-Za-z0-9]{24}\b`)
+
+// wantWording compares a text with the golden file, without what differs from run to run.
+func wantWording(t *testing.T, text string) {
+	t.Helper()
+	if text == "" {
+		t.Error("the text is empty")
+	}
+	golden.Check(t, "", accessor.ReplaceAllString(golden.MaskTimes(text), "ACCESSOR"))
 }
 
 // closes: in spite of the fault every node is sealed, and the plan has a certificate.
@@ -241,16 +255,27 @@ func unsealedByKeyService(t *testing.T) {
 	s := install(t, site.Config{AutoUnseal: true}, "armed")
 	must(t, s.Daemon.Start(t.Context()))
 	s.attack(t)
-	wantText(t, s.responded(t, "sealed").Text, "a key service unseals it")
+	golden.CheckLines(t, "sealed", s.responded(t, "sealed").Ours().Get("response.nodes.0").String(), "vault-1")
 	s.alerted(t, ruleSuccess, "sealed")
 	must(t, s.Vault.Restart(t.Context()))
 	reopened := s.responded(t, "reopened")
-	wantText(t, reopened.Sentence(), "seals the cluster again, once")
+	golden.Check(t, "reopened", golden.MaskTimes(reopened.Sentence()))
 	s.wantPlans(t, 2)
 	s.wantSealed(t, true)
 	awaitFor(t, patience, "vault-seal ends", func() bool { return len(s.Manager.ResponseRuns(site.Agent)) >= 2 })
 	must(t, s.Vault.Restart(t.Context()))
-	s.alerted(t, reopened.Rule(), "for the second time")
+	var again service.Event
+	awaitFor(t, patience, "the second plan is reopened", func() bool {
+		for _, again = range s.All() {
+			response := again.Ours().Get("response")
+			secondPlan := response.Get("plan").Str != reopened.Ours().Get("response.plan").Str
+			if again.Rule() == reopened.Rule() && response.Get("state").Str == "reopened" && secondPlan {
+				return true
+			}
+		}
+		return false
+	})
+	golden.Check(t, "reopened again", golden.MaskTimes(again.Sentence()))
 	s.wantPlans(t, 2)
 	s.wantSealed(t, false)
 }
@@ -310,7 +335,9 @@ func haltedBeforeDispatch(t *testing.T) {
 	s.attack(t)
 	awaitFor(t, patience, "an order fails", func() bool { return strings.Contains(s.Daemon.Log(), "response: a command to an agent failed") })
 	s.enrich(t, 0, "halt", "a test")
-	wantText(t, s.responded(t, "failed").Sentence(), "responses are halted")
+	ended := s.responded(t, "failed")
+	wantWording(t, ended.Ours().Get("response.detail").String())
+	wantText(t, ended.Sentence(), ended.Ours().Get("response.detail").String())
 	must(t, s.Manager.API().Up())
 	s.wantPlans(t, 1)
 	s.wantSealed(t, false)

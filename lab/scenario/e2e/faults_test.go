@@ -79,7 +79,7 @@ func runFaultTable(t *testing.T, slow bool) {
 		{"one cluster hanging while another seals", long, otherClusterHangs},
 
 		{"drill without keys seals nothing", quick, drillWithoutKeys},
-		{"drill with binary missing on one agent", long, drillFails(three, partly, "is active-response/bin/vault-seal there", binaryMissing)},
+		{"drill with binary missing on one agent", long, drillFails(three, partly, "active-response/bin/vault-seal", binaryMissing)},
 		{"drill with AR disabled", long, drillFails(one, failed, "agent-responses-disabled", responsesDisabled)},
 		{"drill with wrong key", long, drillFails(one, partly, "no key of this host has signed it", wrongKey)},
 		{"drill with token without permission", long, drillFails(one, partly, "may not seal", tokenPowerless)},

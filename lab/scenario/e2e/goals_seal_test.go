@@ -48,7 +48,7 @@ func TestWhatKeyHoldersUnsealWithRecoveryKeysStaysOpen(t *testing.T) {
 		_, err := s.Vault.UnsealKey(t.Context(), key)
 		must(t, err)
 	}
-	wantText(t, s.responded(t, "reopened").Sentence(), "recovery keys")
+	wantWording(t, s.responded(t, "reopened").Sentence())
 	s.wantPlans(t, 1)
 	s.wantSealed(t, false)
 }
@@ -59,7 +59,7 @@ func TestAPersonRevokesAndSealsWithoutTheStore(t *testing.T) {
 	must(t, s.Idle(t.Context()))
 	database := s.Path("state", "state.db")
 	must(t, os.Rename(database, database+".away"))
-	wantText(t, s.enrich(t, 8, "revoke", login.Accessor, "--reason", "a test"), "the audit log has not caught up")
+	wantWording(t, s.enrich(t, 8, "revoke", login.Accessor, "--reason", "a test"))
 	if works(t, thief) {
 		t.Error("the token works")
 	}

@@ -124,7 +124,7 @@ func TestAllViewsTellOfAnApprovedSeal(t *testing.T) {
 		t.Helper()
 		said := s.enrich(t, 1, "check", "--json")
 		if !gjson.Get(said, `faults.#(code=="sealed-by-us")`).Exists() ||
-			strings.Contains(said, "operator unseal") || strings.Contains(said, "did not seal") {
+			strings.Contains(said, "operator unseal") || gjson.Get(said, `faults.#(code=="vault-unreachable")`).Exists() {
 			t.Errorf("check: %s", said)
 		}
 	}

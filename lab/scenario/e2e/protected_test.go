@@ -3,8 +3,11 @@ package e2e
 import (
 	"net/http"
 	"os"
+	"os/user"
 	"strings"
 	"testing"
+
+	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/vault"
 )
@@ -110,5 +113,10 @@ func TestAProtectedRoleThatIsCreatedAgainIsExemptOnceItIsPinned(t *testing.T) {
 	s.start(t)
 	w.wantProtected(t, true, second)
 	w.wantProtected(t, false, first)
-	w.awaitOutput(t, "pinned the protected name deployer", "ledger", "show")
+	w.awaitOutput(t, "deployer", "ledger", "show")
+	entries, _ := w.run(t, "ledger", "show", "--json")
+	operator, err := user.Current()
+	must(t, err)
+	pinned := gjson.Get(entries, `..#(text%"*deployer*")#.text`).Raw
+	wantWording(t, strings.ReplaceAll(pinned, operator.Username, "USER"))
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tidwall/gjson"
 )
 
 // burst raises the alert about ten reads by one token, the last of them at a time, and returns what the event says of
@@ -43,6 +45,17 @@ func (s *serving) burst(t *testing.T, accessor string, at time.Time) string {
 	return said
 }
 
+// guardsOf lists the guards that held back the decision of an event.
+func guardsOf(datagram string) string {
+	_, body, _ := strings.Cut(datagram, "{")
+	var guards []string
+	for _, held := range gjson.Get("{"+body, "custom_vault.decision.held").Array() {
+		guard, _, _ := strings.Cut(held.Str, ":")
+		guards = append(guards, guard)
+	}
+	return strings.Join(guards, " ")
+}
+
 // Of three nodes the active one is sealed: another takes over, and Vault has never been closed. Then two are sealed,
 // which leaves nobody to serve, and are unsealed. Sealing is not armed, so the event tells which guards would have
 // held.
@@ -53,7 +66,7 @@ func TestSlowAFailoverIsNoSealOfTheCluster(t *testing.T) {
 	cluster, w, bob := raft(ctx, t)
 	must(t, cluster.WaitVoters(ctx))
 	s := serve(t, w)
-	const armed, movedOn = "asks for it: the seal is not armed (decide.seal is observe).", "so custom-vault does not seal it again. "
+	const armed, movedOn = "mode", "mode moved-on"
 
 	first, err := cluster.WaitActive(ctx)
 	must(t, err)
@@ -61,7 +74,7 @@ func TestSlowAFailoverIsNoSealOfTheCluster(t *testing.T) {
 	sealActive(ctx, t, first)
 	second, err := cluster.WaitActive(ctx)
 	must(t, err)
-	if said := s.burst(t, bob.Accessor, before); !strings.Contains(said, armed) {
+	if said := s.burst(t, bob.Accessor, before); guardsOf(said) != armed {
 		t.Errorf("after a failover: %s", said)
 	}
 
@@ -73,10 +86,10 @@ func TestSlowAFailoverIsNoSealOfTheCluster(t *testing.T) {
 	_, err = cluster.WaitActive(ctx)
 	must(t, err)
 	await(t, "the daemon's look at an open cluster", func() bool { return strings.Contains(s.logged(), `"closed":false`) })
-	if said := s.burst(t, bob.Accessor, before); !strings.Contains(said, movedOn) || !strings.Contains(said, "somebody has unsealed it") {
+	if said := s.burst(t, bob.Accessor, before); guardsOf(said) != movedOn {
 		t.Errorf("after the cluster was closed and opened: %s", said)
 	}
-	if said := s.burst(t, bob.Accessor, time.Now()); !strings.Contains(said, armed) {
+	if said := s.burst(t, bob.Accessor, time.Now()); guardsOf(said) != armed {
 		t.Errorf("the attack goes on: %s", said)
 	}
 }

@@ -119,7 +119,7 @@ func revokeFamily(t *testing.T) {
 		}
 		return true
 	})
-	await(t, "an event says that Vault confirms it", func() bool { return s.saidOf(`"state":"proved"`, "revoke the token of", "bob") })
+	await(t, "an event says that Vault confirms it", func() bool { return s.saidOf(`"state":"proved"`, `"action":"revoke"`, "bob") })
 	if !w.works(t, carol.ClientToken) {
 		t.Error("carol has lost her token")
 	}
@@ -153,7 +153,7 @@ func disableEntity(t *testing.T) {
 	s.relayMarkers(t)
 	s.raise(t, w.record(t, "raw", "response", w.read(t, batch, "bait")).Line)
 	awaitFor(t, time.Minute, "dave's entity is disabled", func() bool { return !w.works(t, batch) })
-	await(t, "an event says that Vault confirms it", func() bool { return s.saidOf(`"state":"proved"`, "disable the entity of") })
+	await(t, "an event says that Vault confirms it", func() bool { return s.saidOf(`"state":"proved"`, `"action":"disable"`) })
 	if out, code := w.run(t, "undo", "dave"); code != 0 || !w.works(t, batch) {
 		t.Errorf("undo: exit code %d: %s", code, out)
 	}

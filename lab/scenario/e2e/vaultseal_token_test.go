@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/golden"
 	"custom-vault/lab/vault"
 )
 
@@ -60,7 +61,17 @@ func TestTheSealersTokenIsLookedAtAndRenewed(t *testing.T) {
 	}
 
 	h.use(t, issue(map[string]any{"period": "720h"})) // as docs/install.md has it
-	want("check", 0, "ok    vault-1: token: it is valid for", "ok    vault-1: permission: the token may seal", "ok    vault-1: role: ", "would seal 1 of 1 node")
+	check := func(label string, code int) {
+		t.Helper()
+		got, said := h.command(t, "check")
+		if got != code {
+			t.Errorf("%s: exit code %d, want %d", label, got, code)
+		}
+		golden.CheckLines(t, label, said, " vault-1: ")
+		lines := strings.Split(strings.TrimSpace(said), "\n")
+		golden.Check(t, label+", the verdict", lines[len(lines)-1])
+	}
+	check("periodic", 0)
 	want("renew", 0, "RENEWED - the token lasts 30 days")
 	h.wantReportOf(t, "RENEWED", "the token lasts 30 days", "none", "none")
 
@@ -73,7 +84,7 @@ func TestTheSealersTokenIsLookedAtAndRenewed(t *testing.T) {
 
 	h.use(t, vault.Auth{ClientToken: h.vault.Keys().RootToken})
 	want("renew", 0, "RENEWED - the token never ends")
-	want("check", 0, "look  vault-1: token: it never ends")
+	check("root", 0)
 
 	short := issue(map[string]any{"ttl": "1s"})
 	h.use(t, short)
@@ -82,7 +93,7 @@ func TestTheSealersTokenIsLookedAtAndRenewed(t *testing.T) {
 		return vault.StatusOf(err) == 403
 	})
 	want("renew", 3, "EXPIRING - the token is dead")
-	want("check", 1, "FAULT vault-1: token: the sealer's token is not valid", "would seal 0 of 1 node")
+	check("expired", 1)
 	if code := h.order(t, "plan-1"); code != 1 {
 		t.Errorf("an order: exit code %d", code)
 	}
@@ -90,7 +101,7 @@ func TestTheSealersTokenIsLookedAtAndRenewed(t *testing.T) {
 
 	h.useAppRole(t)
 	want("renew", 0, "RENEWED - there is a new token, which lasts 30 days")
-	want("check", 0, "ok    vault-1: permission: the token may seal")
+	check("from an AppRole", 0)
 	fresh, err := os.ReadFile(filepath.Join(h.home, "token"))
 	fatalIf(t, err)
 	_, err = h.vault.Root().Write(t.Context(), "auth/token/revoke", map[string]any{"token": strings.TrimSpace(string(fresh))})

@@ -36,7 +36,8 @@ func TestPostgresAWorkerWithTheMastersCertificateIsNotReady(t *testing.T) {
 			t.Fatalf("%s shows %s", asked.name, g.takeover(ctx, asked, copied))
 		}
 	}
-	if said, err := g.enrich(ctx, g.nodes[1], "status"); err == nil || !strings.Contains(said, "manager worker-2 could not take over") {
+	if said, err := g.enrich(ctx, g.nodes[1], "status"); err == nil ||
+		!strings.Contains(said, "manager-unready") || !strings.Contains(said, "worker-2") {
 		t.Errorf("%v\n%s", err, said)
 	}
 	must(t, g.setUp(ctx, copied, "--api-address", g.Manager.URL()))

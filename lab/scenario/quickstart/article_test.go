@@ -29,5 +29,5 @@ func TestOneRunTakesTheArticlesInstallationOver(t *testing.T) {
 		t.Errorf("the audit devices are %v", devices)
 	}
 	must(t, d.ask(t.Context())) // bob is confirmed, and enrich check finds nothing
-	d.says(t, d.setup(), "Nothing has to be changed.")
+	d.changesNothing(t, d.setup())
 }

@@ -158,7 +158,7 @@ func (r *trial) play(t *testing.T, command []string, b blow, want string) {
 		t.Fatalf("%+v, and run again: the files are not %s:\n%s", b, want, r.files())
 	}
 	if want == "new" {
-		r.says(t, command, "Nothing has to be changed.") // so tokens and password work
+		r.changesNothing(t, command) // so tokens and password work
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -330,18 +331,27 @@ func (d *day) until(ctx context.Context, path string, fits func(gjson.Result) bo
 	}
 }
 
+// findsNothingToDo runs setup without consent. It then succeeds only if its plan is empty.
+func (d *day) findsNothingToDo(ctx context.Context, setup []string) error {
+	said, err := d.run(ctx, append(slices.Clone(setup), "--yes=false")...)
+	if stepsLeft := strings.Contains(said, "enrich check"); err != nil || stepsLeft {
+		return fmt.Errorf("a second run changes something: %w\n%s", err, said)
+	}
+	return nil
+}
+
 // again shows that a second run changes nothing, and that everything can be undone: at the API, in Vault and on the
 // manager.
 func (d *day) again(ctx context.Context) error {
-	said, err := d.run(ctx, d.setup()...)
-	if err != nil || !strings.Contains(said, "Nothing has to be changed.") {
-		return fmt.Errorf("a second run changes something: %w\n%s", err, said)
+	if err := d.findsNothingToDo(ctx, d.setup()); err != nil {
+		return err
 	}
 	before, err := os.ReadFile(filepath.Join(d.Repository, "internal/wazuh/ossecconf/testdata/manager/stock-two-blocks.conf"))
 	if err != nil {
 		return err
 	}
-	if said, err = d.run(ctx, d.setup("--undo")...); err != nil {
+	said, err := d.run(ctx, d.setup("--undo")...)
+	if err != nil {
 		return err
 	}
 	after, err := os.ReadFile(filepath.Join(d.home(), "etc/ossec.conf"))

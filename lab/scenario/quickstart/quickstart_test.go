@@ -13,6 +13,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/golden"
 	"custom-vault/lab/testbed/scratch"
 	"custom-vault/lab/vault"
 	"custom-vault/lab/wazuh/manager"
@@ -75,6 +76,12 @@ func (d *day) says(t *testing.T, command []string, texts ...string) {
 	}
 }
 
+// changesNothing runs setup again, which has to find nothing to do.
+func (d *day) changesNothing(t *testing.T, command []string) {
+	t.Helper()
+	must(t, d.findsNothingToDo(t.Context(), command))
+}
+
 // get is Vault's answer to its administrator.
 func (d *day) get(t *testing.T, path string) gjson.Result {
 	t.Helper()
@@ -103,7 +110,7 @@ func TestAnAppRoleAndWhatGoesWrong(t *testing.T) {
 	d.undone(t)
 	must(t, d.setUp(t.Context()))
 	must(t, d.ask(t.Context()))
-	d.says(t, d.setup(), "Nothing has to be changed.")
+	d.changesNothing(t, d.setup())
 
 	file := d.path("manager/etc/custom-vault/nodes", nodeName, "token")
 	token, err := os.ReadFile(file)
@@ -113,12 +120,16 @@ func TestAnAppRoleAndWhatGoesWrong(t *testing.T) {
 	d.says(t, d.enrich("setup", "--yes", "--diff", "--home", d.home(), "--backups", d.path("backups"), "--vault-token-file", d.path("vault-token")), "1. "+file, "PUT /v1/auth/token/create-orphan")
 
 	must(t, os.Remove(d.path("manager/etc/custom-vault/secrets/wazuh-api-password")))
-	d.says(t, d.setup("--diff"), "sets the password")
+	said, err := d.run(t.Context(), d.setup("--diff")...)
+	must(t, err)
+	golden.CheckLines(t, "a lost password", said, "/security/users/ID")
 
-	if _, err := d.run(t.Context(), d.setup("--undo", "--vault-token-file=", "--api-password-file=")...); err == nil || !strings.Contains(err.Error(), "only an administrator") {
-		t.Fatalf("undone without the secrets: %v", err)
+	_, err = d.run(t.Context(), d.setup("--undo", "--vault-token-file=", "--api-password-file=")...)
+	if err == nil {
+		t.Fatal("undone without the secrets")
 	}
-	d.says(t, d.setup("--undo"), "As before")
+	golden.CheckLines(t, "undo without the secrets", err.Error(), " wazuh-seal:")
+	d.says(t, d.setup("--undo"), "etc/ossec.conf")
 	d.undone(t)
 }
 
@@ -137,6 +148,6 @@ func TestSetupFindsTheOtherNodes(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		return d.get(t, "sys/ha-status").Get("nodes.#").Int() == 2
 	})
-	d.says(t, d.setup(), "Agent 002 (second) runs on the node "+active+": version ", "Shamir seal, active", "Shamir seal, standby", "second/ossec.conf.append")
-	d.says(t, d.setup(), "Nothing has to be changed.")
+	d.says(t, d.setup(), "002 (second) ", " "+active+": ", "Shamir seal, active", "Shamir seal, standby", "second/ossec.conf.append")
+	d.changesNothing(t, d.setup())
 }

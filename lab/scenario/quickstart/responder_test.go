@@ -22,8 +22,8 @@ func TestSetupCreatesTheRespondersTokenAndUndoRevokesIt(t *testing.T) {
 	if err != nil || !strings.Contains(string(answer.Body), `"policies":["wazuh-respond"]`) {
 		t.Fatalf("the token is unknown, or has other policies: %v", err)
 	}
-	d.says(t, d.setup("--responder"), "Nothing has to be changed.")
-	d.says(t, d.setup("--undo"), "As before")
+	d.changesNothing(t, d.setup("--responder"))
+	d.says(t, d.setup("--undo"), "etc/ossec.conf")
 	answer, err = d.vault.Root().Do(t.Context(), http.MethodPut, "auth/token/lookup", lookup)
 	if err != nil || !strings.Contains(string(answer.Body), "bad token") {
 		t.Errorf("the token is still valid: %v", err)

@@ -1,16 +1,15 @@
 package quickstart
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-)
 
-var update = flag.Bool("update", false, "write the commands' output into the manual")
+	"custom-vault/lab/testbed/golden"
+)
 
 // transcript runs commands as the manual shows them, and keeps their output.
 type transcript struct {
@@ -100,7 +99,7 @@ func (tr *transcript) compare(page, name string) {
 	case !found:
 		tr.t.Errorf("docs/%s has no marks %s", page, name)
 	case masked(shown) == masked(got):
-	case *update:
+	case golden.Updating():
 		must(tr.t, os.WriteFile(path, []byte(before+begin+got+end+after), 0o644))
 	default:
 		tr.t.Errorf("docs/%s is not up to date: run make docs. It has\n%s\nand the commands print\n%s", page, shown, got)

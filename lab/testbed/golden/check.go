@@ -1,0 +1,1 @@
+../../../test/golden/check.go
