@@ -271,6 +271,7 @@ docs: build lab-vault ## write the generated parts of the manual, and the table 
 	$(GO_TEST) -run Reference ./internal/cli/commands -update
 	$(GO_TEST) -p 1 -run 'HoldsEveryKey|NamesEveryKey' ./internal/respond/sealer ./internal/pipeline/replay -update
 	$(GO_TEST) -run EachHole ./internal/daemon/probe -update
+	$(GO_TEST) -run TableOfMetrics ./internal/daemon/metrics -update
 	cd lab && go test -count=1 -run TestTheManualShowsRealOutput ./scenario/quickstart -update
 	cd lab && go test -run 'TestTheProductsTableIsThePack|TestTheTableOfDetectionsIsThePack' ./snippets -update
 
@@ -279,7 +280,7 @@ WITH_GOLDEN = $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}'
 
 .PHONY: golden
 golden: docs ## after a rewording: write the golden files and the generated parts of the manual
-	$(GO_TEST) -p 1 $(WITH_GOLDEN) -update
+	$(GO_TEST) -p 1 -parallel 1 $(WITH_GOLDEN) -update
 	$(LAB_TEST) -p 1 $(WITH_GOLDEN) -update
 
 .PHONY: fmt

@@ -12,6 +12,7 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/notify"
 	"custom-vault/internal/vault/conn"
+	"custom-vault/test/golden"
 )
 
 // complete are the metrics of a daemon that has one of everything.
@@ -64,7 +65,15 @@ func TestTheDocumentationHoldsTheTableOfMetrics(t *testing.T) {
 	}
 	_, rest, _ := strings.Cut(string(text), "<!-- metrics -->\n")
 	got, _, closed := strings.Cut(rest, "<!-- end of metrics -->\n")
-	if want := table(t); !closed || got != want {
-		t.Errorf("%s does not hold the table of metrics; it should be:\n%s", operate, want)
+	want := table(t)
+	if closed && golden.Updating() {
+		page := strings.TrimSuffix(string(text), rest) + want + strings.TrimPrefix(rest, got)
+		if err := os.WriteFile(operate, []byte(page), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if !closed || got != want {
+		t.Errorf("%s does not hold the table of metrics: run make docs. It should be:\n%s", operate, want)
 	}
 }
