@@ -5,40 +5,40 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"custom-vault/test/golden"
 )
 
 func TestOrderIsCheckedBeforeItLeaves(t *testing.T) {
 	t.Parallel()
 	deep := json.RawMessage(`{"a":` + strings.Repeat("[", MaxAlertDepth) + strings.Repeat("]", MaxAlertDepth) + `}`)
-	for name, tc := range map[string]struct {
-		order Order
-		want  string
-	}{
-		"empty command":    {Order{}, "empty"},
-		"only the mark":    {Order{Command: "!"}, "empty"},
-		"space":            {Order{Command: "!vault seal"}, "character"},
-		"second mark":      {Order{Command: "!!vault-seal"}, "character"},
-		"other letters":    {Order{Command: "!sceau-é"}, "character"},
-		"parent folder":    {Order{Command: "!../../bin/sh"}, ".."},
-		"newline":          {Order{Command: "!vault-seal\n"}, "character"},
-		"long command":     {Order{Command: "!" + strings.Repeat("a", MaxCommandBytes)}, "bytes"},
-		"newline argument": {Order{Command: "!x", Arguments: []string{"a\nb"}}, "control"},
-		"NUL argument":     {Order{Command: "!x", Arguments: []string{"a\x00"}}, "control"},
-		"bad UTF-8":        {Order{Command: "!x", Arguments: []string{"\xff"}}, "UTF-8"},
-		"many arguments":   {Order{Command: "!x", Arguments: make([]string, MaxArguments+1)}, "arguments"},
-		"long argument":    {Order{Command: "!x", Arguments: []string{strings.Repeat("a", MaxMessageBytes)}}, "bytes"},
-		"alert not JSON":   {Order{Command: "!x", Alert: json.RawMessage(`{`)}, "JSON"},
-		"alert no object":  {Order{Command: "!x", Alert: json.RawMessage(`[1]`)}, "object"},
-		"alert not UTF-8":  {Order{Command: "!x", Alert: json.RawMessage("{\"a\":\"\xff\"}")}, "UTF-8"},
-		"alert too deep":   {Order{Command: "!x", Alert: deep}, "nested"},
-		"alert too large":  {Order{Command: "!x", Alert: json.RawMessage(`{"a":"` + strings.Repeat("a", MaxMessageBytes) + `"}`)}, "bytes"},
+	for name, order := range map[string]Order{
+		"empty command":    {},
+		"only the mark":    {Command: "!"},
+		"space":            {Command: "!vault seal"},
+		"second mark":      {Command: "!!vault-seal"},
+		"other letters":    {Command: "!sceau-é"},
+		"parent folder":    {Command: "!../../bin/sh"},
+		"newline":          {Command: "!vault-seal\n"},
+		"long command":     {Command: "!" + strings.Repeat("a", MaxCommandBytes)},
+		"newline argument": {Command: "!x", Arguments: []string{"a\nb"}},
+		"NUL argument":     {Command: "!x", Arguments: []string{"a\x00"}},
+		"bad UTF-8":        {Command: "!x", Arguments: []string{"\xff"}},
+		"many arguments":   {Command: "!x", Arguments: make([]string, MaxArguments+1)},
+		"long argument":    {Command: "!x", Arguments: []string{strings.Repeat("a", MaxMessageBytes)}},
+		"alert not JSON":   {Command: "!x", Alert: json.RawMessage(`{`)},
+		"alert no object":  {Command: "!x", Alert: json.RawMessage(`[1]`)},
+		"alert not UTF-8":  {Command: "!x", Alert: json.RawMessage("{\"a\":\"\xff\"}")},
+		"alert too deep":   {Command: "!x", Alert: deep},
+		"alert too large":  {Command: "!x", Alert: json.RawMessage(`{"a":"` + strings.Repeat("a", MaxMessageBytes) + `"}`)},
 		// 15,000 characters of two bytes each: 30 kB here, 90 kB once Python has escaped them.
-		"grows on the way": {Order{Command: "!x", Arguments: []string{strings.Repeat("é", 15_000)}}, "bytes"},
+		"grows on the way": {Command: "!x", Arguments: []string{strings.Repeat("é", 15_000)}},
 	} {
-		body, err := tc.order.body()
-		if err == nil || !errors.Is(err, ErrOrder) || !strings.Contains(err.Error(), tc.want) {
-			t.Errorf("%s: body %.60q, error %v; want ErrOrder about %q", name, body, err, tc.want)
+		body, err := order.body()
+		if !errors.Is(err, ErrOrder) {
+			t.Errorf("%s: body %.60q, error %v; want ErrOrder", name, body, err)
 		}
+		golden.CheckError(t, name, err)
 	}
 }
 

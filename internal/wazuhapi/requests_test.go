@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"net/http"
 	"os"
 	"reflect"
@@ -13,13 +12,12 @@ import (
 	"testing"
 
 	"custom-vault/internal/domain/wazuh"
+	"custom-vault/test/golden"
 )
 
 // written are all requests that a client can make. The lab compares them with a description of the API, by a library
 // that the product does not need: see `make contract`.
 const written = "testdata/requests.jsonl"
-
-var update = flag.Bool("update", false, "write "+written+" anew")
 
 // asked are all the questions that a client can ask, by its methods.
 func asked() map[string]func(context.Context, *Client) {
@@ -68,7 +66,7 @@ func TestEachRequestOfTheClientIsWrittenDown(t *testing.T) {
 	}
 	slices.SortFunc(made, bytes.Compare)
 	got := bytes.Join(slices.CompactFunc(made, bytes.Equal), nil)
-	if *update {
+	if golden.Updating() {
 		if err := os.WriteFile(written, got, 0o644); err != nil { //nolint:gosec // a file of the sources
 			t.Fatal(err)
 		}
