@@ -55,7 +55,7 @@ func (s *Service) Pin(ctx context.Context, who access.Principal, asked Pinning) 
 	pinned, err := s.deps.Pins.Repin(ctx, cluster.Name, names[at], asked.To, who.Name)
 	switch {
 	case errors.Is(err, vaultcluster.ErrUnknown):
-		return none, fmt.Errorf("%w: %w", ErrUnknown, err)
+		return none, unknownInVault{err}
 	case err != nil:
 		return none, held(err)
 	}

@@ -102,7 +102,9 @@ func (s *Service) planRevocation(ctx context.Context, who access.Principal, aske
 	ctx = s.hurry(ctx)
 	found, err := s.find(ctx, cluster.Name, asked.Whom)
 	switch {
-	case errors.Is(err, vaultcluster.ErrGone), errors.Is(err, vaultcluster.ErrUnknown):
+	case errors.Is(err, vaultcluster.ErrUnknown):
+		return r, unknownInVault{err}
+	case errors.Is(err, vaultcluster.ErrGone):
 		return r, fmt.Errorf("%w: %w", ErrUnknown, err)
 	case err != nil:
 		return r, held(err)

@@ -183,3 +183,8 @@ func (s *Service) announce(ctx context.Context, entry ledger.Entry, e event.Even
 	}
 	return s.commit(ctx, store.Commit{At: entry.At, Events: []event.Message{message}, Entries: []ledger.Entry{entry}})
 }
+
+// unknownInVault is an ErrUnknown whose cause already says so.
+type unknownInVault struct{ error }
+
+func (e unknownInVault) Unwrap() []error { return []error{ErrUnknown, e.error} }

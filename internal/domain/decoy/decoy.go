@@ -79,7 +79,9 @@ func New(kind Kind, seed Seed) Decoy {
 	return d
 }
 
-func formatUUID(b []byte) string { return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:]) }
+func formatUUID(b []byte) string {
+	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
+}
 
 // formatToken has the layout of a real service token: a protobuf message with a version, a MAC and a short token.
 func formatToken(seed Seed) string {

@@ -11,7 +11,6 @@ import (
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/respond/ledger"
 	signing "custom-vault/internal/respond/order"
-	"custom-vault/internal/respond/response"
 	. "custom-vault/internal/respond/response"
 	"custom-vault/internal/store/storetest"
 	"custom-vault/test/golden"
@@ -51,7 +50,7 @@ func TestWhoseWordClosesANode(t *testing.T) {
 			w.nodes["vault-2"].autoUnseal, w.agents["002"].reports, w.agents["001"].after = true, alert.ReportSuccess, 5*time.Second
 			time.AfterFunc(time.Second, func() { w.change(func() { w.nodes["vault-2"].away, w.agents["002"].reports = true, "" }) })
 		}, "partly", "unknown"},
-		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly", string(response.NodeNoQuorum)},
+		"no agent, in a raft of three": {nil, func(w *world) { w.raft = true; w.add3(obeys()) }, "partly", string(NodeNoQuorum)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -198,7 +197,7 @@ func TestTheStateOfANodeIsStoredAtOnce(t *testing.T) {
 		r.Hear(Report{Plan: plan, Agent: "001", Level: "INFO", Text: "another node leads the cluster"}) // takes nothing back
 		time.Sleep(2 * time.Second)
 		node := w.running(t).Nodes[0]
-		if node.State != response.NodeStopped {
+		if node.State != NodeStopped {
 			t.Error(node.String())
 		}
 		golden.Check(t, "", node.String())
