@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/golden"
 )
 
 // playFor runs the demo as make demo does, in a folder of the test's own, and returns what it left.
@@ -234,10 +235,10 @@ func TestObserveModeDecidesAndDoesNothing(t *testing.T) {
 func TestBobsStoryWaitsForAPerson(t *testing.T) {
 	t.Parallel()
 	timeline := playFor(t, Approve)
-	if d := timeline.Decision; d.Action != "notify" || d.Wanted != "seal" || len(d.Held) != 1 ||
-		!strings.Contains(d.Held[0], "decide.seal is approve") {
+	if d := timeline.Decision; d.Action != "notify" || d.Wanted != "seal" || len(d.Held) != 1 {
 		t.Errorf("decision %+v", d)
 	}
+	golden.Check(t, "held", timeline.Decision.Held...)
 	if root := os.Geteuid() == 0; sealed(timeline.SealStatus.After) != root {
 		t.Errorf("root: %t; seal status after %s", root, timeline.SealStatus.After)
 	}

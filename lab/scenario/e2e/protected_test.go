@@ -46,6 +46,14 @@ func (w *world) awaitOutput(t *testing.T, text string, args ...string) {
 	})
 }
 
+func (w *world) awaitPinned(t *testing.T, name string) {
+	t.Helper()
+	await(t, name+" is pinned", func() bool {
+		out, _ := w.run(t, "protected", "list", "--json")
+		return gjson.Get(out, `#(name=="`+name+`").pinned.0`).Exists()
+	})
+}
+
 func TestAnAccountThatIsNamedLikeAProtectedOneIsNotExempt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "")
@@ -55,7 +63,7 @@ func TestAnAccountThatIsNamedLikeAProtectedOneIsNotExempt(t *testing.T) {
 	must(t, write(w.root, t, "sys/auth/approle", map[string]any{"type": "approle"}))
 	genuine := map[string]vault.Auth{"the user": w.user(t, "break-glass", "readonly"), "the role": w.machine(t, "deployer")}
 	s := serve(t, w)
-	w.awaitOutput(t, "root in cluster main: pinned", "protected", "list")
+	w.awaitPinned(t, "root")
 
 	s.stop(t) // so that only the store can know which identities came first
 	imitations := map[string]vault.Auth{
@@ -94,7 +102,7 @@ func TestAProtectedRoleThatIsCreatedAgainIsExemptOnceItIsPinned(t *testing.T) {
 	must(t, write(w.root, t, "sys/auth/approle", map[string]any{"type": "approle"}))
 	first := map[string]vault.Auth{"the first role": w.machine(t, "deployer")}
 	s := serve(t, w)
-	w.awaitOutput(t, "pinned at", "protected", "list")
+	w.awaitPinned(t, "deployer")
 	_, err := w.root.Do(t.Context(), http.MethodDelete, "auth/approle/role/deployer", nil)
 	must(t, err)
 	recreated := w.machine(t, "deployer")

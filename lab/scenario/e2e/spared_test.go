@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/testbed/golden"
 	"custom-vault/lab/vault"
 )
 
@@ -59,9 +60,10 @@ func TestOnlyTheRecordedTokenOfVaultSealIsSpared(t *testing.T) {
 		t.Helper()
 		must(t, s.Idle(t.Context()))
 		out, err := s.Run(t.Context(), "revoke", accessor, "--reason", "a test")
-		if err != nil || out.Code != refusedByGuard || !strings.Contains(out.Stderr, "that of vault-seal") {
+		if err != nil || out.Code != refusedByGuard {
 			t.Errorf("%+v, %v", out, err)
 		}
+		golden.Check(t, "refusal", strings.ReplaceAll(out.Stderr, accessor, "ACCESSOR"))
 	}
 
 	// As vault-seal of 0.1.0 renews it, which reports no accessor.
