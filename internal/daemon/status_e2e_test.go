@@ -154,9 +154,12 @@ func TestTheVerdictIsThatOfTheLinesBelowIt(t *testing.T) {
 	r.vault.Seal(true)
 	until("Vault is sealed", func(code int, said string) bool {
 		_, s := r.status()
-		return code == exit.Failed && slices.ContainsFunc(s.Faults, func(f health.Fault) bool {
-			return f.Code == catalog.VaultUnreachable && f.Of == "prod" && strings.Contains(said, f.Text)
-		})
+		isShown := func(cluster string) bool {
+			return slices.ContainsFunc(s.Faults, func(f health.Fault) bool {
+				return f.Code == catalog.VaultUnreachable && f.Of == cluster && strings.Contains(said, f.Text)
+			})
+		}
+		return code == exit.Failed && isShown("prod") && isShown("other")
 	})
 	golden.CheckLines(t, "sealed", r.enrich(exit.Failed, "status"), "(vault-unreachable")
 	r.vault.Seal(false)

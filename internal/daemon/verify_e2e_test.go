@@ -41,7 +41,9 @@ func (m *machine) certified(plan string) {
 	}
 	said := verify(text, exit.Done, "--key", key)
 	golden.CheckLines(m.t, "the certified node", said, "vault-1:")
-	golden.CheckLines(m.t, "the certified agent", said, " 001 ")
+	if !strings.Contains(said, " 001 ") { // the rest of its line depends on whether the receipt came before the proof
+		m.t.Errorf("the agent is not named: %s", said)
+	}
 	verify(strings.Replace(text, "vault-1", "vault-2", 1), exit.Failed, "--key", key)
 	verify(text, exit.Usage)
 }

@@ -338,10 +338,9 @@ func TestAppRoleLogsInAgain(t *testing.T) {
 		if tries < 25 || tries > 36 {
 			t.Errorf("%d logins in under three hours of refusals: rule 100851 counts five within five minutes", tries)
 		}
-		if own := k.State(); own.Valid {
+		if own := k.State(); own.Valid || !strings.Contains(own.Problem, file) { // its words depend on the phase of the backoff
 			t.Errorf("State = %+v", own)
 		}
-		golden.CheckLines(t, "the problem", k.State().Problem, file)
 		vault.mu.Lock()
 		vault.logins = map[string]string{"second": "hvs.b"}
 		vault.mu.Unlock()
