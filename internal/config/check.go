@@ -17,7 +17,7 @@ import (
 var (
 	name    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$`)
 	manager = regexp.MustCompile(`^[^\s\x00-\x1f\x7f]{1,255}$`)
-	version = regexp.MustCompile(`^4\.[0-9]{1,2}(\.[0-9]{1,2})?$`)
+	version = regexp.MustCompile(`^[45]\.[0-9]{1,2}(\.[0-9]{1,2})?$`)
 	// Vault takes anything printable but blanks and slashes. The path becomes a header.
 	namespace = regexp.MustCompile(`^[!-.0-~]+(/[!-.0-~]+)*/?$`)
 	command   = regexp.MustCompile(`^!?[\w\-]+$`)
@@ -151,6 +151,7 @@ func (d *Decide) check(c *checker) {
 func (w *Wazuh) check(c *checker) {
 	c.absolute("$.wazuh.home", w.Home)
 	c.matches("$.wazuh.version", w.Version, version, "a version such as 4.14")
+	w.checkEngine(c)
 	c.within("$.wazuh.api.timeout", w.API.Timeout, time.Second, 5*time.Minute)
 	c.within("$.wazuh.api.check_every", w.API.CheckEvery, 10*time.Second, 24*time.Hour)
 	if w.API.MeasureEvery != 0 {
@@ -262,8 +263,13 @@ func checkNodes(c *checker, at string, cluster Cluster, agents map[wazuh.AgentID
 	}
 }
 
-// AlertsFile is where analysisd writes its alerts.
-func (w *Wazuh) AlertsFile() string { return filepath.Join(w.Home, layout.AlertsFile) }
+// AlertsFile is the file that the daemon follows: analysisd's alerts, or on Wazuh 5 the engine's output.
+func (w *Wazuh) AlertsFile() string {
+	if w.Is5() {
+		return w.engineFile()
+	}
+	return filepath.Join(w.Home, layout.AlertsFile)
+}
 
 // JournalDir is where the hook leaves them, and the daemon what has to outlast its database.
 func (w *Wazuh) JournalDir() string {

@@ -39,7 +39,8 @@ type Config struct {
 // Wazuh says where the manager's files and its API are.
 type Wazuh struct {
 	Home      string   `yaml:"home" doc:"Home of the Wazuh manager; alerts.json, the journal and the queue socket are found below it."`
-	Version   string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones."`
+	Version   string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones. 5.0 selects the preview for Wazuh 5 (docs/wazuh5.md); the default of home is then /var/wazuh-manager."`
+	Engine    string   `yaml:"engine_file" doc:"Wazuh 5 only: the file to which the engine writes Vault's lines. Relative names are below wazuh.home."`
 	API       WazuhAPI `yaml:"api" doc:"The Wazuh server API, which carries seal commands to the agents. Without addresses, commands reach only nodes with direct."`
 	Sidecar   bool     `yaml:"sidecar" doc:"true: the daemon runs in a container beside the manager's, and sees only its logs and its queue. It needs no hook, makes store.dir itself, and logs to stderr alone. enrich check skips what a container cannot have."`
 	Dashboard string   `yaml:"dashboard" doc:"Address of Wazuh's dashboard, such as https://wazuh.example.com. Messages link to an incident's events there, unless there is a console.url."`
@@ -220,7 +221,7 @@ type Log struct {
 func Default() Config {
 	return Config{
 		Wazuh: Wazuh{
-			Home: "/var/ossec", Version: "4.14",
+			Home: "/var/ossec", Version: "4.14", Engine: "logs/custom-vault/custom-vault.json",
 			API: WazuhAPI{OrderKeyFile: "/etc/custom-vault/secrets/order.key", Timeout: 15 * time.Second, CheckEvery: 5 * time.Minute, Command: "!vault-seal",
 				DrillCommand: "!vault-seal-drill", MeasureEvery: 20 * time.Second},
 		},

@@ -91,7 +91,10 @@ func parse(text []byte, inspect func(Config) []Problem) (Config, error) {
 	if document == nil { // it is no YAML
 		return cfg, err
 	}
-	if cfg.Wazuh.Sidecar {
+	if cfg.Wazuh.Is5() && cfg.Wazuh.Home == Default().Wazuh.Home {
+		cfg.Wazuh.Home = Wazuh5Home
+	}
+	if !cfg.Wazuh.HasHook() {
 		cfg.Wazuh.Journal = filepath.Join(cfg.Store.Dir, "journal")
 		if cfg.Log.File == Default().Log.File {
 			cfg.Log.File = ""

@@ -152,7 +152,7 @@ func TestMistakesAreToldWithTheirPlace(t *testing.T) {
 		"agent of 10 digits": {edited(t, `"002"}`, `"1234567890"}`), "17:100"},
 		"every agent":        {edited(t, `"002"}`, `all}`), "17:100"},
 		"relative path":      {edited(t, "home: /var/ossec", "home: var/ossec"), "3:9"},
-		"bad version":        {edited(t, "version: 4.10", "version: 5.0"), "4:12"},
+		"bad version":        {edited(t, "version: 4.10", "version: 6.0"), "4:12"},
 		"unknown rules":      {edited(t, "rules: article", "rules: mine"), "26:10"},
 		"unknown mode":       {edited(t, "seal: armed", "seal: on"), "27:9"},
 		"anchor and alias":   {edited(t, "what: all", "what: &a all"), "31:9"},
