@@ -3,7 +3,7 @@ package snippets
 
 import "embed"
 
-// Files holds the folders decoders, rules, declared, ossec.conf, indexer, dashboard and vault-policies.
+// Files holds the folders decoders, rules, declared, ossec.conf, indexer, dashboard, vault-policies and wazuh5.
 //
-//go:embed decoders/*.xml rules/*.xml declared/*.xml ossec.conf/*.xml vault-policies/*.hcl indexer/* dashboard/*
+//go:embed decoders/*.xml rules/*.xml declared/*.xml ossec.conf/*.xml vault-policies/*.hcl indexer/* dashboard/* wazuh5/*
 var Files embed.FS

@@ -3,6 +3,8 @@ package config
 import (
 	"path/filepath"
 	"strings"
+
+	"custom-vault/internal/wazuh/follow"
 )
 
 // Wazuh5Home is the home of a Wazuh 5 manager. It replaces /var/ossec, which on Wazuh 5 is the home of an agent.
@@ -22,7 +24,7 @@ func (w *Wazuh) engineFile() string {
 }
 
 func (w *Wazuh) checkEngine(c *checker) {
-	if !strings.HasSuffix(w.Engine, ".json") {
-		c.fail("$.wazuh.engine_file", "%q is not the name of a .json file", w.Engine)
+	if filepath.Base(w.Engine) != follow.EngineFile {
+		c.fail("$.wazuh.engine_file", "%q is not a file named %s", w.Engine, follow.EngineFile)
 	}
 }

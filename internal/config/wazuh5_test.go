@@ -7,7 +7,7 @@ func TestTheVersionChoosesTheFiles(t *testing.T) {
 		{"{}", "/var/ossec/logs/alerts/alerts.json", "/var/ossec/queue/custom-vault/journal"},
 		{"{version: 5.0}", "/var/wazuh-manager/logs/custom-vault/custom-vault.json", "/var/lib/custom-vault/journal"},
 		{"{version: 5.0.1, home: /opt/w}", "/opt/w/logs/custom-vault/custom-vault.json", "/var/lib/custom-vault/journal"},
-		{"{version: 5.0, engine_file: /mnt/v/v.json}", "/mnt/v/v.json", "/var/lib/custom-vault/journal"},
+		{"{version: 5.0, engine_file: /mnt/v/custom-vault.json}", "/mnt/v/custom-vault.json", "/var/lib/custom-vault/journal"},
 	}
 	for _, tt := range tests {
 		cfg, err := parse([]byte("wazuh: "+tt.text), nil)
@@ -18,7 +18,7 @@ func TestTheVersionChoosesTheFiles(t *testing.T) {
 			t.Errorf("%s: alerts in %s, journal in %s", tt.text, cfg.Wazuh.AlertsFile(), cfg.Wazuh.JournalDir())
 		}
 	}
-	for _, text := range []string{"{version: 6.0}", "{version: 5.0, engine_file: logs/}"} {
+	for _, text := range []string{"{version: 6.0}", "{version: 5.0, engine_file: logs/other.json}"} {
 		if _, err := parse([]byte("wazuh: "+text), nil); err == nil {
 			t.Errorf("%s was accepted", text)
 		}

@@ -114,7 +114,7 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 		watch.ReportJournal(r, cfg.Wazuh.JournalDir())
 	}
 	inst.rules.Report(r, cfg)
-	if !cfg.Wazuh.Sidecar && inst.term == nil { // a sidecar has no hook to compare alerts.json with
+	if cfg.Wazuh.HasHook() && inst.term == nil { // else there is no journal to compare alerts.json with
 		m.arrivals.Report(r)
 	}
 	m.records.Report(r, cfg.Clusters)

@@ -17,7 +17,8 @@ import (
 // newSources lists where alerts come from, the complete source first. It opens none.
 func (inst *instance) newSources() []source.Source {
 	sources := inst.files.Sources(source.Config{
-		AlertsFile: inst.cfg.Wazuh.AlertsFile(), JournalDir: inst.cfg.Wazuh.JournalDir(), NoHook: inst.cfg.Wazuh.Sidecar,
+		AlertsFile: inst.cfg.Wazuh.AlertsFile(), JournalDir: inst.cfg.Wazuh.JournalDir(),
+		NoHook: !inst.cfg.Wazuh.HasHook(), Engine: inst.cfg.Wazuh.Is5(),
 		Committed: inst.cursorOf, OnStatus: inst.monitor.sources.Set, Report: inst.report,
 	})
 	if inst.term != nil {

@@ -30,7 +30,8 @@ func (s *sharedState) checkStore(ctx context.Context, cfg config.Config, since t
 		log.WithError(err).Warn("serve: store.json cannot be read, so a store that was put back from a copy may not be noticed")
 	}
 	finding := sqlite.Judge(sqlite.Mark{Store: h.Store, Writes: h.Writes}, h.Used, mark, there)
-	if s.shared && finding == sqlite.Unsure { // a manager that has just joined has no mark
+	justMoved := cfg.Wazuh.Is5() && source.IsFromWazuh4(source.Cursor(h.Place)) // the mark was in Wazuh 4's home
+	if (s.shared || justMoved) && finding == sqlite.Unsure {                    // a manager that has just joined has no mark either
 		finding = sqlite.Known
 	}
 	if finding == sqlite.Lost && since > 0 {

@@ -36,7 +36,7 @@ const (
 // Files says what a collector reads, and where it begins.
 type Files struct {
 	Alerts, Journal string
-	NoHook          bool
+	NoHook, Engine  bool // as in source.Config
 	// First is where to begin when the database has no cursor. Its Cursor is one of alerts.json.
 	First source.Start
 }
@@ -79,7 +79,8 @@ func (c *Collector) Run(ctx context.Context, files Files, opened func()) (err er
 	}
 	c.status.Reset()
 	readers := c.files.Readers(source.Config{
-		AlertsFile: files.Alerts, JournalDir: files.Journal, NoHook: files.NoHook, OnStatus: c.status.Set, Report: c.report,
+		AlertsFile: files.Alerts, JournalDir: files.Journal, NoHook: files.NoHook, Engine: files.Engine,
+		OnStatus: c.status.Set, Report: c.report,
 		Committed: func(_ context.Context, name string) (source.Cursor, error) { return c.Cursor(name), nil },
 	})
 	c.mu.Lock()

@@ -203,7 +203,11 @@ func LoadRules(cfg *config.Config) (*rules.Set, error) {
 
 // checkHome finds out early that the manager is not where the configuration says.
 func checkHome(cfg config.Config) error {
-	for _, dir := range []string{cfg.Wazuh.Home, cfg.Wazuh.JournalDir()} {
+	dirs := []string{cfg.Wazuh.Home}
+	if !cfg.Wazuh.Is5() { // on Wazuh 5 the daemon makes this folder
+		dirs = append(dirs, cfg.Wazuh.JournalDir())
+	}
+	for _, dir := range dirs {
 		info, err := os.Stat(dir)
 		if err != nil {
 			return fmt.Errorf("wazuh.home: %w: are a Wazuh manager and custom-vault installed there?", err)

@@ -18,9 +18,10 @@ import (
 )
 
 // Prepare makes the store's folder in a new volume, and closes an old one to the group again: at each start of a pod
-// the kubelet lets the pod's fsGroup read and write every file of a volume. It does nothing unless wazuh.sidecar is set.
+// the kubelet lets the pod's fsGroup read and write every file of a volume. It does nothing where the hook is
+// installed. Without the hook, also on Wazuh 5, the journal's folder is below the store's.
 func Prepare(cfg config.Config) error {
-	if !cfg.Wazuh.Sidecar {
+	if cfg.Wazuh.HasHook() {
 		return nil
 	}
 	err := os.MkdirAll(cfg.Wazuh.JournalDir(), 0o700)

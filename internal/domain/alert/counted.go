@@ -2,6 +2,7 @@ package alert
 
 import (
 	"bytes"
+	"encoding/json"
 	"time"
 )
 
@@ -49,4 +50,30 @@ func earlierOf(previousOutput []byte) []Counted {
 		}
 	}
 	return earlier
+}
+
+// Brief is the record with only what earlierOf reads of it, so that it can be kept at little cost until it is counted.
+func (l *LogLine) Brief() string {
+	var brief struct {
+		Time string `json:"time"`
+		Auth struct {
+			Accessor string `json:"accessor"`
+		} `json:"auth"`
+		Request struct {
+			ID        string              `json:"id"`
+			Operation string              `json:"operation"`
+			Address   string              `json:"remote_address"`
+			Headers   map[string][]string `json:"headers,omitempty"`
+		} `json:"request"`
+	}
+	brief.Time = text(l.doc.get("time"), maxName)
+	brief.Auth.Accessor = text(l.auth.get("accessor"), maxName)
+	brief.Request.ID = text(l.request.get("id"), maxName)
+	brief.Request.Operation = text(l.request.get("operation"), maxName)
+	brief.Request.Address = text(l.request.get("remote_address"), maxName)
+	if hops := forwardedFor(l.request.get("headers").get("x-forwarded-for")); len(hops) > 0 {
+		brief.Request.Headers = map[string][]string{"x-forwarded-for": hops}
+	}
+	encoded, _ := json.Marshal(brief) // strings cannot fail
+	return string(encoded)
 }

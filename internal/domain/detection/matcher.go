@@ -1,5 +1,6 @@
-// Package detection gives an audit record the Wazuh rule that a manager would give it, without a manager. Its table is
-// generated from ossec-snippets/rules, and lacks the rules that count: they are about more than one record.
+// Package detection gives a line of Vault's logs the rule that a manager of Wazuh 4 would give it, without a manager. Its
+// tables are generated from ossec-snippets. A Matcher looks at one audit record alone. A Classifier takes any line, and also
+// applies the rules that count.
 package detection
 
 import (
@@ -13,13 +14,22 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
-// row is a rule as its file has it. The first row takes every record.
+// auditRoot is the rule that takes every audit record.
+const auditRoot = 100610
+
+// row is a rule as its file has it.
 type row struct {
 	id, level          int
 	parents            []int
 	groups, techniques []string
 	description        string
 	when               []condition
+	counts             *frequency // nil: the rule is about one line
+}
+
+// fields is a decoded line. The empty name is its text.
+type fields interface {
+	Field(name string) (text []byte, ok bool)
 }
 
 // condition holds if the record has the field, and the pattern matches it. Without a field it is about the whole text.
@@ -52,7 +62,8 @@ const (
 type Matcher struct {
 	TimedOut int // matches that took too long, and counted as none
 
-	root  *node
+	root  *node // for audit records
+	other *node // for all other lines; it is no rule, and has level 0
 	cache map[string]*node // by keyFields: the tree without the rules that these fields exclude
 	key   []byte
 	runes []rune
@@ -60,7 +71,7 @@ type Matcher struct {
 
 // NewMatcher compiles the table.
 func NewMatcher() *Matcher {
-	m := &Matcher{cache: make(map[string]*node)}
+	m := &Matcher{cache: make(map[string]*node), other: &node{row: &row{}}}
 	nodes, compiled := make(map[int]*node), make(map[string]func([]byte) bool)
 	for i := range table {
 		n := &node{row: &table[i], name: strconv.Itoa(table[i].id)}
@@ -80,26 +91,49 @@ func NewMatcher() *Matcher {
 		for _, id := range n.parents {
 			nodes[id].children = append(nodes[id].children, n)
 		}
+		if len(n.parents) == 0 && n.id != auditRoot {
+			m.other.children = append(m.other.children, n)
+		}
 		nodes[n.id] = n
 	}
+	nodes[m.other.id] = m.other
 	const aboveAll = 99 // analysisd tries level 0 first, then from the highest level down, then in the order of the files
 	for _, n := range nodes {
 		slices.SortStableFunc(n.children, func(a, b *node) int { return cmp.Or(b.level, aboveAll) - cmp.Or(a.level, aboveAll) })
 	}
-	m.root = nodes[table[0].id]
+	m.root = nodes[auditRoot]
 	return m
 }
 
-// Match gives the rule in which a record ends. Level 0 raises no alert. The lists of the rule are shared.
+// Match gives the rule in which a record ends, leaving out the rules that count. Level 0 raises no alert. The lists of the
+// rule are shared.
 func (m *Matcher) Match(line *alert.LogLine) alert.Rule {
 	n := m.treeFor(line)
-	for {
-		next := slices.IndexFunc(n.children, func(child *node) bool { return hold(child.others, line) })
-		if next < 0 {
-			return alert.Rule{ID: n.name, Level: n.level, Description: n.describe(line), Groups: n.groups, Techniques: n.techniques}
-		}
-		n = n.children[next]
+	for next := n.matchingChild(line, nil); next != nil; next = n.matchingChild(line, nil) {
+		n = next
 	}
+	return n.ruleFor(line)
+}
+
+// matchingChild returns the first child that matches, or nil. A rule that counts matches only if isDue is set, and agrees.
+func (n *node) matchingChild(line fields, isDue func(*frequency) bool) *node {
+	for _, child := range n.children {
+		if child.counts != nil && isDue == nil {
+			continue
+		}
+		if hold(child.others, line) && (child.counts == nil || isDue(child.counts)) {
+			return child
+		}
+	}
+	return nil
+}
+
+func (n *node) ruleFor(line fields) alert.Rule {
+	rule := alert.Rule{ID: n.name, Level: n.level, Description: n.describe(line), Groups: n.groups, Techniques: n.techniques}
+	if n.counts != nil {
+		rule.Frequency = n.counts.times
+	}
+	return rule
 }
 
 func (m *Matcher) treeFor(line *alert.LogLine) *node {
@@ -130,14 +164,15 @@ func (n *node) pruned(line *alert.LogLine) *node {
 		if !hold(child.keyed, line) {
 			continue
 		}
-		if left.children = append(left.children, child.pruned(line)); len(child.others) == 0 {
+		left.children = append(left.children, child.pruned(line))
+		if len(child.others) == 0 && child.counts == nil {
 			break // it always matches
 		}
 	}
 	return left
 }
 
-func hold(tests []test, line *alert.LogLine) bool {
+func hold(tests []test, line fields) bool {
 	for _, t := range tests {
 		if text, ok := line.Field(t.field); !ok || !t.matches(text) {
 			return false
@@ -150,7 +185,7 @@ func hold(tests []test, line *alert.LogLine) bool {
 const maxValue = 1024
 
 // describe puts the fields of the record in place of each $(name).
-func (r *row) describe(line *alert.LogLine) string {
+func (r *row) describe(line fields) string {
 	var out strings.Builder
 	out.Grow(len(r.description) + 64)
 	for rest := r.description; rest != ""; {

@@ -87,7 +87,8 @@ func FuzzMatch(f *testing.F) {
 		}
 		n := plain.root
 		for next := 0; next >= 0; {
-			if next = slices.IndexFunc(n.children, func(c *node) bool { return hold(c.keyed, &line) && hold(c.others, &line) }); next >= 0 {
+			matches := func(c *node) bool { return c.counts == nil && hold(c.keyed, &line) && hold(c.others, &line) }
+			if next = slices.IndexFunc(n.children, matches); next >= 0 {
 				n = n.children[next]
 			}
 		}

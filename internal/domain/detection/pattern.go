@@ -16,19 +16,29 @@ func (m *Matcher) compile(pattern string) func([]byte) bool {
 	if linear, err := regexp.Compile(pattern); err == nil {
 		return linear.Match
 	}
-	backtracking := regexp2.MustCompile(pattern, regexp2.RE2)
-	backtracking.MatchTimeout = matchTime
+	backtracking := compileBacktracking(pattern)
 	return func(text []byte) bool {
-		m.runes = m.runes[:0]
-		for _, b := range text { // Wazuh matches bytes
-			m.runes = append(m.runes, rune(b))
-		}
-		matches, err := backtracking.MatchRunes(m.runes)
+		matches, err := backtracking.MatchRunes(m.runesOf(text))
 		if err != nil {
 			m.TimedOut++
 		}
 		return matches
 	}
+}
+
+func compileBacktracking(pattern string) *regexp2.Regexp {
+	compiled := regexp2.MustCompile(pattern, regexp2.RE2)
+	compiled.MatchTimeout = matchTime
+	return compiled
+}
+
+// runesOf makes a rune of each byte, because Wazuh matches bytes. The result is good until the next call.
+func (m *Matcher) runesOf(text []byte) []rune {
+	m.runes = m.runes[:0]
+	for _, b := range text {
+		m.runes = append(m.runes, rune(b))
+	}
+	return m.runes
 }
 
 // prefilters are cheap tests that a line passes if the rule's pattern for the whole line matches it. Only a rule that

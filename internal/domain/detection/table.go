@@ -1,8 +1,72 @@
-// Code generated from ossec-snippets/rules by make docs. DO NOT EDIT.
+// Code generated from ossec-snippets by make docs. DO NOT EDIT.
 
 package detection
 
 var table = []row{
+	{
+		id: 100600, level: 0, parents: []int(nil),
+		groups:      []string{"vault"},
+		description: "Vault operational events.",
+		when: []condition{
+			{"$decoder", `(?i)^vault$`},
+		},
+	},
+	{
+		id: 100606, level: 3, parents: []int{100600},
+		groups:      []string{"vault", "service_availability"},
+		description: "[Vault operational] Info: Vault has been unsealed.",
+		when: []condition{
+			{"vault_message", `^vault is unsealed\s*\n?$`},
+		},
+	},
+	{
+		id: 100601, level: 3, parents: []int{100600},
+		groups:      []string{"vault"},
+		description: "[Vault operational] Debug log.",
+		when: []condition{
+			{"vault_level", `(?i)^TRACE$|^DEBUG$`},
+		},
+	},
+	{
+		id: 100602, level: 3, parents: []int{100600},
+		groups:      []string{"vault"},
+		description: "[Vault operational] Informational log from $(vault_component).",
+		when: []condition{
+			{"vault_level", `(?i)^INFO$`},
+		},
+	},
+	{
+		id: 100603, level: 5, parents: []int{100600},
+		groups:      []string{"vault"},
+		description: "[Vault operational] Warning: $(vault_message)",
+		when: []condition{
+			{"vault_level", `(?i)^WARN$|^WARNING$`},
+		},
+	},
+	{
+		id: 100604, level: 7, parents: []int{100600},
+		groups:      []string{"vault"},
+		description: "[Vault operational] Error: $(vault_message)",
+		when: []condition{
+			{"vault_level", `(?i)^ERROR$`},
+		},
+	},
+	{
+		id: 100605, level: 12, parents: []int{100600},
+		groups: []string{"vault", "service_availability"}, techniques: []string{"T1489"},
+		description: "[Vault operational] Critical: Vault has been sealed.",
+		when: []condition{
+			{"vault_message", `^(?:marked as|vault is) sealed\s*\n?$`},
+		},
+	},
+	{
+		id: 100607, level: 10, parents: []int{100600},
+		groups:      []string{"vault", "service_availability"},
+		description: "[Vault operational] Critical: Audit failure - $(vault_message)",
+		when: []condition{
+			{"vault_message", `^(?:audit: )?(?:(?:enable|disable) audit mount failed|failed to audit re(?:quest|sponse)|failed to create audit entry|log re(?:quest|sponse) underlying pipeline error|backend failed to (?:log|include)|panic during logging)`},
+		},
+	},
 	{
 		id: 100610, level: 0, parents: []int(nil),
 		groups:      []string{"vault"},
@@ -134,13 +198,136 @@ var table = []row{
 		},
 	},
 	{
-		id: 100700, level: 14, parents: []int{100611},
+		id: 100617, level: 10, parents: []int{100611},
+		groups: []string{"vault"}, techniques: []string{"T1555"},
+		description: "[Vault audit] Potential data exfiltration: 10 requests by one token of $(auth.display_name) within 1 minute, the last a read of $(request.path).",
+		when: []condition{
+			{"request.operation", `(?i)^read$`},
+		},
+		counts: &frequency{rule: 100611, times: 10, seconds: 60, same: "auth.accessor", different: ""},
+	},
+	{
+		id: 100618, level: 10, parents: []int{100611},
+		groups: []string{"vault"}, techniques: []string{"T1485"},
+		description: "[Vault audit] Potential data destruction: 10 requests by one token of $(auth.display_name) within 1 minute, the last a delete of $(request.path).",
+		when: []condition{
+			{"request.operation", `(?i)^delete$`},
+		},
+		counts: &frequency{rule: 100611, times: 10, seconds: 60, same: "auth.accessor", different: ""},
+	},
+	{
+		id: 100636, level: 0, parents: []int(nil),
+		groups:      []string{"vault"},
+		description: "What looks like a report of vault-seal.",
+		when: []condition{
+			{"$decoder", `(?i)^vault-seal$`},
+		},
+	},
+	{
+		id: 100620, level: 0, parents: []int{100636},
+		groups:      []string{"vault"},
+		description: "Vault Active Response logs.",
+		when: []condition{
+			{"$decoder", `(?i)^vault-seal$`},
+			{"$location", `^\([^)]*\) [^>]*->/var/ossec/logs/active-responses[.]log\n?$`},
+		},
+	},
+	{
+		id: 100621, level: 12, parents: []int{100620},
+		groups:      []string{"vault", "service_availability", "active_response"},
+		description: "vault-seal reports that it sealed Vault. Immediate investigation required. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^SUCCESS$`},
+		},
+	},
+	{
+		id: 100622, level: 14, parents: []int{100620},
+		groups:      []string{"vault", "service_availability", "active_response"},
+		description: "Active response failed to seal Vault. Manual intervention required. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^ERROR$`},
+		},
+	},
+	{
+		id: 100623, level: 3, parents: []int{100620},
+		groups:      []string{"vault", "service_availability", "active_response"},
+		description: "Vault Active Response: $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^INFO$`},
+		},
+	},
+	{
+		id: 100690, level: 12, parents: []int{100620},
+		groups:      []string{"vault", "active_response"},
+		description: "vault-seal refused an order to seal Vault. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^REFUSED$`},
+		},
+	},
+	{
+		id: 100691, level: 8, parents: []int{100620},
+		groups:      []string{"vault", "active_response"},
+		description: "vault-seal obeyed an order without a good signature. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^UNSIGNED$`},
+		},
+	},
+	{
+		id: 100665, level: 12, parents: []int{100620},
+		groups:      []string{"vault", "service_availability", "active_response"},
+		description: "vault-seal reports that Vault is stopped. Immediate investigation required. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^STOPPED$`},
+		},
+	},
+	{
+		id: 100661, level: 3, parents: []int{100620},
+		groups:      []string{"vault", "active_response"},
+		description: "Drill: vault-seal is able to seal Vault. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^DRILL$`},
+		},
+	},
+	{
+		id: 100662, level: 12, parents: []int{100620},
+		groups:      []string{"vault", "active_response"},
+		description: "vault-seal is not able to seal Vault. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^UNREADY$`},
+		},
+	},
+	{
+		id: 100663, level: 10, parents: []int{100620},
+		groups:      []string{"vault", "active_response"},
+		description: "The token of vault-seal will expire. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^EXPIRING$`},
+		},
+	},
+	{
+		id: 100664, level: 3, parents: []int{100620},
+		groups:      []string{"vault", "active_response"},
+		description: "The token of vault-seal is renewed. $(vault_seal_message)",
+		when: []condition{
+			{"vault_seal_level", `(?i)^RENEWED$`},
+		},
+	},
+	{
+		id: 100700, level: 14, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_a1"}, techniques: []string{"T1562.008"},
 		description: "[Vault A1] Removal of an audit device allowed: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^delete\n?$`},
 			{"request.path", `^sys/audit/.`},
 			{"auth.policy_results.allowed", `^true\n?$`},
+		},
+	},
+	{
+		id: 100701, level: 14, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_a1"}, techniques: []string{"T1562.008"},
+		description: "[Vault A1] Audit device was removed: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^disabled audit backend\b`},
 		},
 	},
 	{
@@ -153,6 +340,23 @@ var table = []row{
 		},
 	},
 	{
+		id: 100703, level: 12, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_a2"}, techniques: []string{"T1562.008"},
+		description: "[Vault A2] Audit device was added: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^enabled audit backend\b`},
+		},
+	},
+	{
+		id: 100704, level: 13, parents: []int{100607},
+		groups: []string{"vault", "vault_detections", "vault_a3"}, techniques: []string{"T1059"},
+		description: "[Vault A3] Vault blocked an audit device that could write an executable (CVE-2025-6000): $(vault_message)",
+		when: []condition{
+			{"vault_message", `^enable audit mount failed\b`},
+			{"", `prefixing is not enabled|not be executable|in the plugin directory`},
+		},
+	},
+	{
 		id: 100705, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_a4"}, techniques: []string{"T1562.006", "T1552"},
 		description: "[Vault A4] Hashing disabled for keys of $(request.path), by $(auth.display_name) from $(request.remote_address).",
@@ -160,6 +364,14 @@ var table = []row{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/(?:mounts|auth)/.`},
 			{"", `"audit_non_hmac_(?:request|response)_keys":(?:"\w|\[[^\]]*\w)`},
+		},
+	},
+	{
+		id: 100706, level: 12, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_a4"}, techniques: []string{"T1562.006"},
+		description: "[Vault A4] Hashing changed for a mount: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^mount tuning of audit_non_hmac_`},
 		},
 	},
 	{
@@ -228,6 +440,22 @@ var table = []row{
 			{"request.operation", `^(?:read|list|scan|recover|help)\n?$`},
 			{"request.path", `\S`},
 			{"", `"type":"response"(?>(?:,\s*"(?>[^"]*)":\s*(?:"(?>(?:[^"\\]|\\.)*)"|(?>[\w.+-]+)|\{(?>(?:(?>[^{}]+)|\{(?>(?:(?>[^{}]+)|\{(?>(?:(?>[^{}]+)|\{(?>[^{}]*)\})*)\})*)\})*)\}|\[(?>[^][]*)]))*)\}[^{]*(?:\s\{(?>[^{}]*)\}\s*)?\n?$|,"response":\{(?!.*[^:,\[]\{").*[^}\s]\s*\n?$`},
+		},
+	},
+	{
+		id: 100714, level: 12, parents: []int{100607},
+		groups: []string{"vault", "vault_detections", "vault_a9"}, techniques: []string{"T1499"},
+		description: "[Vault A9] Vault cannot write its audit log: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^(?:audit: )?(?:failed to audit re|failed to create audit entry|log re\w+ underlying pipeline error|backend failed to (?:log|include)|panic during logging)`},
+		},
+	},
+	{
+		id: 100715, level: 12, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_a9"}, techniques: []string{"T1499"},
+		description: "[Vault A9] Vault cannot write its audit log: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^\|?\s*event not processed by enough 'sink' nodes`},
 		},
 	},
 	{
@@ -332,6 +560,56 @@ var table = []row{
 		},
 	},
 	{
+		id: 100963, level: 15, parents: []int{100730, 100614},
+		groups: []string{"vault", "vault_detections", "vault_b3", "vault_b1"}, techniques: []string{"T1098"},
+		description: "[Vault B3] Root token probably generated: one is used after another client submitted unseal keys: $(request.operation) $(request.path), from $(request.remote_address).",
+		when: []condition{
+			{"auth.display_name", `^root\n?$`},
+			{"request.path", `^(?!sys/(?:seal\n?$|step-down\n?$|generate-|decode-token\n?$))`},
+		},
+		counts: &frequency{rule: 100735, times: 3, seconds: 600, same: "", different: "auth.accessor"},
+	},
+	{
+		id: 100737, level: 12, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_b3"}, techniques: []string{"T1098"},
+		description: "[Vault B3] Generation of a root token was started: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^root generation initialized\b`},
+		},
+	},
+	{
+		id: 100738, level: 15, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_b3"}, techniques: []string{"T1098"},
+		description: "[Vault B3] Root token was generated: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^root generation finished\b`},
+		},
+	},
+	{
+		id: 100739, level: 13, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_b4"}, techniques: []string{"T1531"},
+		description: "[Vault B4] Rekey of the unseal keys started: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^(?:rekey|rotation) initialized\b`},
+		},
+	},
+	{
+		id: 100740, level: 15, parents: []int{100739},
+		groups: []string{"vault", "vault_detections", "vault_b4"}, techniques: []string{"T1531"},
+		description: "[Vault B4] Rekey started with a threshold of one key: $(vault_message)",
+		when: []condition{
+			{"", `threshold(?:=|":)1\b`},
+		},
+	},
+	{
+		id: 100741, level: 15, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_b4"}, techniques: []string{"T1531"},
+		description: "[Vault B4] Unseal keys were replaced: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^(?:security barrier rekeyed|root key rotated)\b`},
+		},
+	},
+	{
 		id: 100742, level: 13, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_b4"}, techniques: []string{"T1531"},
 		description: "[Vault B4] Rekey of the unseal keys started: $(request.path), from $(request.remote_address).",
@@ -341,7 +619,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100960, level: 7, parents: []int{100611},
+		id: 100960, level: 7, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_b3"}, techniques: []string{"T1098"},
 		description: "[Vault B3] Root token generation requested: $(request.path), from $(request.remote_address).",
 		when: []condition{
@@ -350,7 +628,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100961, level: 7, parents: []int{100611},
+		id: 100961, level: 7, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_b4"}, techniques: []string{"T1531"},
 		description: "[Vault B4] Rekey requested: $(request.path), from $(request.remote_address).",
 		when: []condition{
@@ -387,7 +665,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100744, level: 10, parents: []int{100611},
+		id: 100744, level: 10, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_b6"}, techniques: []string{"T1489"},
 		description: "[Vault B6] Seal requested: $(request.path), by $(auth.display_name) from $(request.remote_address). Vault may have denied it.",
 		when: []condition{
@@ -405,7 +683,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100745, level: 7, parents: []int{100611},
+		id: 100745, level: 7, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_b8"}, techniques: []string{"T1499"},
 		description: "[Vault B8] Step-down of the active node requested, by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
@@ -432,13 +710,21 @@ var table = []row{
 		},
 	},
 	{
-		id: 100746, level: 15, parents: []int{100611},
+		id: 100746, level: 15, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_b10"}, techniques: []string{"T1565.001"},
 		description: "[Vault B10] Restore of all data from a snapshot requested: $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
 			{"request.operation", `^(?:create|update|patch)\n?$`},
 			{"request.path", `^sys/storage/raft/snapshot(?:-force)?\n?$`},
 			{"auth.policy_results.allowed", `^true\n?$`},
+		},
+	},
+	{
+		id: 100754, level: 15, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_b10"}, techniques: []string{"T1565.001"},
+		description: "[Vault B10] All data is being replaced from a snapshot: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^applying snapshot\s*\n?$`},
 		},
 	},
 	{
@@ -460,7 +746,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100749, level: 14, parents: []int{100611},
+		id: 100749, level: 14, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_b12"}, techniques: []string{"T1555"},
 		description: "[Vault B12] Raw storage access, which bypasses all policies: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
@@ -706,6 +992,14 @@ var table = []row{
 		},
 	},
 	{
+		id: 100777, level: 9, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_c11"}, techniques: []string{"T1505"},
+		description: "[Vault C11] A registered plugin failed to start: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^Error determining plugin version\b`},
+		},
+	},
+	{
 		id: 100778, level: 12, parents: []int{100612, 100615, 100616},
 		groups: []string{"vault", "vault_detections", "vault_c13"}, techniques: []string{"T1556.006"},
 		description: "[Vault C13] MFA changed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
@@ -752,7 +1046,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100800, level: 14, parents: []int{100611},
+		id: 100800, level: 14, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_d5"}, techniques: []string{"T1555"},
 		description: "[Vault D5] Decoy secret accessed: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
@@ -831,7 +1125,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100808, level: 9, parents: []int{100611},
+		id: 100808, level: 9, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_d12"}, techniques: []string{"T1528"},
 		description: "[Vault D12] Wrapping token used a second time, or invalid: $(request.path), from $(request.remote_address).",
 		when: []condition{
@@ -978,11 +1272,33 @@ var table = []row{
 		},
 	},
 	{
+		id: 100851, level: 9, parents: []int{100850},
+		groups: []string{"vault", "vault_detections", "authentication_failures", "vault_f1"}, techniques: []string{"T1110.001"},
+		description: "[Vault F1] 5 failed logins from $(request.remote_address) within 5 minutes, the last at $(request.path).",
+		when:        []condition{},
+		counts:      &frequency{rule: 100850, times: 5, seconds: 300, same: "request.remote_address", different: ""},
+	},
+	{
 		id: 100854, level: 5, parents: []int{100850},
 		groups: []string{"vault", "vault_detections", "authentication_failed", "vault_f1"}, techniques: []string{"T1110.001"},
 		description: "[Vault F1] Login failed: $(request.path), from a client behind a load balancer, whose address may be $(request.headers.x-forwarded-for).",
 		when: []condition{
 			{"request.headers.x-forwarded-for", `.`},
+		},
+	},
+	{
+		id: 100855, level: 9, parents: []int{100854},
+		groups: []string{"vault", "vault_detections", "authentication_failures", "vault_f1"}, techniques: []string{"T1110.001"},
+		description: "[Vault F1] 5 failed logins from a client behind a load balancer within 5 minutes, whose address may be $(request.headers.x-forwarded-for), the last at $(request.path).",
+		when:        []condition{},
+		counts:      &frequency{rule: 100854, times: 5, seconds: 300, same: "request.headers.x-forwarded-for", different: ""},
+	},
+	{
+		id: 100852, level: 8, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "authentication_failures", "vault_f1"}, techniques: []string{"T1110.001"},
+		description: "[Vault F1] User locked out after too many failed logins: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^login attempts exceeded\b`},
 		},
 	},
 	{
@@ -1064,7 +1380,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100908, level: 9, parents: []int{100611},
+		id: 100908, level: 9, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_h3"}, techniques: []string{"T1526"},
 		description: "[Vault H3] Subscription to events: $(request.operation) $(request.path), by $(auth.display_name) from $(request.remote_address).",
 		when: []condition{
@@ -1392,7 +1708,7 @@ var table = []row{
 		},
 	},
 	{
-		id: 100948, level: 11, parents: []int{100611},
+		id: 100948, level: 11, parents: []int{100611, 100617, 100618},
 		groups: []string{"vault", "vault_detections", "vault_k5"}, techniques: []string{"T1562.006"},
 		description: "[Vault K5] Suspicious request header: control characters, JSON, or more than 1 kB: $(request.operation) $(request.path), from $(request.remote_address).",
 		when: []condition{
@@ -1462,6 +1778,38 @@ var table = []row{
 		},
 	},
 	{
+		id: 100724, level: 3, parents: []int{100604},
+		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
+		description: "[Vault operational] Info: A standby cannot write, and leaves that to the active node: $(vault_message)",
+		when: []condition{
+			{"", `error\\?"?[=:]\\?"(?:[\w ./-]+: )*cannot write to readonly storage\\?"|failed to mark token as revoked(?:\s*\n?$|\\?"|\\n)`},
+		},
+	},
+	{
+		id: 100725, level: 4, parents: []int{100600},
+		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
+		description: "[Vault operational] Info: OpenBao sets up its mounts: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^successfully mounted\b`},
+			{"", `\+builtin\.bao\b`},
+		},
+	},
+	{
+		id: 100726, level: 3, parents: []int{100703},
+		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
+		description: "[Vault operational] Info: OpenBao opens an audit device that it had before: $(vault_message)",
+		when:        []condition{},
+		counts:      &frequency{rule: 100725, times: 2, seconds: 5, same: "", different: ""},
+	},
+	{
+		id: 100727, level: 12, parents: []int{100600},
+		groups: []string{"vault", "vault_detections", "vault_a2"}, techniques: []string{"T1562.008"},
+		description: "[Vault A2] Audit device is added from the configuration file: $(vault_message)",
+		when: []condition{
+			{"vault_message", `^adding new audit device\b`},
+		},
+	},
+	{
 		id: 100728, level: 8, parents: []int{100850},
 		groups: []string{"vault", "vault_detections", "authentication_failed", "authentication_failures", "vault_f1"}, techniques: []string{"T1110.001"},
 		description: "[Vault F1] Login denied because the user is locked out, or else disabled or bound to other addresses: $(request.path), from $(request.remote_address).",
@@ -1507,6 +1855,41 @@ var table = []row{
 		when: []condition{
 			{"request.mount_type", `^(?:ns_)?cubbyhole\n?$`},
 		},
+	},
+	{
+		id: 100873, level: 3, parents: []int{100605},
+		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
+		description: "[Vault operational] Info: Second line about the same sealing.",
+		when: []condition{
+			{"vault_message", `^vault is sealed\s*\n?$`},
+		},
+		counts: &frequency{rule: 100605, times: 2, seconds: 5, same: "", different: "vault_message"},
+	},
+	{
+		id: 100874, level: 4, parents: []int{100600},
+		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
+		description: "[Vault operational] Info: Vault received a shutdown signal.",
+		when: []condition{
+			{"vault_message", `(?:^|std(?:out|err) F |^\{"log":")(?:==>|==\\u003e) (?:Vault|OpenBao) shutdown triggered`},
+		},
+	},
+	{
+		id: 100875, level: 8, parents: []int{100605},
+		groups:      []string{"vault", "vault_detections", "service_availability", "vault_shutdown"},
+		description: "[Vault operational] Vault shuts down, and is sealed for that.",
+		when: []condition{
+			{"vault_message", `^marked as sealed\s*\n?$`},
+		},
+		counts: &frequency{rule: 100874, times: 2, seconds: 5, same: "", different: ""},
+	},
+	{
+		id: 100876, level: 3, parents: []int{100605},
+		groups:      []string{"vault", "vault_detections", "vault_ordinary"},
+		description: "[Vault operational] Info: Second line about the same shutdown.",
+		when: []condition{
+			{"vault_message", `^vault is sealed\s*\n?$`},
+		},
+		counts: &frequency{rule: 100874, times: 2, seconds: 120, same: "", different: ""},
 	},
 	{
 		id: 100880, level: 0, parents: []int{100619, 100711},
@@ -1617,5 +2000,162 @@ var table = []row{
 		groups:      []string{"vault", "vault_own", "vault_own_seal"},
 		description: "[Vault own] Request with the token of vault-seal: $(request.operation) $(request.path), from $(request.remote_address).",
 		when:        []condition{},
+	},
+	{
+		id: 100890, level: 3, parents: []int(nil),
+		groups:      []string{"vault", "vault_unread"},
+		description: "[Vault] Audit record in the format JSONx, which custom-vault does not understand: enable an audit device with format=json.",
+		when: []condition{
+			{"$decoder", `(?i)^vault-jsonx$`},
+		},
+	},
+	{
+		id: 100891, level: 3, parents: []int(nil),
+		groups:      []string{"vault", "vault_unread"},
+		description: "[Vault] Line in a log of Vault that custom-vault does not understand.",
+		when: []condition{
+			{"$location", `(?i)^(?:\([^)]*\) [^>]*->)?(?!.*(?:vault|bao)[_.-]?(?:agent|seal|unseal|init|backup|snapshot|proxy|exporter|injector|operator|secrets|csi)[^/]*\n?$)(?:.*[/._@-])?(?:vaultd?|openbao|bao)(?:[/._@-]|\n?$)`},
+		},
+	},
+	{
+		id: 100892, level: 3, parents: []int{100891},
+		groups:      []string{"vault", "vault_unread"},
+		description: "[Vault] Line of the server log without its level: set out_format in the agent's block, as in agent.xml.",
+		when: []condition{
+			{"$program", `^(?:core|audit|auth|events|expiration|identity|policy|quotas|replication|rollback|seals?|secrets|service_registration|storage|system|token)(?:\.|\n?$)`},
+		},
+	},
+	{
+		id: 100893, level: 3, parents: []int{100600},
+		groups:      []string{"vault", "vault_unread"},
+		description: "[Vault] Second part of an audit record that was cut: collect the file of an audit device instead.",
+		when: []condition{
+			{"vault_message", `hmac-sha256:\w|",\\?"|\\?"type\\?":\\?"re(?:quest|sponse)\\?"\}`},
+		},
+	},
+	{
+		id: 100894, level: 3, parents: []int{100600},
+		groups:      []string{"vault", "vault_unread"},
+		description: "[Vault] Line of Vault's server log that custom-vault does not understand.",
+		when: []condition{
+			{"$program", `^(?!(?:core|audit|seals)\n?$)`},
+			{"", `^(?!error=|\||==>|[A-Z][\w ()/-]*:(?: |\n?$)|(?:\d\S*\s+){0,2}\[\w+\]\s)\S`},
+		},
+	},
+}
+
+var decoders = []decoderRow{
+	{
+		name: "vault-jsonx", child: false,
+		pattern: `^(?>[^\x3c{]*)(?:\x3c\d+>(?>[^\x3c{]*))?\x3cjson:\w+[\s>]`,
+	},
+	{
+		name: "vault-jsonx", child: false,
+		program: `^(?!vault-seal\n?$)`,
+		pattern: `^(?>[^\x3c{]*)(?:\x3c\d+>(?>[^\x3c{]*))?\x3cjson:\w+[\s>]`,
+	},
+	{
+		name: "vault", child: false,
+		program: `(?i)^(?!.*(?:vault|bao)[_.-]?(?:agent|seal|unseal|init|backup|snapshot|proxy|exporter|ssh|helper|injector|operator|secrets|csi|env|k8s))(?:.*[/._@(-])?(?:vaultd?|openbao|bao)(?:\n?$|[/._@)-])`,
+	},
+	{
+		name: "vault", child: false,
+		program: `^(?!vault-seal\n?$)`,
+		pattern: `^(?:(?:\d{4}-\d\d-\d\dT)?[\d:.]+(?:Z|[+-]\d{4})\s\[(?:TRACE|DEBUG|INFO|WARN|ERROR)\]\s+(?:core|audit|auth(?!\.handler)|events|expiration|identity|policy|quotas|replication|rollback|seal|secrets|storage|token)[\w.-]*: |(?>[^{]*)(?>(?:\{(?!\s*"@)(?>[^{]*)){0,9})\{\s*"@\w+"\s*:(?=.*?"@message"\s*:\s*")(?=.*?"@module"\s*:\s*"(?:core|audit|auth(?!\.handler)|events|expiration|identity|policy|quotas|replication|rollback|seal|secrets|storage|token)[\w.-]*"))`,
+	},
+	{
+		name: "vault", child: false,
+		program: `^(?:core|audit|seals)\n?$`,
+		pattern: `^(?:marked as sealed|vault is (?:un)?sealed|post-unseal setup failed|(?:enabled|disabled) audit backend|(?:enable|disable) audit mount failed|failed to audit re(?:quest|sponse)|failed to create audit entry|log re(?:quest|sponse) underlying pipeline error|(?:audit: )?backend failed to (?:log|include)|panic during logging|root generation (?:initialized|finished|canceled)|(?:rekey|rotation) initialized|root key rotated|adding new audit device|successfully mounted: .*builtin[.]bao|security barrier rekeyed|login attempts exceeded|mount tuning of audit_non_hmac_|applying snapshot\s*\n?$|Error determining plugin version)`,
+	},
+	{
+		name: "vault", child: false,
+		pattern: `^(?:FO|RN|ROR|BUG|ACE)\]\s+(?:core|audit|auth|events|expiration|identity|policy|quotas|replication|rollback|seal|secrets|storage|token)[\w.-]*: `,
+	},
+	{
+		name: "vault", child: false,
+		pattern: `^(?:(?:\x3c\d+>|\d|:\d\d\s|\{"log":"|(?:\w+\s)?[FP]\s|[\w./-]*\[\d+\]:\s|[A-Z][a-z]{2}\s+\d|(?:\s+|\[pod/\S+\]\s|[\w.-]+\s+\|\s)(?=\d{4}-)).{0,160}?\d{1,4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d{4})\s\[(?:TRACE|DEBUG|INFO|WARN|ERROR)\]\s+(?:core|audit|auth(?!\.handler)|events|expiration|identity|policy|quotas|replication|rollback|seal|secrets|storage|token)[\w.-]*: |(?>[^{]*)(?>(?:\{(?!\s*"@)(?>[^{]*)){0,9})\{\s*"@\w+"\s*:(?=.*?"@message"\s*:\s*")(?=.*?"@module"\s*:\s*"(?:core|audit|auth(?!\.handler)|events|expiration|identity|policy|quotas|replication|rollback|seal|secrets|storage|token)[\w.-]*")|(?>[^{]*)\{"log":"\{\\"@\w+\\":(?=.*?\\"@message\\":\\")(?=.*?\\"@module\\":\\"(?:core|audit|auth(?!\.handler)|events|expiration|identity|policy|quotas|replication|rollback|seal|secrets|storage|token)[\w.-]*\\"))`,
+	},
+	{
+		name: "vault", child: false,
+		pattern: `^\s*\|\s+event not processed by enough 'sink' nodes`,
+	},
+	{
+		name: "vault", child: false,
+		pattern: `(?:^|std(?:out|err) F |^\{"log":")(?:==>|==\\u003e) (?:Vault|OpenBao) shutdown triggered`,
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?:\d\S*\s+){0,2}\[(\w+)\]\s+([\w.-]+):\s+(.*)`,
+		fields:  []string{"vault_level", "vault_component", "vault_message"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?>[^{]*)(?>(?:\{(?!\s*"@)(?>[^{]*)){0,9})\{(?=\s*"@).*?"@level"\s*:\s*"(\w+)"`,
+		fields:  []string{"vault_level"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?>[^{]*)(?>(?:\{(?!\s*"@)(?>[^{]*)){0,9})\{(?=\s*"@).*?"@message"\s*:\s*"((?>[^"\\]*)(?>(?:\\.(?>[^"\\]*))*))"`,
+		fields:  []string{"vault_message"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?>[^{]*)(?>(?:\{(?!\s*"@)(?>[^{]*)){0,9})\{(?=\s*"@).*?"@module"\s*:\s*"([\w.-]+)"`,
+		fields:  []string{"vault_component"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?:FO|RN|ROR|BUG|ACE)\]\s+([\w.-]+):\s+(.*)`,
+		fields:  []string{"vault_component", "vault_message"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?!(?:\d\S*\s+){1,2}\[)(?:\x3c\d+>|\d|:\d\d\s|\{"log":"|(?:\w+\s)?[FP]\s|[\w./-]*\[\d+\]:\s|[A-Z][a-z]{2}\s+\d|(?:\s+|\[pod/\S+\]\s|[\w.-]+\s+\|\s)(?=\d{4}-)).{0,160}?\d{1,4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d{4})\s\[(\w+)\]\s+([\w.-]+):\s+(.*?)(?:(?:\\r)?(?:\\n)?","\w+":.*)?\n?$`,
+		fields:  []string{"vault_level", "vault_component", "vault_message"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?>[^{]*)\{"log":"(?=\{\\"@).*?\\"@level\\":\\"(\w+)\\"`,
+		fields:  []string{"vault_level"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?>[^{]*)\{"log":"(?=\{\\"@).*?\\"@message\\":\\"((?>(?:[^\\"]|\\u|\\\\(?:\\["\\]|[^\\"]))*))\\"`,
+		fields:  []string{"vault_message"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?>[^{]*)\{"log":"(?=\{\\"@).*?\\"@module\\":\\"([\w.-]+)\\"`,
+		fields:  []string{"vault_component"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `^(?>\s*)(?!(?:\d\S*\s+){0,2}\[\w+\]\s|(?>[^{]*)(?>(?:\{(?!\s*"@)(?>[^{]*)){0,9})\{\s*"@|\{"log":"|(?:FO|RN|ROR|BUG|ACE)\]\s)(?!(?!(?:\d\S*\s+){1,2}\[)(?:\x3c\d+>|\d|:\d\d\s|\{"log":"|(?:\w+\s)?[FP]\s|[\w./-]*\[\d+\]:\s|[A-Z][a-z]{2}\s+\d|(?:\s+|\[pod/\S+\]\s|[\w.-]+\s+\|\s)(?=\d{4}-)).{0,160}?\d{1,4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d{4})\s\[\w+\]\s)(\S.*)`,
+		fields:  []string{"vault_message"},
+	},
+	{
+		name: "vault", child: true,
+		pattern: `from ([\d.]+):(\d+)`,
+		fields:  []string{"srcip", "srcport"},
+	},
+	{
+		name: "vault-seal", child: false,
+		program: `(?i)^vault-seal$`,
+	},
+	{
+		name: "vault-seal", child: true,
+		pattern: `^(\w+)\s+-\s+(\w.*)`,
+		fields:  []string{"vault_seal_level", "vault_seal_message"},
+	},
+	{
+		name: "vault-seal", child: true,
+		pattern: `\splan=(\S+)`,
+		fields:  []string{"vault_seal_plan"},
+	},
+	{
+		name: "vault-seal", child: true,
+		pattern: `\snode=(\S+)`,
+		fields:  []string{"vault_seal_node"},
 	},
 }

@@ -113,18 +113,25 @@ const (
 
 // ParseBookmark reads what String wrote. The error says what is wrong with it; a bookmark that cannot be read must not
 // be taken for none.
-func ParseBookmark(text string) (Bookmark, error) {
+func ParseBookmark(text string) (Bookmark, error) { return parseBookmarkOf(&alertsLayout{}, text) }
+
+// ParseEngineBookmark is ParseBookmark for a follower of [OpenEngine].
+func ParseEngineBookmark(text string) (Bookmark, error) {
+	return parseBookmarkOf(&alertsLayout{engine: true}, text)
+}
+
+func parseBookmarkOf(alerts layout, text string) (Bookmark, error) {
 	if text == "" {
 		return Bookmark{}, nil
 	}
-	b, err := parseBookmark(text)
+	b, err := parseBookmark(alerts, text)
 	if err != nil {
 		return Bookmark{}, fmt.Errorf("parse bookmark: %w", err)
 	}
 	return b, nil
 }
 
-func parseBookmark(text string) (Bookmark, error) {
+func parseBookmark(alerts layout, text string) (Bookmark, error) {
 	if len(text) > maxBookmark {
 		return Bookmark{}, fmt.Errorf("%d bytes are more than %d", len(text), maxBookmark)
 	}
@@ -140,7 +147,7 @@ func parseBookmark(text string) (Bookmark, error) {
 	var l layout
 	switch b.Source {
 	case Alerts:
-		l = &alertsLayout{}
+		l = alerts
 	case Journal:
 		l = &journalLayout{}
 	default:
@@ -187,7 +194,7 @@ func checkDone(done []Done, l layout) error {
 }
 
 func (p Position) check(l layout) error {
-	if _, dated := l.key(p.Name); !dated && (l.source() != Alerts || p.Name != liveName) {
+	if _, dated := l.key(p.Name); !dated && (l.source() != Alerts || p.Name != l.form().liveName) {
 		return fmt.Errorf("%q is no file of %s", p.Name, l.source())
 	}
 	if p.Offset < 0 || int64(p.Head.Len) > p.Offset || int64(p.Tail.Len) > p.Offset || p.Tail.Len > tailSize {

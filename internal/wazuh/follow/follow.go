@@ -49,6 +49,12 @@ func OpenAlerts(path string, from Bookmark, opt Options) (*Follower, error) {
 	return open(&alertsLayout{file: path, root: filepath.Dir(path)}, from, opt)
 }
 
+// OpenEngine follows the file at path that the engine of Wazuh 5 writes, as [OpenAlerts] does. The file takes the place
+// of alerts.json, so its source is Alerts.
+func OpenEngine(path string, from Bookmark, opt Options) (*Follower, error) {
+	return open(&alertsLayout{file: path, root: filepath.Dir(path), engine: true}, from, opt)
+}
+
 // OpenJournal follows the hook's hourly files in dir, as [OpenAlerts] does.
 func OpenJournal(dir string, from Bookmark, opt Options) (*Follower, error) {
 	return open(&journalLayout{dir: dir}, from, opt)

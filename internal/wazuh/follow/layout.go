@@ -19,6 +19,8 @@ import (
 // layout knows the names and the order of a source's files.
 type layout interface {
 	source() Source
+	// form is how the writer names its files and begins its lines.
+	form() form
 	// folder is watched for files that come and go.
 	folder() string
 	// live is the file that the moving name stands for now, nil when there is none.
@@ -53,15 +55,22 @@ type entry struct {
 	missing    bool
 }
 
-// liveName is the name that analysisd links anew at each rotation.
-const liveName = "alerts.json"
-
 // alertsLayout is that of analysisd and monitord (getloglocation.c, manage_files.c, compress_log.c): alerts.json is a
 // hard link to the newest of YYYY/Mon/ossec-alerts-DD.json, -001.json, -002.json …; days that are over are copied to
-// .json.gz and then unlinked.
-type alertsLayout struct{ file, root string }
+// .json.gz and then unlinked. The engine of Wazuh 5 does the same under other names (streamlog/src/channel.cpp).
+type alertsLayout struct {
+	file, root string
+	engine     bool
+}
 
 func (l *alertsLayout) source() Source { return Alerts }
+
+func (l *alertsLayout) form() form {
+	if l.engine {
+		return engineForm
+	}
+	return analysisdForm
+}
 
 func (l *alertsLayout) folder() string { return l.root }
 
@@ -85,7 +94,7 @@ func months() []string {
 func (l *alertsLayout) key(name string) (key, bool) {
 	year, rest, _ := strings.Cut(name, "/")
 	month, rest, _ := strings.Cut(rest, "/")
-	rest, a := strings.CutPrefix(rest, "ossec-alerts-")
+	rest, a := strings.CutPrefix(rest, l.form().datedPrefix)
 	rest, b := strings.CutSuffix(rest, ".json")
 	day, number, numbered := strings.Cut(rest, "-")
 	y, m, d, n := digits(year, 4, 4), slices.Index(months(), month)+1, digits(day, 2, 2), 0
@@ -116,7 +125,7 @@ func (l *alertsLayout) name(k key) string {
 	if k.number > 0 {
 		number = fmt.Sprintf("-%03d", k.number)
 	}
-	return fmt.Sprintf("%04d/%s/ossec-alerts-%02d%s.json", k.date/10000, months()[k.date/100%100-1], k.date%100, number)
+	return fmt.Sprintf("%04d/%s/%s%02d%s.json", k.date/10000, months()[k.date/100%100-1], l.form().datedPrefix, k.date%100, number)
 }
 
 func (l *alertsLayout) list(after key) ([]entry, error) {
@@ -194,6 +203,8 @@ func (l *alertsLayout) future(k key, now time.Time) bool {
 type journalLayout struct{ dir string }
 
 func (l *journalLayout) source() Source { return Journal }
+
+func (l *journalLayout) form() form { return analysisdForm }
 
 func (l *journalLayout) folder() string { return l.dir }
 

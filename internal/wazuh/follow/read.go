@@ -112,14 +112,15 @@ func (f *Follower) tornPrefix(line []byte) int {
 	if f.layout.source() != Alerts {
 		return 0
 	}
-	return tornPrefix(line)
+	return tornPrefix(line, f.layout.form().lineStart)
 }
 
 func (f *Follower) wanted(line []byte) bool {
 	if len(line) == 0 || f.opt.Keep != nil && !f.opt.Keep(line) {
 		return false
 	}
-	return (f.since.IsZero() || !writtenBefore(line, f.since)) && (f.opt.NotBefore.IsZero() || !writtenBefore(line, f.opt.NotBefore))
+	form := f.layout.form()
+	return !form.writtenBefore(line, f.since) && !form.writtenBefore(line, f.opt.NotBefore)
 }
 
 // retire gives up files that have a successor and have been quiet long enough. The newest dated file and the one that

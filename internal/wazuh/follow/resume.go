@@ -125,14 +125,14 @@ func (f *Follower) openLive(live fs.FileInfo) (*tail, error) {
 	if dated {
 		return f.open(entry{key: k})
 	}
-	t, err := openTail(f.layout.path(liveName), false, true)
+	t, err := openTail(f.layout.path(f.layout.form().liveName), false, true)
 	if err != nil {
 		return nil, err
 	}
 	if t.id != identify(live) {
 		return nil, errors.Join(errMoved, t.close())
 	}
-	t.name = liveName
+	t.name = f.layout.form().liveName
 	return t, nil
 }
 
@@ -185,7 +185,7 @@ func (f *Follower) advance() (bool, error) {
 		f.hold(t)
 		return true, nil
 	case len(f.held) == 0:
-		return false, fmt.Errorf("wait for %s: %w", f.layout.path(liveName), fs.ErrNotExist)
+		return false, fmt.Errorf("wait for %s: %w", f.layout.path(f.layout.form().liveName), fs.ErrNotExist)
 	}
 	return false, nil
 }

@@ -14,8 +14,7 @@ const maxPrefixTries = 16
 //
 // What an alert quotes cannot be taken for one: as text its quotes are escaped, and as an object it is followed by what
 // closes the alert around it.
-func tornPrefix(line []byte) int {
-	const beginning = `{"timestamp":"` // to_json.c writes it first
+func tornPrefix(line []byte, beginning string) int {
 	for at, tries := 0, 0; tries < maxPrefixTries; tries++ {
 		next := bytes.Index(line[at+1:], []byte(beginning))
 		if next < 0 || tries == 0 && json.Valid(line) {

@@ -47,7 +47,7 @@ func TestWhatCannotBeTakenApartStaysOneLine(t *testing.T) {
 		"more than is tried":   strings.Repeat(`{"timestamp":"`, maxPrefixTries+1) + `{"timestamp":"1"}`,
 		"a piece of an object": `{"timestamp":"`,
 	} {
-		if n := tornPrefix([]byte(line)); n != 0 {
+		if n := tornPrefix([]byte(line), analysisdForm.lineStart); n != 0 {
 			t.Errorf("%s: %q was taken apart at %d", name, line, n)
 		}
 	}

@@ -13,6 +13,12 @@ func UnreadAlerts(path string, from Bookmark) (int64, error) {
 	return unreadOf(f, err)
 }
 
+// UnreadEngine does the same for the engine's file.
+func UnreadEngine(path string, from Bookmark) (int64, error) {
+	f, err := OpenEngine(path, from, Options{measuring: true})
+	return unreadOf(f, err)
+}
+
 // UnreadJournal does the same for the hook's files in dir.
 func UnreadJournal(dir string, from Bookmark) (int64, error) {
 	f, err := OpenJournal(dir, from, Options{measuring: true})

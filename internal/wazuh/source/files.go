@@ -32,6 +32,7 @@ type Files struct {
 type Config struct {
 	AlertsFile, JournalDir string
 	NoHook                 bool // nobody writes the journal
+	Engine                 bool // AlertsFile is the file that the engine of Wazuh 5 writes
 	// Committed returns a source's stored cursor. Hours of the journal before it are deleted.
 	Committed func(ctx context.Context, source string) (Cursor, error)
 	// OnStatus is told why a source cannot be read, and nil when it can again.
@@ -51,6 +52,9 @@ func (f *Files) Sources(cfg Config) []Source {
 
 // Readers returns the same for a caller that passes lines on.
 func (f *Files) Readers(cfg Config) []Reader {
+	if cfg.Engine {
+		return []Reader{&engineFile{Files: f, cfg: cfg}}
+	}
 	alerts := &file{Files: f, cfg: cfg, name: Alerts, path: cfg.AlertsFile, open: follow.OpenAlerts, unread: follow.UnreadAlerts}
 	if cfg.NoHook {
 		return []Reader{alerts}
@@ -74,7 +78,7 @@ type file struct {
 func (f *file) Name() string { return f.name }
 
 func (f *file) bookmark(cursor Cursor) (follow.Bookmark, error) {
-	if cursor == "" {
+	if cursor == "" || isEngineCursor(cursor) { // the site has gone back from Wazuh 5
 		return follow.Bookmark{}, nil
 	}
 	bookmark, err := follow.ParseBookmark(string(cursor))
@@ -86,6 +90,10 @@ func (f *file) bookmark(cursor Cursor) (follow.Bookmark, error) {
 
 // IsCursor reports whether text is a cursor of the named file source.
 func IsCursor(source, text string) bool {
+	if isEngineCursor(Cursor(text)) {
+		_, err := parseEngineCursor(Cursor(text))
+		return err == nil && source == Alerts
+	}
 	bookmark, err := follow.ParseBookmark(text)
 	return err == nil && string(bookmark.Source) == source
 }
@@ -96,12 +104,8 @@ func (f *file) Open(from Start) (Cursor, error) {
 	if err != nil {
 		return "", err
 	}
-	options := follow.Options{
-		Keep: alert.MayConcern, MaxLine: alert.MaxLine, Quiet: time.Second, Report: f.cfg.Report, OnStatus: f.cfg.OnStatus,
-	}
-	if at, ok := f.caughtUp.Load(f.name); ok {
-		options.CaughtUp = at.(time.Time)
-	}
+	options := f.followOptions(f.name, f.cfg)
+	options.Keep = alert.MayConcern
 	if f.name == Alerts {
 		options.Since = from.Since
 	} else {
@@ -117,6 +121,14 @@ func (f *file) Open(from Start) (Cursor, error) {
 	return "", nil
 }
 
+func (f *Files) followOptions(source string, cfg Config) follow.Options {
+	options := follow.Options{MaxLine: alert.MaxLine, Quiet: time.Second, Report: cfg.Report, OnStatus: cfg.OnStatus}
+	if at, ok := f.caughtUp.Load(source); ok {
+		options.CaughtUp = at.(time.Time)
+	}
+	return options
+}
+
 func (f *file) Next(ctx context.Context) (Batch, error) {
 	raw, err := f.Read(ctx)
 	return raw.Parse(f.name), err
@@ -126,14 +138,13 @@ func (f *file) Read(ctx context.Context) (raw Raw, err error) {
 	if f.name == Journal {
 		f.prune(ctx)
 	}
-	got, err := f.follower.Next(ctx, follow.Limits{Lines: MaxLines, Bytes: MaxBytes})
+	got, err := f.follower.Next(ctx, batchLimits)
 	if err != nil {
 		return raw, err
 	}
 	for _, item := range got.Items {
-		if gap := item.Gap; gap != nil {
-			lost := event.Gap{Source: f.name, File: gap.File, Reason: string(gap.Reason), Bytes: gap.Bytes}
-			raw.Gaps = append(raw.Gaps, Gap{Gap: lost, Offset: gap.Offset, Behind: Cursor(item.After.String())})
+		if item.Gap != nil {
+			raw.Gaps = append(raw.Gaps, gapOf(f.name, item))
 		} else {
 			raw.Lines = append(raw.Lines, Line{File: item.File, Offset: item.Offset, Text: item.Text})
 		}
@@ -143,6 +154,11 @@ func (f *file) Read(ctx context.Context) (raw Raw, err error) {
 		raw.Cursor, f.last = cursor, cursor
 	}
 	return raw, nil
+}
+
+func gapOf(source string, item follow.Item) Gap {
+	lost := event.Gap{Source: source, File: item.Gap.File, Reason: string(item.Gap.Reason), Bytes: item.Gap.Bytes}
+	return Gap{Gap: lost, Offset: item.Gap.Offset, Behind: Cursor(item.After.String())}
 }
 
 func (f *file) Lag(behind Cursor) (int64, error) {

@@ -1,5 +1,5 @@
 // Package source is where alerts come from. A Source yields parsed alerts in order, each with its key, and a cursor
-// from which it can resume. Two sources are files (see Files), and one is the inbox of several managers.
+// from which it can resume. Three sources are files (see Files), and one is the inbox of several managers.
 //
 // Delivery is at least once. The caller stores a batch's cursor in the same transaction as what the batch led to, and
 // dedupes by alert.Key, across sources too.
