@@ -423,9 +423,9 @@ company-score: ## compare decisions with what happened in such a company: COMPAN
 	@$(BIN)/company -dir "$(COMPANY)" -score "$(DECISIONS)"
 
 .PHONY: parity
-parity: ## take a company's log through enrich scan, and through the lab's analysisd and the daemon, restarted once, and compare the decisions: COMPANY=DIR [SEED=]
+parity: ## take a company's log through enrich scan, and through the lab's analysisd and the daemon, restarted once, and compare the decisions; WAZUH=5 compares the daemon on Wazuh 5 with that on 4.14: COMPANY=DIR [SEED=] [WAZUH=5]
 	@test -n "$(COMPANY)" || { echo 'usage: make parity COMPANY=DIR' >&2; exit 2; }
-	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)" -restart $(or $(SEED),$(shell date +%s))'
+	@$(MAKE) --no-print-directory decide-report ARGS='-parity "$(COMPANY)" -restart $(or $(SEED),$(shell date +%s)) $(if $(filter 5,$(WAZUH)),-wazuh5)'
 
 .PHONY: pages
 pages: ## take a company's log through the daemon to a mock pager, count the pages for each incident, and look at the queue: COMPANY=DIR

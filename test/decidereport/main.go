@@ -4,7 +4,7 @@
 // nothing more. Only the comparer reads what is expected.
 //
 //	decidereport -cases DIR -alerts PROGRAM [-hashed] [-undeclared] [-rules NAME,…] [-case NAME*] [-v] [-keep DIR] [-duel SEED] [-noise N]
-//	decidereport -parity DIR -alerts PROGRAM [-busy]
+//	decidereport -parity DIR -alerts PROGRAM [-busy | -wazuh5]
 //	decidereport -pages DIR -alerts PROGRAM
 //
 // With -keep each story leaves a store of its own, in a folder of its name, which enrich incident --store reads. With
@@ -43,6 +43,7 @@ type options struct {
 	undeclared      bool
 	rules           *rules.Set
 	duel, busy      bool
+	wazuh5          bool
 	// several runs in place of the one daemon: several managers in a test, or a daemon with a pager.
 	several func(ctx context.Context, cfg config.Config, alerts []alertLine, since time.Time, revoked revocations) ([]scan.Decision, error)
 	seed    uint64 // by which stories are changed
@@ -80,6 +81,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	compared := flags.String("parity", "", "compare the daemon with enrich scan on the audit log in this `folder`")
 	paged := flags.String("pages", "", "count the pages for each incident of the audit log in this `folder`")
 	flags.BoolVar(&opts.busy, "busy", false, "with -parity: Wazuh has the rules of the profile for busy sites, in place of -pack")
+	flags.BoolVar(&opts.wazuh5, "wazuh5", false, "with -parity: compare the daemon on Wazuh 5 with the daemon on Wazuh 4.14")
 	flags.StringVar(&opts.export, "export", "", "with -parity: `file` for all alerts and events, as alerts.json would have them")
 	flags.Uint64Var(&opts.restart, "restart", 0, "with -parity: restart the daemon at the alert that this `seed` chooses; 0: never")
 	names := flags.String("rules", rules.Default, "sets and files of rules, with commas between them")

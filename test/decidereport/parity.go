@@ -18,15 +18,20 @@ import (
 	"custom-vault/internal/pipeline/scan"
 )
 
+var errNoDecisions = errors.New("the log leads to no decision of notify or higher, so there is nothing to compare")
+
 // reportParity returns 0 if the daemon and a scan decide the same about the log in a folder, 1 if not, and 2 on an error.
 func reportParity(ctx context.Context, opts options, folder string, stdout, stderr io.Writer) int {
 	if opts.restart != 0 {
 		fmt.Fprintf(stdout, "the daemon is restarted once, by seed %d\n", opts.restart)
 	}
+	if opts.wazuh5 {
+		return reportVersions(ctx, opts, folder, stdout, stderr)
+	}
 	var cost costs
 	scanned, served, err := decideTwice(ctx, opts, folder, &cost)
 	if err == nil && len(scanned)+len(served) == 0 {
-		err = errors.New("the log leads to no decision of notify or higher, so there is nothing to compare")
+		err = errNoDecisions
 	}
 	if err != nil {
 		fmt.Fprintln(stderr, "decidereport:", err)
@@ -41,6 +46,29 @@ func reportParity(ctx context.Context, opts options, folder string, stdout, stde
 	}
 	fmt.Fprintf(stdout, "decisions of notify or higher: scan %d, daemon %d; differences: %d\n", len(scanned), len(served), len(found))
 	fmt.Fprint(stdout, cost)
+	return min(len(found), 1)
+}
+
+// reportVersions is reportParity for the daemon on Wazuh 4.14, which is not restarted, and the daemon on Wazuh 5.
+func reportVersions(ctx context.Context, opts options, folder string, stdout, stderr io.Writer) int {
+	reference := opts
+	reference.wazuh5 = false
+	reference.restart = 0
+	_, on4, err4 := decideTwice(ctx, reference, folder, new(costs))
+	_, on5, err5 := decideTwice(ctx, opts, folder, new(costs))
+	err := errors.Join(err4, err5)
+	if err == nil && len(on4) == 0 {
+		err = errNoDecisions
+	}
+	if err != nil {
+		fmt.Fprintln(stderr, "decidereport:", err)
+		return 2
+	}
+	found := differencesBetween("Wazuh 4.14", on4, "Wazuh 5", on5)
+	for _, line := range found {
+		fmt.Fprintln(stdout, line)
+	}
+	fmt.Fprintf(stdout, "decisions of notify or higher: Wazuh 4.14 %d, Wazuh 5 %d; differences: %d\n", len(on4), len(on5), len(found))
 	return min(len(found), 1)
 }
 
@@ -101,9 +129,13 @@ type compared struct {
 }
 
 // differences lists each decision that one side has made more often than the other.
-func differences(scanned, served []scan.Decision) (lines []string) {
+func differences(scanned, served []scan.Decision) []string {
+	return differencesBetween("scan", scanned, "the daemon", served)
+}
+
+func differencesBetween(oneName string, one []scan.Decision, otherName string, other []scan.Decision) (lines []string) {
 	surplus, examples := make(map[compared]int), make(map[compared]scan.Decision)
-	for side, decisions := range map[int][]scan.Decision{1: scanned, -1: served} {
+	for side, decisions := range map[int][]scan.Decision{1: one, -1: other} {
 		openers := make(map[string]string)
 		for _, d := range decisions {
 			if d.Incident != "" {
@@ -114,9 +146,9 @@ func differences(scanned, served []scan.Decision) (lines []string) {
 		}
 	}
 	for key := range surplus {
-		d, who := examples[key], "scan"
+		d, who := examples[key], oneName
 		if surplus[key] < 0 {
-			who = "the daemon"
+			who = otherName
 		}
 		if surplus[key] != 0 {
 			lines = append(lines, fmt.Sprintf("%s request %s: only %s decides %s by rule %s, in the incident of request %s: %q",

@@ -20,6 +20,7 @@ import (
 	"custom-vault/internal/config"
 	"custom-vault/internal/daemon"
 	"custom-vault/internal/domain/alert"
+	"custom-vault/internal/domain/detection"
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/identity"
 	"custom-vault/internal/domain/observe"
@@ -28,6 +29,7 @@ import (
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
 	"custom-vault/internal/store/engines"
+	"custom-vault/internal/wazuh/engine"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuh/source"
 	"custom-vault/test/vaultfake"
@@ -56,6 +58,12 @@ func serve(ctx context.Context, opts options, log string, known truth, begins ti
 	cfg, err := install(home, fake)
 	if err != nil {
 		return nil, err
+	}
+	if opts.wazuh5 {
+		cfg.Wazuh.Version = "5.0"
+		if err := os.MkdirAll(filepath.Dir(cfg.Wazuh.AlertsFile()), 0o700); err != nil {
+			return nil, err
+		}
 	}
 	alerts, err := writeAlerts(ctx, opts, log, cfg)
 	if err != nil {
@@ -262,7 +270,7 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 			return nil, err
 		}
 	}
-	analysisd := exec.CommandContext(ctx, opts.alerts, opts.pack, story)
+	analysisd := exec.CommandContext(ctx, opts.alerts, fmt.Sprint("-wazuh5=", opts.wazuh5), opts.pack, story)
 	analysisd.Stdout, analysisd.Stderr = file, os.Stderr
 	if err := analysisd.Run(); err != nil {
 		return nil, fmt.Errorf("%s: %w", opts.alerts, err)
@@ -270,9 +278,13 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
+	parse := alert.Parse
+	if opts.wazuh5 {
+		parse = engineParser()
+	}
 	lines := bufio.NewScanner(file)
 	for lines.Buffer(nil, 4<<20); lines.Scan(); {
-		a, err := alert.Parse(lines.Bytes())
+		a, err := parse(lines.Bytes())
 		if err != nil {
 			return nil, fmt.Errorf("line %d of alerts.json: %w", len(alerts)+1, err)
 		}
@@ -284,6 +296,19 @@ func writeAlerts(ctx context.Context, opts options, log string, cfg config.Confi
 		alerts = append(alerts, next)
 	}
 	return alerts, lines.Err()
+}
+
+// engineParser gives the alerts of the engine's file as a daemon would that is never restarted. Decisions are looked up by
+// the keys of these alerts, so they are missed if a restart changes an alert.
+func engineParser() func(line []byte) (*alert.Alert, error) {
+	classifier := detection.NewClassifier()
+	return func(line []byte) (*alert.Alert, error) {
+		event, err := engine.Parse(line)
+		if err != nil {
+			return nil, err
+		}
+		return alert.Parse(event.Alert(classifier))
+	}
 }
 
 // awaitDecisions reads the row of each alert that has one, once no act waits for a better identity.

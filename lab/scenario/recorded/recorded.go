@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"custom-vault/lab/wazuh/analysisd"
+	"custom-vault/lab/wazuh/engine"
 )
 
 // Where the agent of Vault's node reads its logs.
@@ -70,16 +71,33 @@ func Alerts(w io.Writer, rules *analysisd.Ruleset, folder string, hashed bool) e
 	if err != nil {
 		return fmt.Errorf("%s: %w", folder, err)
 	}
-	engine := analysisd.NewEngine(rules, analysisd.Options{NoArchive: true})
+	manager := analysisd.NewEngine(rules, analysisd.Options{NoArchive: true})
 	out := bufio.NewWriter(w)
 	for _, l := range lines {
 		text := l.text
 		if len(text) > collectorLimit {
 			text = text[:collectorLimit]
 		}
-		result := engine.Process([]byte("1:"+l.agent+l.location+":"+text), l.at)
+		result := manager.Process([]byte("1:"+l.agent+l.location+":"+text), l.at)
 		if len(result.Alert) > 0 {
 			_, _ = out.Write(result.Alert) // Flush tells
+			_ = out.WriteByte('\n')
+		}
+	}
+	return out.Flush()
+}
+
+// EngineEvents writes what the engine of Wazuh 5 makes of a story, as lines of its file.
+func EngineEvents(w io.Writer, policy *engine.Policy, folder string, hashed bool) error {
+	lines, err := read(folder, hashed)
+	if err != nil {
+		return fmt.Errorf("%s: %w", folder, err)
+	}
+	out := bufio.NewWriter(w)
+	for _, l := range lines {
+		event := engine.EventOf("1:" + l.agent + l.location + ":" + l.text[:min(len(l.text), collectorLimit)])
+		if written := policy.Line(event, l.at); written != nil {
+			_, _ = out.Write(written) // Flush tells
 			_ = out.WriteByte('\n')
 		}
 	}
