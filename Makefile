@@ -527,6 +527,20 @@ test-indexer: $(if $(INDEXER),,$(OPENSEARCH)) $(ALERTS) ## try the index templat
 	$(if $(INDEXER),INDEXER='$(INDEXER)',bash tools/opensearch.sh '$(OPENSEARCH)') bash -c '$(GO_TEST) -count=1 -v ./internal/daemon/probe \
 		-run TemplateOnARealIndexer -indexer $$INDEXER -wazuh-files "$(abspath $(WAZUH_FILES))" -alerts "$(abspath $(ALERTS))"'
 
+OPENSEARCH3 ?= build/opensearch3
+
+build/opensearch3:
+	@command -v micromamba >/dev/null || { echo 'micromamba is missing: install it, or name a prefix with opensearch=3.5.0 by OPENSEARCH3=DIR' >&2; exit 2; }
+	micromamba create -q -y -p '$(CURDIR)/$@' -c conda-forge opensearch=3.5.0
+
+# Wazuh 5's findings.json and active-responses.json, or short stand-ins of ours.
+WAZUH5_FILES ?= lab/wazuh/indexer/templates
+
+.PHONY: test-findings
+test-findings: $(OPENSEARCH3) ## try findings, seal commands and the dashboards of Wazuh 5 on a real OpenSearch 3: [WAZUH5_FILES=DIR] [OPENSEARCH3=DIR]
+	WAZUH5_FILES='$(abspath $(WAZUH5_FILES))' bash tools/opensearch.sh '$(OPENSEARCH3)' bash -c \
+		'$(GO_TEST) -count=1 -v ./internal/wazuh/indexer -run OnARealIndexer && cd lab && go test -count=1 ./wazuh/poller'
+
 .PHONY: test-dashboard
 test-dashboard: $(OPENSEARCH) ## run each panel's query on a real OpenSearch that holds a company's alerts: COMPANY=DIR [WAZUH_FILES=DIR] [OPENSEARCH=DIR]
 	@test -n "$(COMPANY)" || { echo 'usage: make test-dashboard COMPANY=DIR [WAZUH_FILES=DIR]' >&2; exit 2; }

@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"net"
 	"os"
+	"path"
 	"path/filepath"
 	"sync"
 	"syscall"
@@ -249,6 +250,12 @@ func (d *Daemon) respond(ctx context.Context, message []byte) {
 	if err != nil {
 		// The whole message goes to the log, whatever it holds.
 		d.cfg.Log.Error("execd.c:226 at ExecdRun()", "(1315): Invalid JSON message: '%s'", message)
+		return
+	}
+	if program := root.Get("wazuh").Get("active_response").Get("executable").Text(); program != "" {
+		// Wazuh 5 names the program in the payload, and appends the command. Stateful responses are not simulated.
+		root.Add("command", cjson.Text("enable"))
+		d.run(ctx, response{root: root, program: "active-response/bin/" + path.Base(program), begin: "enable"})
 		return
 	}
 	command := root.Get("command")

@@ -2,6 +2,7 @@ package execd
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -26,7 +27,8 @@ const (
 type response struct {
 	root     *cjson.Value
 	program  string
-	timeout  int // seconds
+	begin    string // the first command; empty: add
+	timeout  int    // seconds
 	received time.Time
 }
 
@@ -38,7 +40,7 @@ func (r response) message(command string) []byte {
 // run starts the program, hands it the message, and waits for its first line of output or the end of it; then, if it
 // printed one, answers it; then waits until it has ended (execd.c:286-461). Its exit code goes nowhere.
 func (d *Daemon) run(ctx context.Context, r response) {
-	input := r.message("add")
+	input := r.message(cmp.Or(r.begin, "add"))
 	done := Run{Program: r.program, Input: input, Started: d.cfg.Now()}
 	p, err := d.start(ctx, r.program, true)
 	var line string
