@@ -53,7 +53,7 @@ linters:
           msg: "only package vaults makes clients that can revoke and disable, and only for package revoke"
         - pattern: ^vaultclient\.NewInstaller$
           msg: "only package setup has an administrator's token"
-        - pattern: ^wazuhapi\.Order$
+        - pattern: ^(wazuhapi\.Order|indexer\.Command)$
           msg: "only package activeresponse orders an agent, and only what package response has decided"
         - pattern: ^direct\.Call\.Order$
           msg: "only package directcarrier orders a node's service, and only what package response has decided"
@@ -65,7 +65,7 @@ linters:
       - {path: 'internal/respond/sealer/', text: 'only package sealer', linters: [forbidigo]}
       - {path: 'internal/daemon/vaults/', text: 'only package vaults makes', linters: [forbidigo]}
       - {path: 'internal/cli/setup/', text: 'only package setup has', linters: [forbidigo]}
-      - {path: 'internal/(respond/activeresponse|wazuhapi)/', text: 'only package activeresponse', linters: [forbidigo]}
+      - {path: 'internal/(respond/activeresponse|wazuhapi|wazuh/indexer)/', text: 'only package activeresponse', linters: [forbidigo]}
       - {path: 'internal/respond/directcarrier/', text: 'only package directcarrier', linters: [forbidigo]}
       # The hook is told errno values by the kernel itself, which nothing wraps, and is without package errors to be quick.
       - {path: 'internal/wazuh/journal/', linters: [errorlint]}

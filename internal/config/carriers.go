@@ -37,8 +37,11 @@ func (k Kubernetes) Scaled() string {
 	return k.Namespace + "/" + k.StatefulSet
 }
 
-// HasAPI reports whether orders can go through the Wazuh API.
-func (cfg *Config) HasAPI() bool { return len(cfg.Wazuh.API.Addresses) > 0 }
+// HasAPI reports whether orders can go through the Wazuh API. That of Wazuh 5 has no active responses.
+func (cfg *Config) HasAPI() bool { return len(cfg.Wazuh.API.Addresses) > 0 && !cfg.Wazuh.Is5() }
+
+// reachesAgents reports whether orders can go through Wazuh.
+func (cfg *Config) reachesAgents() bool { return cfg.HasAPI() || cfg.Wazuh.CommandsViaIndexer() }
 
 // HasDirect reports whether a node of the cluster takes orders without Wazuh.
 func (c Cluster) HasDirect() bool {
@@ -53,17 +56,20 @@ func (c Cluster) sealsWithoutWazuh() bool { return slices.ContainsFunc(c.Nodes, 
 
 // SendsOrders reports whether there is a carrier, and so a use for the key that signs orders.
 func (cfg *Config) SendsOrders() bool {
-	return cfg.HasAPI() || slices.ContainsFunc(cfg.Clusters, Cluster.HasDirect)
+	return cfg.reachesAgents() || slices.ContainsFunc(cfg.Clusters, Cluster.HasDirect)
 }
 
 // CanSeal reports whether there is any way to close a cluster.
 func (cfg *Config) CanSeal() bool {
-	return cfg.HasAPI() || slices.ContainsFunc(cfg.Clusters, Cluster.sealsWithoutWazuh)
+	return cfg.reachesAgents() || slices.ContainsFunc(cfg.Clusters, Cluster.sealsWithoutWazuh)
 }
 
-// OrderedAgent is the agent that gets a node's orders. There is none at a site that seals without the Wazuh API.
+// OrderedAgent is the agent that gets a node's orders. There is none at a site that seals without Wazuh.
 func (cfg *Config) OrderedAgent(node Node) wazuh.AgentID {
-	if !cfg.HasAPI() && cfg.CanSeal() {
+	if !cfg.reachesAgents() && cfg.CanSeal() {
+		return ""
+	}
+	if cfg.Wazuh.Is5() && node.Direct != "" { // each drill would wait a minute for the second way
 		return ""
 	}
 	return node.Agent
@@ -125,7 +131,9 @@ func (k Kubernetes) check(c *checker, cluster string, nodes []Node) {
 
 // checkReachable refuses an armed seal that could reach nobody.
 func (cfg *Config) checkReachable(c *checker) {
-	if !cfg.CanSeal() && !c.unread("$.wazuh.api.addresses") {
+	if !cfg.CanSeal() && cfg.Wazuh.Is5() {
+		c.fail("$.decide.seal", "sealing is armed, but no command can be sent: give the nodes direct, or set wazuh.indexer.seal_commands")
+	} else if !cfg.CanSeal() && !c.unread("$.wazuh.api.addresses") {
 		c.fail("$.decide.seal", "sealing is armed, but wazuh.api.addresses is empty, so no command can be sent to an agent")
 	}
 	for i, cluster := range cfg.Clusters {
@@ -133,7 +141,7 @@ func (cfg *Config) checkReachable(c *checker) {
 		switch {
 		case c.unread(at), cluster.sealsWithoutWazuh():
 		case slices.ContainsFunc(cluster.Nodes, func(n Node) bool { return cfg.OrderedAgent(n) != "" }):
-		case cfg.HasAPI() || !cfg.CanSeal():
+		case cfg.reachesAgents() || !cfg.CanSeal():
 			c.fail(at, "sealing is armed, but no node of cluster %q has an agent to receive the command", cluster.Name)
 		default:
 			c.fail(at, "sealing is armed, but there is no wazuh.api, and no node of cluster %q has direct, so no "+

@@ -98,6 +98,7 @@ func (c *checker) count(path string, value, low, high int) {
 func (cfg *Config) problemsBeside(unread func(path string) bool) []Problem {
 	c := &checker{unread: unread}
 	cfg.Wazuh.check(c)
+	cfg.checkIndexer(c)
 	checkClusters(c, cfg.Clusters)
 	checkSources(c, cfg.Clusters, cfg.Wazuh.API)
 	checkDeclared(c, &cfg.Declared)

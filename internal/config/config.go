@@ -42,6 +42,7 @@ type Wazuh struct {
 	Version   string   `yaml:"version" doc:"The manager's version. 4.3 frames queue messages differently from later ones. 5.0 selects the preview for Wazuh 5 (docs/wazuh5.md); the default of home is then /var/wazuh-manager."`
 	Engine    string   `yaml:"engine_file" doc:"Wazuh 5 only: the file to which the engine writes Vault's lines. Relative names are below wazuh.home."`
 	API       WazuhAPI `yaml:"api" doc:"The Wazuh server API, which carries seal commands to the agents. Without addresses, commands reach only nodes with direct."`
+	Indexer   Indexer  `yaml:"indexer" doc:"Wazuh 5 only: the indexer, which stores events as findings and can carry seal commands."`
 	Sidecar   bool     `yaml:"sidecar" doc:"true: the daemon runs in a container beside the manager's, and sees only its logs and its queue. It needs no hook, makes store.dir itself, and logs to stderr alone. enrich check skips what a container cannot have."`
 	Dashboard string   `yaml:"dashboard" doc:"Address of Wazuh's dashboard, such as https://wazuh.example.com. Messages link to an incident's events there, unless there is a console.url."`
 	Journal   string   `yaml:"-"` // in place of the folder below Home, where a sidecar may not write

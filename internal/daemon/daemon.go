@@ -290,6 +290,9 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running, ctx := errgroup.WithContext(ctx)
 	running.Go(func() error { inst.carriers.Run(ctx); return nil })
 	running.Go(func() error { inst.agents.Run(ctx); return nil }) // status waits for it, so it does not wait for Vault
+	if inst.indexer != nil {
+		running.Go(func() error { inst.indexer.Run(ctx); return nil })
+	}
 	running.Go(func() error { inst.runConsole(ctx); return nil })
 	inst.firstLogin(ctx)
 	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(),

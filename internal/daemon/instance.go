@@ -25,7 +25,6 @@ import (
 	"custom-vault/internal/domain/event"
 	"custom-vault/internal/domain/observe"
 	"custom-vault/internal/notify"
-	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/publish"
 	"custom-vault/internal/pipeline"
 	"custom-vault/internal/platform/secret"
@@ -57,6 +56,7 @@ type instance struct {
 	seals      *sealwatch.Watch // nil in a dry run
 	members    vaults.Members
 	api        *wazuhapi.Client // nil: none is configured
+	indexer    *watch.Indexer   // nil: the manager is Wazuh 4
 	people     access.Table     // who may do what
 	approvals  *approval.Desk
 	drills     *drill.Drills
@@ -184,13 +184,7 @@ func (inst *instance) watchSeals() error {
 
 // workers makes the publishers and the responder.
 func (inst *instance) workers() error {
-	var err error
-	socket := analysisd.New(inst.cfg.Wazuh.QueueSocket(), analysisd.DialectOf(inst.cfg.Wazuh.Version), 0)
-	inst.closers = append(inst.closers, socket.Close)
-	err = inst.publishTo(socket, publish.Config{
-		To: event.Analysisd, PerSecond: float64(inst.cfg.Publish.Pace), SeenWithin: inst.cfg.Publish.SeenWithin,
-		ReadUntil: inst.progress.alertsReadUntil,
-	})
+	err := inst.publishToWazuh()
 	if err != nil {
 		return err
 	}
@@ -205,13 +199,13 @@ func (inst *instance) workers() error {
 		return &ConfigError{err}
 	}
 	inst.carriers = &carriers.Watch{Set: ways, Token: inst.vaults.NoteService}
-	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.api}
+	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.commandAPI()}
 	if inst.term != nil {
 		inst.agents.Nodes = inst.term.WazuhNodes
 	}
 	failed := slices.ContainsFunc(inst.monitor.faults.Faults(), func(f health.Fault) bool { return f.Code.OfCanary() })
 	inst.streams = inst.newStreams()
-	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.api, inst.progress.alertsReadUntil, failed)
+	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.commandAPI(), inst.progress.alertsReadUntil, failed)
 	if inst.api != nil {
 		inst.closers = append(inst.closers, func() error { inst.api.Close(); return nil })
 	}
@@ -227,7 +221,7 @@ func (inst *instance) workers() error {
 		Changed:      func() { inst.stepWritten(); inst.responder.Wake() },
 	})
 	inst.drills = &drill.Drills{
-		Config: inst.cfg, Store: inst.store, Responder: inst.responder, Seals: inst.seals, API: inst.api, Report: inst.report,
+		Config: inst.cfg, Store: inst.store, Responder: inst.responder, Seals: inst.seals, API: inst.commandAPI(), Report: inst.report,
 		Carriers: ways,
 	}
 	inst.service = service.New(inst.serviceDeps())
@@ -252,17 +246,6 @@ func newAPI(cfg config.Config, cas preflight.Authorities) (*wazuhapi.Client, err
 		return nil, fmt.Errorf("wazuh api: %w", err)
 	}
 	return client, nil
-}
-
-// publishTo adds a destination that acknowledges nothing. All destinations are woken, run and watched alike.
-func (inst *instance) publishTo(sender publish.Sender, cfg publish.Config) error {
-	cfg.Report = inst.report
-	publisher, err := publish.New(cfg, inst.store.Outbox(cfg.To), sender)
-	if err != nil {
-		return err
-	}
-	inst.publishers[cfg.To] = publisher
-	return nil
 }
 
 func (inst *instance) wakePublishers() {

@@ -123,7 +123,11 @@ func (inst *instance) reportFaults(ctx context.Context, r *catalog.Report) {
 	}
 	inst.streams.Report(r)
 	inst.vaults.Report(r, inst.seals)
-	m.analysisd.Report(r, backlog.Events[event.Analysisd])
+	if inst.indexer != nil {
+		inst.indexer.Report(r, backlog.Events[event.Analysisd])
+	} else {
+		m.analysisd.Report(r, backlog.Events[event.Analysisd])
+	}
 	for _, to := range inst.receivers {
 		to.State().Report(r, to.Name(), backlog.Events[event.Destination(to.Name())])
 	}

@@ -17,13 +17,18 @@ import (
 	"custom-vault/internal/respond/revoke"
 )
 
-// newCarrier returns the way to the agents. Each order expires by the clock of the host that gets it.
+// newCarrier returns the way to the agents, or nil. Each order expires by the clock of the host that gets it.
 func (inst *instance) newCarrier() response.Carrier {
 	api := inst.cfg.Wazuh.API
 	signer := orderkey.Signer{File: api.OrderKeyFile, Report: inst.report}
-	return activeresponse.New(inst.api, activeresponse.Commands{Seal: api.Command, Drill: api.DrillCommand}, func(o order.Order) string {
-		return signer.Sign(inst.expiring(o))
-	})
+	sign := func(o order.Order) string { return signer.Sign(inst.expiring(o)) }
+	switch {
+	case inst.cfg.Wazuh.CommandsViaIndexer():
+		return activeresponse.IndexerCarrier{Indexer: inst.indexer.Client, Sign: sign}
+	case inst.cfg.HasAPI():
+		return activeresponse.New(inst.api, activeresponse.Commands{Seal: api.Command, Drill: api.DrillCommand}, sign)
+	}
+	return nil
 }
 
 // newDirectCarrier returns the way to the services of nodes.
@@ -88,7 +93,7 @@ func (inst *instance) newResponder() *responder.Responder {
 	cfg := responder.Config{
 		Site: response.Site{
 			Targets: pipeline.TargetsOf(inst.cfg), Budgets: pipeline.Budgets(decide), StaleAfter: decide.StaleAfter,
-			NoCarrier: !inst.cfg.CanSeal(), ObserveOnly: decide.ObserveOnly,
+			NoCarrier: !inst.cfg.CanSeal(), ObserveOnly: decide.ObserveOnly, AgentDelay: inst.cfg.Wazuh.AgentDelay(),
 		},
 		Store: inst.store, Memory: &inst.goals, Prober: inst.seals, Unlisted: inst.members.Unlisted, Vault: inst.revoker.Do,
 		Guards: func(ctx context.Context, cluster string, evidence *alert.Alert) (escalation.State, error) {
@@ -105,8 +110,6 @@ func (inst *instance) newResponder() *responder.Responder {
 	if inst.term != nil {
 		cfg.ShareSpool = inst.term.ShareSpool
 	}
-	if inst.api != nil {
-		cfg.Carrier = inst.newCarrier()
-	}
+	cfg.Carrier = inst.newCarrier()
 	return responder.New(cfg)
 }

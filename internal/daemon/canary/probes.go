@@ -35,8 +35,11 @@ func Request(vault *vaultcluster.Cluster) Probe {
 }
 
 // Event sends an event to analysisd. It bypasses the outbox, which would repeat it for a day. An event that analysisd
-// refuses does not come back, like one that it loses.
+// refuses does not come back, like one that it loses. It returns nil for Wazuh 5, whose indexer acknowledges each event.
 func Event(manager config.Wazuh) Probe {
+	if manager.Is5() {
+		return nil
+	}
 	return func(ctx context.Context) string {
 		socket := analysisd.New(manager.QueueSocket(), analysisd.DialectOf(manager.Version), 0)
 		defer func() { _ = socket.Close() }() // a datagram is sent whole, or not at all

@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -57,8 +58,11 @@ func (a *storeAlarm) update(now time.Time, faults []Fault, send func(event.Event
 	return nil
 }
 
-// SendDirect writes an event to analysisd's socket, once.
+// SendDirect writes an event to analysisd's socket or to the indexer, once.
 func SendDirect(ctx context.Context, manager config.Wazuh, e event.Event) error {
+	if manager.Is5() {
+		return sendFinding(ctx, manager.Indexer, e)
+	}
 	body, err := e.Encode()
 	if err != nil {
 		return err
@@ -70,4 +74,17 @@ func SendDirect(ctx context.Context, manager config.Wazuh, e event.Event) error 
 		return lost
 	}
 	return socket.Send(ctx, frame)
+}
+
+// findingTimeout keeps an indexer that hangs from delaying the health checks.
+const findingTimeout = 5 * time.Second
+
+func sendFinding(ctx context.Context, to config.Indexer, e event.Event) error {
+	ctx, cancel := context.WithTimeout(ctx, findingTimeout)
+	defer cancel()
+	client, err := to.Client()
+	if err != nil {
+		return err
+	}
+	return errors.Join(client.PublishOne(ctx, e), client.Close())
 }

@@ -132,6 +132,9 @@ func ReadAuthorities(cfg config.Config, warn func(string)) (Authorities, []confi
 	if len(cfg.Wazuh.API.Addresses) > 0 {
 		cas.API = read("$.wazuh.api.ca_file", cfg.Wazuh.API.CAFile)
 	}
+	if cfg.Wazuh.HasIndexer() {
+		read("$.wazuh.indexer.ca_file", cfg.Wazuh.Indexer.CAFile)
+	}
 	if cfg.Store.URL != "" {
 		read("$.store.ca_file", cfg.Store.CAFile)
 	}
@@ -177,6 +180,9 @@ func checkSecrets(cfg config.Config) []config.Problem {
 		if _, err := os.Stat(path); path != "" && !errors.Is(err, fs.ErrNotExist) { // without it nobody is revoked
 			check(fmt.Sprintf("$.clusters[%d].responder_token_file", i), path, vaultclient.CheckToken)
 		}
+	}
+	if cfg.Wazuh.HasIndexer() {
+		check("$.wazuh.indexer.password_file", cfg.Wazuh.Indexer.PasswordFile, func(secret.Text) error { return nil })
 	}
 	if cfg.Store.URL != "" {
 		check("$.store.password_file", cfg.Store.PasswordFile, func(secret.Text) error { return nil })

@@ -43,6 +43,7 @@ import (
 	"custom-vault/internal/vault/vaultclient"
 	"custom-vault/internal/vault/vaultcluster"
 	"custom-vault/internal/vaultlookup"
+	"custom-vault/internal/wazuh/indexer"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuhapi"
 )
@@ -156,6 +157,12 @@ func token(state conn.State, silent ...vaultclient.Failure) check {
 }
 
 var refused = publish.Refused{To: event.Analysisd, Err: &analysisd.SendError{Refusal: analysisd.RefusalDown}}
+
+func indexerAfter(checkErr, publishErr error, q event.Queue) check {
+	return by(func(r *catalog.Report) {
+		(&Indexer{checked: true, checkErr: checkErr, publishErr: publishErr}).Report(r, q)
+	})
+}
 
 func link(q event.Queue, age time.Duration, reports ...any) check {
 	return by(func(r *catalog.Report) {
@@ -319,6 +326,12 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 		"events-waiting":      {link(event.Queue{OldestPending: ago(6 * time.Minute)}, 0)},
 		"events-unseen":       {link(event.Queue{NewestFault: ago(hour)}, 0)},
 		"analysisd-away":      {link(event.Queue{OldestPending: ago(hour)}, hour, refused, publish.Accepted{To: "other"})},
+		"indexer-missing":     {indexerAfter(CheckIndexer(t.Context(), config.Wazuh{Version: "5.0"}), nil, event.Queue{})},
+		"indexer-away":        {indexerAfter(&indexer.Error{}, nil, event.Queue{}), indexerAfter(nil, &indexer.Error{Status: 429}, event.Queue{Pending: 1})},
+		"indexer-denied":      {indexerAfter(nil, &indexer.Error{Status: 403}, event.Queue{Pending: 1})},
+		"indexer-differs":     {indexerAfter(indexer.ErrUnexpected, nil, event.Queue{})},
+		"indexer-clock":       {indexerAfter(errClockSkew, nil, event.Queue{})},
+		"findings-lost":       {indexerAfter(nil, &indexer.Error{Status: 400}, event.Queue{NewestFault: ago(hour)})},
 		"notify-lost":         {pager(notify.State{}, event.Queue{NewestFault: ago(hour)})},
 		"notify-away":         {pager(notify.State{Failure: failing}, event.Queue{}), pager(notify.State{}, event.Queue{OldestPending: ago(hour)})},
 		"response-incomplete": {plans(fakePlans{seal: []response.Plan{{Cluster: prod, Ended: ago(hour)}}}, 0)},
@@ -384,7 +397,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 		// from the store
 		"response-incomplete", "sealed-by-us", "approval-waiting", "intents-waiting", "other-manager", "not-armed-node", "plan-running", "intruder",
 		"events-unseen", "notify-lost", "alerts-lost", "events-waiting", "foreign-source", "store-replaced", "agent-mute", "drill-failed", "drill-missing",
-		"audit-records-lost",
+		"audit-records-lost", "findings-lost",
 		// from files
 		"halt-unknown", "halted", "rules-untried", "rule-ids-taken", "no-sources", "journal-foreign", "source-behind", "order-key-unusable", "orders-unsigned",
 		// from the start itself
@@ -395,7 +408,7 @@ func TestEachFaultOutlivesARestartOrIsKnownAtOnce(t *testing.T) {
 		source(nil, 0, 0, false), arrivals(0, 0, 0, 0), records(0, func(*Records) {}), retention(2), link(event.Queue{}, 0), trip(canary.Trip{}),
 		pager(notify.State{}, event.Queue{Pending: 1}), by(Readiness{}.Report), by(responder.New(responder.Config{}).ReportFaults),
 		by(func(r *catalog.Report) { new(Sealers).Report(r, configWith("")) }),
-		by((&Streams{Tracker: loss.NewTracker()}).Report),
+		by((&Streams{Tracker: loss.NewTracker()}).Report), by(func(r *catalog.Report) { new(Indexer).Report(r, event.Queue{}) }),
 		by(func(r *catalog.Report) { lockouts.NewTracker([]string{prod}, r.Now).Report(r) }),
 		unasked(func(cfg *config.Config) {
 			cfg.Decide.Seal, cfg.Declared.Protected = config.ModeArmed, []identity.Ref{"bob"}

@@ -37,6 +37,8 @@ func Causes() map[Code][]Code {
 		HookMissing:       {WazuhMissing},
 		HookNotConfigured: {OssecConfBroken, SetupUnfinished},
 		AnalysisdAway:     slices.Concat(manager, files),
+		IndexerAway:       slices.Concat(address, secret),
+		IndexerDenied:     secret,
 		ManagerDaemonDown: {OssecConfBroken, RulesUnreadable, RulesBroken, RuleBeyondLimits, DiskFull},
 		EventsWaiting:     {AnalysisdAway, ManagerDaemonDown, AnalysisdDrops},
 		EventsUnseen: slices.Concat([]Code{AnalysisdAway, AlertLevelHigh, JSONAlertsOff, RuleIDsTaken, JSONDecoderBroken}, rules,

@@ -1,5 +1,5 @@
-// Package activeresponse carries orders to agents as active responses of Wazuh 4, through the Wazuh server API. It must
-// never send an order that response has not made.
+// Package activeresponse carries orders to agents as active responses: through the server API of Wazuh 4, or the indexer
+// of Wazuh 5. It must never send an order that response has not made.
 package activeresponse
 
 import (
@@ -43,16 +43,7 @@ func (c *Carrier) Carry(ctx context.Context, order response.Order) (response.Rec
 }
 
 func (c *Carrier) carry(ctx context.Context, content order.Order) (response.Receipt, error) {
-	arguments := []string{"plan=" + content.Plan} // also for a vault-seal that knows no signatures
-	if signed := c.sign(content); signed != "" {
-		arguments = append(arguments, "order="+signed)
-	} else if content.Action == order.Drill { // a plan alone is an order to seal
-		arguments = append(arguments, "order="+order.UnsignedDrill)
-	}
-	if content.RollCall {
-		arguments = append(arguments, order.RollCall)
-	}
-	request := wazuhapi.Order{Command: c.commands.Seal, Arguments: arguments}
+	request := wazuhapi.Order{Command: c.commands.Seal, Arguments: argumentsOf(content, c.sign(content))}
 	if content.Action == order.Drill {
 		request.Command, request.Routine = c.commands.Drill, true
 	}
@@ -71,6 +62,20 @@ func (c *Carrier) carry(ctx context.Context, content order.Order) (response.Rece
 	return receipt, err
 }
 
+// argumentsOf returns the arguments of vault-seal. signed is empty where there is no key.
+func argumentsOf(content order.Order, signed string) []string {
+	arguments := []string{"plan=" + content.Plan} // also for a vault-seal that knows no signatures
+	if signed != "" {
+		arguments = append(arguments, "order="+signed)
+	} else if content.Action == order.Drill { // a plan alone is an order to seal
+		arguments = append(arguments, "order="+order.UnsignedDrill)
+	}
+	if content.RollCall {
+		arguments = append(arguments, order.RollCall)
+	}
+	return arguments
+}
+
 // Reasons are all reasons of a receipt, for metrics that begin at zero.
 func Reasons() []string {
 	reasons := wazuhapi.Reasons()
@@ -78,5 +83,5 @@ func Reasons() []string {
 	for i, reason := range reasons {
 		words[i] = string(reason)
 	}
-	return words
+	return append(words, indexerSent, indexerAway, indexerRejected, indexerNoKey)
 }

@@ -17,7 +17,7 @@ type Host struct {
 	Last    Mark
 }
 
-// longestLife is more than the manager gives any order.
+// longestLife is the most that the manager gives any order.
 const longestLife = 2 * time.Minute
 
 // longestSealLife is how far ahead an order to seal may expire. It allows for a slow clock, which must not keep Vault open.

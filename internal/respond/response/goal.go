@@ -144,17 +144,21 @@ const (
 // expiry is when a goal is given up: when its evidence no longer counts.
 func (s *State) expiry(g *Goal) time.Time {
 	t := &g.Work.Trigger
+	least := handTime
+	if g.Action == escalation.Seal {
+		least += s.site.AgentDelay
+	}
 	switch {
 	case g.Action == escalation.Drill:
-		return g.Started.Add(drillTime)
+		return g.Started.Add(drillTime + s.site.AgentDelay)
 	case g.Action == escalation.Follow:
 		return g.Started.Add(followTime)
 	case t.Again != "", t.PartOf != "":
-		return g.intent.Created.Add(max(handTime, s.site.StaleAfter))
+		return g.intent.Created.Add(max(least, s.site.StaleAfter))
 	case g.byHand():
-		return g.Started.Add(handTime)
+		return g.Started.Add(least)
 	}
-	return later(g.Started.Add(handTime), t.Evidence.Time().Add(s.site.StaleAfter+t.Evidence.waited()))
+	return later(g.Started.Add(least), t.Evidence.Time().Add(s.site.StaleAfter+t.Evidence.waited()))
 }
 
 // resume forgets the tasks of a goal, and takes it up under the configuration of now.

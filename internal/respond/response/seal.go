@@ -63,15 +63,27 @@ func (s *State) pursueNodes(g *Goal) {
 		s.end(g)
 		return
 	}
-	tried := s.since(g.Started)
-	if g.Action == escalation.Seal && looked && slices.ContainsFunc(open, func(n *Node) bool {
-		return !s.podsEnding(g, n) &&
-			(n.needsPerson() && !g.scaleMayHelp() && tried >= troubleAfter || n.inTrouble() && tried >= 2*troubleAfter || tried >= 3*troubleAfter)
-	}) {
+	if g.Action == escalation.Seal && looked && slices.ContainsFunc(open, func(n *Node) bool { return s.isStuck(g, n) }) {
 		s.markStuck(g)
 	}
 	s.probeNodes(g, open)
 	s.inspectPods(g)
+}
+
+// isStuck reports whether people should be told that a node is still open.
+func (s *State) isStuck(g *Goal, n *Node) bool {
+	tried := s.since(g.Started)
+	switch {
+	case s.podsEnding(g, n):
+		return false
+	case n.needsPerson() && !g.scaleMayHelp():
+		return tried >= troubleAfter
+	case n.inTrouble():
+		return tried >= 2*troubleAfter
+	case n.Agent != "":
+		return tried >= 3*troubleAfter+s.site.AgentDelay
+	}
+	return tried >= 3*troubleAfter
 }
 
 // lingers reports whether a goal has to go on although its nodes are done.
@@ -182,7 +194,7 @@ func (s *State) sendOrders(g *Goal) {
 	s.out.Fence = s.fence
 	for _, to := range due {
 		g.eachWayTo(to, func(_ *Node, w *Way) { w.OrderedAt, w.Sending = s.now, true })
-		s.do(g.order(to, s.now, s.fence))
+		s.do(s.site.order(g, to, s.now, s.fence))
 	}
 	s.markActing(g)
 	s.save(g) // whoever goes on after a crash has to know that these may have arrived
@@ -202,13 +214,16 @@ func (s *State) backoff(g *Goal) time.Duration {
 	return min(max(s.since(g.Started)/30, time.Second), 5*time.Second)
 }
 
-func (g *Goal) order(to addressee, at time.Time, fence int64) Order {
+func (s Site) order(g *Goal, to addressee, at time.Time, fence int64) Order {
 	content := order.Order{
 		Plan: g.ID, Step: at.UnixMilli(), Cluster: g.Cluster, Agent: to.agent, Node: to.node, Action: order.Drill,
 		Expires: at.Add(orderTime), Fence: fence,
 	}
 	if g.Action == escalation.Seal {
 		content.Action = order.Seal
+	}
+	if to.agent != "" {
+		content.Expires = content.Expires.Add(s.AgentDelay)
 	}
 	if g.Deadline.Before(content.Expires) {
 		content.Expires = g.Deadline
@@ -227,10 +242,10 @@ func (s Site) RollCall(drill Plan, state escalation.State, now time.Time) (order
 	case !ok || drill.Action != escalation.Drill:
 		return nil, fmt.Errorf("plan %s is no drill of a configured cluster", drill.ID)
 	}
-	g.Deadline = now.Add(drillTime)
+	g.Deadline = now.Add(drillTime + s.AgentDelay)
 	for _, node := range target.Nodes {
 		if node.Agent != "" && !slices.ContainsFunc(orders, func(o Order) bool { return o.content.Agent == node.Agent }) {
-			o := g.order(addressee{agent: node.Agent}, now, now.UnixMilli())
+			o := s.order(g, addressee{agent: node.Agent}, now, now.UnixMilli())
 			o.content.RollCall = true
 			orders = append(orders, o)
 		}

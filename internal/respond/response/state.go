@@ -16,6 +16,8 @@ type Site struct {
 	StaleAfter  time.Duration                           // how long evidence counts
 	NoCarrier   bool                                    // there is no way to close any node
 	ObserveOnly bool                                    // nothing may change in Vault, not even to give access back
+	// AgentDelay is how long an order to an agent and its report may be on their way. Zero: they take a moment.
+	AgentDelay time.Duration
 	// StandIn is for a process that runs one person's command in place of the daemon: it pursues no restored goal.
 	StandIn bool
 }

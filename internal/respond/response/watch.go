@@ -66,7 +66,7 @@ func (f NodesHeard) apply(s *State) {
 			n := &g.Work.Nodes[i]
 			switch word := f.Words[n.Name]; {
 			case !word.Asked.After(g.Ended):
-			case word.Sealed && !n.closed() && word.Asked.Sub(n.lastOrder()) < orderTime: // an order was obeyed after the end
+			case word.Sealed && !n.closed() && word.Asked.Sub(n.lastOrder()) < orderTime+s.site.AgentDelay: // an order was obeyed after the end
 				s.creditSeal(g)
 			case !word.Sealed && watches && !n.Reopened:
 				s.reopen(g, n, word.Asked, word.AutoUnseal, n.unsealedByKeyService(word.NodeStatus, g.Started))
