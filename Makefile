@@ -75,11 +75,17 @@ lab-vault: $(if $(VAULT_BIN),,vaultserver)
 	@:
 
 .PHONY: demo
-demo: ## play two stories on a real Vault: a stolen token is revoked, and bob causes a seal. VAULT_BIN=PATH takes your vault and its CLI, MODE=observe plays only bob and seals nothing, MODE=approve asks a person first (as root), KEEP=1 leaves his Vault running
+demo: ## play two stories on a real Vault: a stolen token is revoked, and bob causes a seal. VAULT_BIN=PATH takes your vault and its CLI, MODE=observe plays only bob and seals nothing, MODE=approve asks a person first (as root), KEEP=1 leaves his Vault running, WAZUH=5 plays both on Wazuh 5 with a real OpenSearch 3
 	@bash tools/progress.sh "building the integration (a minute or two, the first time)" $(MAKE) --no-print-directory build
 	@bash tools/progress.sh "building what the demo needs besides (up to five minutes, the first time)" $(MAKE) --no-print-directory lab-vault
 	@cd lab && bash ../tools/progress.sh "building the demo" go build -o ../$(BIN)/demo ./cmd/demo
+ifeq ($(WAZUH),5)
+	@bash tools/progress.sh "installing OpenSearch (740 MB, the first time)" $(MAKE) --no-print-directory $(OPENSEARCH3)
+	@bash tools/opensearch.sh '$(OPENSEARCH3)' bash -c \
+		'$(BIN)/demo -mode $(MODE) $(if $(filter-out 0,$(KEEP)),-keep) -wazuh5 $$INDEXER -templates "$(abspath $(WAZUH5_FILES))"'
+else
 	@$(BIN)/demo -mode $(MODE) $(if $(filter-out 0,$(KEEP)),-keep)
+endif
 
 NODES ?= 3
 RUNS ?= 1

@@ -13,6 +13,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/domain/wazuh"
+	"custom-vault/internal/wazuh/engine"
 )
 
 // Seen is a place that alerts about Vault came from lately.
@@ -49,11 +50,13 @@ func recentPlaces(path string) ([]Seen, error) {
 	counts := make(map[Seen]int)
 	lines := bufio.NewScanner(io.LimitReader(file, recentBytes))
 	lines.Buffer(nil, alert.MaxLine+1)
+	var translator engine.Translator
 	for lines.Scan() {
-		if !alert.MayConcern(lines.Bytes()) {
+		line := translator.Translate(lines.Bytes())
+		if !alert.MayConcern(line) {
 			continue
 		}
-		if a, err := alert.Parse(lines.Bytes()); err == nil && a.Location != "" && kindOf(a) != "" {
+		if a, err := alert.Parse(line); err == nil && a.Location != "" && kindOf(a) != "" {
 			counts[Seen{Agent: a.Agent.ID, Location: a.Location, Kind: kindOf(a)}]++
 		}
 	}

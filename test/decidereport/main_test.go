@@ -99,3 +99,15 @@ func TestARestartChangesNoDecision(t *testing.T) {
 		}
 	}
 }
+
+func TestWazuh5DecidesAsWazuh4(t *testing.T) {
+	t.Parallel()
+	program := alertsProgram(t)
+	for _, story := range []string{"insider-list-then-read", "break-glass-root-child"} {
+		var out bytes.Buffer
+		args := []string{"-parity", filepath.Join(stories, story), "-wazuh5", "-restart", "1", "-alerts", program, "-pack", "../../ossec-snippets"}
+		if code := run(t.Context(), args, &out, &out); code != 0 {
+			t.Errorf("%s: exit code %d: %s", story, code, out.String())
+		}
+	}
+}

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -42,6 +43,9 @@ func newTail(opts *cli.Options) *cobra.Command {
 				cfg, err := opts.Load()
 				if err != nil {
 					return err
+				}
+				if cfg.Wazuh.Is5() {
+					return cli.Usage(errors.New("on Wazuh 5 events are findings in the indexer: search the dashboard for event.module: custom-vault"))
 				}
 				what.Alerts = cfg.Wazuh.AlertsFile()
 			}

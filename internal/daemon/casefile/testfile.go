@@ -48,7 +48,8 @@ func WriteTest(ctx context.Context, from Store, id string, t Test) (*WrittenTest
 		return nil, err
 	}
 	if len(t.Alerts) == 0 {
-		t.Alerts = dated(filepath.Join(t.Home, "logs/alerts"), m.alerts)
+		t.Alerts = dated(filepath.Join(t.Home, "logs/alerts"), "ossec-alerts", m.alerts)
+		t.Alerts = append(t.Alerts, dated(filepath.Join(t.Home, "logs/custom-vault"), "wazuh-custom-vault", m.alerts)...) // Wazuh 5
 	}
 	lines, missing, err := linesOf(ctx, t.Alerts, m.alerts)
 	switch {
@@ -89,10 +90,10 @@ type WrittenTest struct {
 }
 
 // dated are the files in which Wazuh keeps the alerts of some days.
-func dated(dir string, alerts []seen) []string {
+func dated(dir, name string, alerts []seen) []string {
 	var files []string
 	for i := range alerts {
-		day := alerts[i].in.Alert.Timestamp.Local().Format("2006/Jan/ossec-alerts-02.json")
+		day := alerts[i].in.Alert.Timestamp.Local().Format("2006/Jan/" + name + "-02.json")
 		for _, path := range []string{filepath.Join(dir, day), filepath.Join(dir, day+".gz")} {
 			if _, err := os.Stat(path); err == nil && !slices.Contains(files, path) {
 				files = append(files, path)

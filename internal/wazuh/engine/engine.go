@@ -36,6 +36,29 @@ type document struct {
 	}
 }
 
+// Translator is for readers that take lines of alerts.json as well as of the engine's file. The zero value is ready to use.
+type Translator struct {
+	classifier *detection.Classifier
+}
+
+// Translate returns the alert of an event, which is nil if it has none. It returns any other line as it is.
+func (t *Translator) Translate(line []byte) []byte {
+	if !bytes.HasPrefix(line, []byte(`{"wazuh":{`)) {
+		return line
+	}
+	event, err := Parse(bytes.TrimSpace(line))
+	if err != nil {
+		return line
+	}
+	if t.classifier == nil {
+		t.classifier = detection.NewClassifier()
+	}
+	return event.Alert(t.classifier)
+}
+
+// SawEvents reports whether a line was an event.
+func (t *Translator) SawEvents() bool { return t.classifier != nil }
+
 // Parse reads a line of at most alert.MaxLine bytes. Its errors wrap ErrNotEvent.
 func Parse(line []byte) (*Event, error) {
 	if len(line) > alert.MaxLine {

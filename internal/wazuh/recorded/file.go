@@ -22,6 +22,7 @@ import (
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/platform/display"
 	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/wazuh/engine"
 )
 
 // file is a file of lines. Before it is opened, at is the time of its first line.
@@ -230,12 +231,13 @@ type source struct {
 	rest   []byte // of a line that comes in pieces
 	number int    // of lines that were read
 
-	joiner   joiner
-	exporter exporter
-	exported bool     // a line has wrapped records
-	pending  [][]byte // what the last line holds
-	single   [1][]byte
-	ended    error // follows pending
+	translator engine.Translator
+	joiner     joiner
+	exporter   exporter
+	exported   bool     // a line has wrapped records
+	pending    [][]byte // what the last line holds
+	single     [1][]byte
+	ended      error // follows pending
 }
 
 // maxWindow is how far zstd may look back, in bytes: as far as zstd --long does.
@@ -303,7 +305,7 @@ func (s *source) line() (line []byte, tooLong bool, err error) {
 		if tooLong {
 			return nil, true, err
 		}
-		line = s.joiner.join(line)
+		line = s.joiner.join(s.translator.Translate(line))
 		s.pending = s.exporter.extract(line)
 		s.exported = s.exported || len(s.pending) > 0
 		if len(s.pending) == 0 {

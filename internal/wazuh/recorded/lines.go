@@ -1,5 +1,5 @@
 // Package recorded reads lines of alerts.json out of files of the past, in the order of their time: of one file or of
-// many, compressed or not. It must never change a file.
+// many, compressed or not. It also takes the files of Wazuh 5's engine. It must never change a file.
 package recorded
 
 import (
@@ -139,7 +139,7 @@ func (l *Lines) take(f *file) error {
 	if f.line != nil {
 		f.taken++
 		line := &Line{Text: f.line, At: f.at, Record: f.isRecord, place: f.taken, file: f.path, number: f.number}
-		if !line.Record {
+		if !line.Record && !f.source.translator.SawEvents() { // the ids of Wazuh 5 have no order
 			line.place = placeOf(f.line)
 		}
 		if l.newest.Sub(line.At) > l.lateness && !l.newest.IsZero() {

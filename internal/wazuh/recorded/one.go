@@ -7,6 +7,7 @@ import (
 
 	"custom-vault/internal/domain/alert"
 	"custom-vault/internal/platform/smallfile"
+	"custom-vault/internal/wazuh/engine"
 )
 
 // One reads a file that holds one alert, or stdin where the path is -.
@@ -22,7 +23,7 @@ func One(path string, stdin io.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = unwrap(smallfile.ToUTF8(text))
+	text = new(engine.Translator).Translate(unwrap(smallfile.ToUTF8(text)))
 	if _, isRecord := recordTime(text, new(alert.LogLine)); isRecord {
 		return nil, fmt.Errorf("%s: %w", path, errAuditLog)
 	}

@@ -11,8 +11,11 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"custom-vault/lab/scenario/demo"
+	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/wazuh/indexer"
 )
 
 func main() {
@@ -33,6 +36,8 @@ func run(ctx context.Context, args []string) int {
 	carrier := flags.String("carrier", string(demo.Wazuh), "with several nodes: wazuh; direct: with the API and the agents stopped; both")
 	runs := flags.Int("runs", 1, "how often the story is played")
 	repository := flags.String("repository", ".", "root of the checkout, with build/bin in it")
+	opensearch := flags.String("wazuh5", "", "play both stories on Wazuh 5, with the empty OpenSearch 3 at this `URL` on loopback")
+	templates := flags.String("templates", "", "with -wazuh5: `folder` with Wazuh's index templates; empty: short ones of our own")
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -45,6 +50,17 @@ func run(ctx context.Context, args []string) int {
 	if options.Carrier != demo.Wazuh && (*nodes < 2 || options.Carrier != demo.Direct && options.Carrier != demo.Both) {
 		fmt.Fprintf(os.Stderr, "demo: CARRIER is %q, it can be wazuh, and with several nodes direct or both\n", *carrier)
 		return 2
+	}
+	playBob := demo.Run
+	if *opensearch != "" {
+		if options.Mode != demo.Seal || *nodes != 1 || *keep {
+			fmt.Fprintln(os.Stderr, "demo: WAZUH=5 goes with neither MODE nor KEEP, and with one node")
+			return 2
+		}
+		// The agent sends each second, as docs/wazuh5.md says. The other delays are Wazuh's own.
+		options.Wazuh5 = &site.Wazuh5Config{Indexer: indexer.Config{Upstream: *opensearch, Templates: *templates}, Batch: time.Second}
+		playBob = demo.SealOnWazuh5
+		fmt.Print("\nWazuh 5: Vault and OpenSearch are real. The engine, the poller and the agent are stand-ins.\n")
 	}
 	if options.Mode == demo.Seal && *nodes == 1 {
 		fmt.Print("\nStory 1 of 2: a stolen token, under the default rules\n\n")
@@ -60,7 +76,7 @@ func run(ctx context.Context, args []string) int {
 		if *runs > 1 {
 			fmt.Printf("\nrun %d of %d\n", n, *runs)
 		}
-		switch err := demo.Run(ctx, options); {
+		switch err := playBob(ctx, options); {
 		case errors.Is(err, demo.ErrOpen):
 			fmt.Fprintln(os.Stderr, "demo:", err)
 			code = notClosed

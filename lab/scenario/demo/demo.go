@@ -39,12 +39,13 @@ type Options struct {
 	Mode       Mode
 	Keep       bool
 	Repository string
-	Dir        string  // of the run; empty: build/demo of the repository, or build/demo-ha
-	Nodes      int     // of Vault, as a raft cluster, each with an agent; 0: one
-	Restarts   bool    // the agents may restart their Vault
-	Freeze     bool    // the last node hangs
-	Kill       bool    // the daemon is killed at a random moment of the response, and started again
-	Carrier    Carrier // of a cluster's orders; empty: Wazuh
+	Dir        string             // of the run; empty: build/demo of the repository, or build/demo-ha
+	Nodes      int                // of Vault, as a raft cluster, each with an agent; 0: one
+	Restarts   bool               // the agents may restart their Vault
+	Freeze     bool               // the last node hangs
+	Kill       bool               // the daemon is killed at a random moment of the response, and started again
+	Carrier    Carrier            // of a cluster's orders; empty: Wazuh
+	Wazuh5     *site.Wazuh5Config // for Theft and SealOnWazuh5; nil: Wazuh 4.14
 	Out        io.Writer
 }
 

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/scenario/story"
 	"custom-vault/lab/vault"
@@ -78,14 +80,35 @@ func (s *stage) proveSealed(ctx context.Context, tell *teller, told story.Timeli
 	if seals != 1 {
 		return fmt.Errorf("the audit log has %d records of sys/seal, one was expected", seals)
 	}
-	if orders := s.orders(); len(orders) != 1 || !strings.HasSuffix(orders[0], "agents_list="+site.Agent) {
-		return fmt.Errorf("the API was asked for active responses by %q, expected one to agent %s", orders, site.Agent)
+	if err := s.proveOrders(tell); err != nil {
+		return err
 	}
-	tell.tell(KindSeal, "the audit log has one sys/seal, under the sealer's accessor; the API has one order, to agent %s", site.Agent)
 	if mode == Approve { // the event about the alert only says that people are asked
 		return s.checkEvent(tell, told, "notify")
 	}
 	return s.checkEvent(tell, told, "seal")
+}
+
+func (s *stage) proveOrders(tell *teller) error {
+	const oneSeal = "the audit log has one sys/seal, under the sealer's accessor"
+	if s.Wazuh5 != nil {
+		commands, err := s.Wazuh5.Indexer.Commands()
+		if err != nil {
+			return err
+		}
+		// The daemon repeats a command that takes long, because the poller may have skipped it.
+		toAnother := func(command gjson.Result) bool { return command.Get("wazuh.active_response.agent_id").Str != site.Agent }
+		if len(commands) == 0 || slices.ContainsFunc(commands, toAnother) {
+			return fmt.Errorf("the indexer has the commands %s, expected only some to agent %s", commands, site.Agent)
+		}
+		tell.tell(KindSeal, "%s; commands in the indexer, all to agent %s: %d", oneSeal, site.Agent, len(commands))
+		return nil
+	}
+	if orders := s.orders(); len(orders) != 1 || !strings.HasSuffix(orders[0], "agents_list="+site.Agent) {
+		return fmt.Errorf("the API was asked for active responses by %q, expected one to agent %s", orders, site.Agent)
+	}
+	tell.tell(KindSeal, "%s; the API has one order, to agent %s", oneSeal, site.Agent)
+	return nil
 }
 
 // proveNothingWasDone watches a while for what must not come.

@@ -52,12 +52,16 @@ type theft struct {
 }
 
 // Theft plays the story of a stolen token under the default rules, with nothing declared and only revoke armed. It leaves
-// timeline.json and incident.html in o.Dir, or else in build/demo-theft.
+// timeline.json and incident.html in o.Dir, or else in build/demo-theft or build/demo5-theft.
 func Theft(ctx context.Context, o Options) (err error) {
 	if o.Repository, err = filepath.Abs(o.Repository); err != nil {
 		return err
 	}
-	dir := cmp.Or(o.Dir, filepath.Join(o.Repository, "build", "demo-theft"))
+	name := "demo-theft"
+	if o.Wazuh5 != nil {
+		name = "demo5-theft"
+	}
+	dir := cmp.Or(o.Dir, filepath.Join(o.Repository, "build", name))
 	if err := errors.Join(scratch.Clear(dir), os.MkdirAll(dir, 0o755)); err != nil {
 		return fmt.Errorf("clear the folder of the last run: %w", err)
 	}
@@ -68,6 +72,7 @@ func Theft(ctx context.Context, o Options) (err error) {
 	t.Service, err = service.Start(ctx, service.Config{
 		Dir: dir, Repository: o.Repository,
 		Site: site.Config{
+			Wazuh5:             o.Wazuh5,
 			TrustForwardedFrom: []string{"127.0.0.1/32"}, Prepare: t.prepare, Done: func(step string) { t.tell.tell(KindStage, "%s", step) },
 		},
 		Settings: site.Settings{Rules: "default", Seal: "observe", SealsPerDay: 1, Publish: "notable", SeenWithin: time.Minute},
@@ -209,9 +214,12 @@ func (t *theft) proveRevoked(ctx context.Context) error {
 	t.tell.tellAt(t.refused, KindVault, "the thief asks for the next secret: 403, Vault refuses the token")
 	var revoking gjson.Result
 	var rules []string
-	for _, e := range t.All() {
-		event, at := e.Ours(), e.Alert.Get("timestamp").Str
-		when, _ := time.Parse("2006-01-02T15:04:05.000-0700", at) // as analysisd writes it
+	events, err := t.Published()
+	if err != nil {
+		return err
+	}
+	for _, e := range events {
+		event, when := e.Ours(), e.Time()
 		action, rule := event.Get("decision.action").Str, event.Get("decision.rule").Str
 		switch {
 		case event.Get("response.state").Exists() && event.Get("event").Str == "response":

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -25,6 +26,14 @@ func (e Event) Rule() string { return e.Alert.Get("rule.id").String() }
 
 // Level is the alert's; 0 without one.
 func (e Event) Level() int { return int(e.Alert.Get("rule.level").Int()) }
+
+// Time is that of the alert.
+func (e Event) Time() time.Time {
+	at, _ := time.Parse(alertTime, e.Alert.Get("timestamp").Str) // zero without an alert
+	return at
+}
+
+const alertTime = "2006-01-02T15:04:05.000-0700"
 
 // Ours is the event of the product that it is; not there for any other one.
 func (e Event) Ours() gjson.Result { return e.Alert.Get("data.custom_vault") }

@@ -66,7 +66,7 @@ func (s *Service) Idle(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("%w: %s", err, s.Daemon.LastWords())
 		}
-		if left = remaining(numbers); left == "" && len(s.All()) == events {
+		if left = s.remaining(numbers); left == "" && len(s.All()) == events {
 			quiet++
 			continue
 		}
@@ -78,8 +78,11 @@ func (s *Service) Idle(ctx context.Context) error {
 	return nil
 }
 
-func remaining(numbers map[string]float64) string {
+func (s *Service) remaining(numbers map[string]float64) string {
 	sources := []string{`custom_vault_unread_bytes{source="alerts"}`, `custom_vault_unread_bytes{source="journal"}`}
+	if s.Wazuh5 != nil { // it has no hook
+		sources = sources[:1]
+	}
 	const inbox = `custom_vault_unread_bytes{source="inbox"}` // the only source of a daemon on PostgreSQL
 	if _, shared := numbers[inbox]; shared {
 		sources = []string{inbox}
@@ -95,6 +98,9 @@ func remaining(numbers map[string]float64) string {
 // Judged returns when what stands in the agents' files has been sent, judged by analysisd, and written to alerts.json.
 // It does not wait for an agent that is cut off.
 func (s *Service) Judged(ctx context.Context) error {
+	if s.Wazuh5 != nil {
+		return s.Wazuh5.Collect(ctx)
+	}
 	for _, row := range s.Manager.Agents() {
 		if a := s.Manager.Agent(row.ID); a != nil && !a.Suspended() {
 			if err := a.Collect(ctx); err != nil {

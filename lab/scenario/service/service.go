@@ -32,8 +32,9 @@ type Service struct {
 	*Events
 	Daemon *Daemon
 
-	base   map[string]any // the configuration without changes
-	config string         // its file
+	settings site.Settings
+	base     map[string]any // the configuration without changes
+	config   string         // its file
 }
 
 // Waits of the manager's daemons: their own are a second or more.
@@ -68,18 +69,24 @@ func (s *Service) prepare(cfg Config) (err error) {
 	if settings.Access == "" && os.Getuid() != 0 { // an ordinary user runs the commands that root would
 		settings.Access = fmt.Sprintf("access: {people: [{user: \"%d\", may: [halt, resume, silence, close, seal, revoke, drill]}]}\n", os.Getuid())
 	}
-	if s.config, err = s.Site.Configure(settings); err != nil {
+	s.settings = settings
+	if err := s.writeBase(); err != nil {
+		return err
+	}
+	s.Daemon, err = NewDaemon(s.Enrich(), s.config, s.Path("enrich.log"), s.Path("notify.sock"))
+	return err
+}
+
+// writeBase writes the configuration without changes.
+func (s *Service) writeBase() (err error) {
+	if s.config, err = s.Site.Configure(s.settings); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
 	if s.base, err = readYAML(s.config); err != nil {
 		return err
 	}
 	s.base["metrics"] = map[string]any{"listen": "unix:" + s.Path("metrics.sock")}
-	if err := s.Configure(); err != nil {
-		return err
-	}
-	s.Daemon, err = NewDaemon(s.Enrich(), s.config, s.Path("enrich.log"), s.Path("notify.sock"))
-	return err
+	return s.Configure()
 }
 
 // Store is the folder of the daemon's store.

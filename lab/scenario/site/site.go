@@ -55,6 +55,8 @@ type Config struct {
 	Direct bool
 	// Manager is changed by the site where the site knows better: home, rules, agents, ossec.conf.
 	Manager manager.Config
+	// Wazuh5, if set, makes it a site on Wazuh 5, and Manager is not used.
+	Wazuh5 *Wazuh5Config
 	// AgentPoll is how often the agent reads its files.
 	AgentPoll time.Duration
 	// Disorder, when not 0, seeds the reordering of the first agent's lines.
@@ -85,7 +87,8 @@ type Site struct {
 	Cluster *vault.Cluster // nil with one node
 	Vault   *vault.Server  // the only node, or the one that led the cluster at first
 	Story   *story.Stage
-	Manager *manager.Manager
+	Manager *manager.Manager // nil on Wazuh 5
+	Wazuh5  *Wazuh5
 	workers []*manager.Manager
 }
 
@@ -223,6 +226,9 @@ func (s *Site) signOrders(config string) error {
 }
 
 func (s *Site) startManager(ctx context.Context) error {
+	if s.cfg.Wazuh5 != nil {
+		return s.MoveToWazuh5(*s.cfg.Wazuh5)
+	}
 	conf, err := os.ReadFile(filepath.Join(s.cfg.Repository, "ossec-snippets", "ossec.conf", "manager.xml"))
 	if err != nil {
 		return err
@@ -232,6 +238,12 @@ func (s *Site) startManager(ctx context.Context) error {
 	}
 	cfg := s.cfg.Manager
 	cfg.Home, cfg.Rules, cfg.OssecConf, cfg.TmpDir = s.ManagerHome(), manager.Snippets(filepath.Join(s.ManagerHome(), "etc")), string(conf), s.Path("tmp")
+	cfg.Agents = s.agentConfigs()
+	s.Manager, err = manager.Start(ctx, cfg)
+	return err
+}
+
+func (s *Site) agentConfigs() []agent.Config {
 	var agents []agent.Config
 	for _, h := range s.hosts {
 		agents = append(agents, agent.Config{ID: h.agent, Name: h.name, Home: h.home(), Poll: s.cfg.AgentPoll, Files: []agent.File{
@@ -242,9 +254,7 @@ func (s *Site) startManager(ctx context.Context) error {
 	agents[0].Disorder = s.cfg.Disorder
 	agents[0].Queues = s.cfg.Queues
 	agents[0].Files = append(agents[0].Files, s.cfg.Files...)
-	cfg.Agents = append(agents, s.cfg.Agents...)
-	s.Manager, err = manager.Start(ctx, cfg)
-	return err
+	return append(agents, s.cfg.Agents...)
 }
 
 // Settings are what a configuration of the daemon may differ in.
@@ -287,19 +297,37 @@ func (s *Site) crowd(agents []string) string {
 		s.Vault.CAFile(), agents[0], &sources)
 }
 
-// Configure writes the daemon's configuration and its secrets, and returns the file's path.
-func (s *Site) Configure(set Settings) (string, error) {
+// wazuhSection writes the daemon's password, and returns the keys of the section wazuh. The last one is api, which stays open.
+func (s *Site) wazuhSection(secrets string) (string, error) {
+	if s.Wazuh5 != nil {
+		return s.Wazuh5.section(secrets)
+	}
 	user, err := s.Manager.User(APIUser)
 	if err != nil {
 		return "", err
 	}
+	password := filepath.Join(secrets, "wazuh-api-password")
+	text := fmt.Sprintf(`  home: %q
+  api:
+    addresses: [%q]
+    ca_file: %q
+    user: %s
+    password_file: %q
+`, s.ManagerHome(), s.Manager.URL(), s.Manager.CAFile(), APIUser, password)
+	return text, errors.Join(os.RemoveAll(password), os.WriteFile(password, []byte(user.Password+"\n"), 0o400))
+}
+
+// Configure writes the daemon's configuration and its secrets, and returns the file's path.
+func (s *Site) Configure(set Settings) (string, error) {
 	secrets := s.Path("secrets")
-	password, token := filepath.Join(secrets, "wazuh-api-password"), filepath.Join(secrets, "vault-token")
+	token := filepath.Join(secrets, "vault-token")
 	if err := errors.Join(
-		os.MkdirAll(secrets, 0o700), os.MkdirAll(set.Store, 0o700),
-		os.WriteFile(password, []byte(user.Password+"\n"), 0o400),
-		s.Story.Lookup.WriteTokenFile(token),
+		os.MkdirAll(secrets, 0o700), os.MkdirAll(set.Store, 0o700), os.RemoveAll(token), s.Story.Lookup.WriteTokenFile(token),
 	); err != nil {
+		return "", err
+	}
+	wazuh, err := s.wazuhSection(secrets)
+	if err != nil {
 		return "", err
 	}
 	var nodes, sources strings.Builder
@@ -317,13 +345,7 @@ func (s *Site) Configure(set Settings) (string, error) {
 	}
 	responderToken, responses := set.responder()
 	text := fmt.Sprintf(`wazuh:
-  home: %q
-  api:
-    addresses: [%q]
-    ca_file: %q
-    user: %s
-    password_file: %q
-    order_key_file: %q
+%s    order_key_file: %q
 %sclusters:
   - name: %s
     ca_file: %q
@@ -345,7 +367,7 @@ store:
   dir: %q
 control:
   socket: %q
-%s`, s.ManagerHome(), s.Manager.URL(), s.Manager.CAFile(), APIUser, password, filepath.Join(secrets, "order.key"),
+%s`, wazuh, filepath.Join(secrets, "order.key"),
 		measure, Cluster, s.Vault.CAFile(), token, responderToken, &nodes, &sources, s.crowd(set.Crowd),
 		set.Rules, set.Seal, set.SealsPerDay, s.Path("halt"), responses,
 		set.Publish, set.SeenWithin, set.Store, cmp.Or(set.Socket, s.Path("control.sock")), set.Access)
@@ -360,9 +382,6 @@ control:
 		if err := h.startSealService(); err != nil {
 			return "", err
 		}
-	}
-	if err := errors.Join(os.Remove(password), os.Remove(token)); err != nil { // they cannot be written again
-		return "", err
 	}
 	return s.Configure(set)
 }
@@ -379,7 +398,7 @@ func (s *Site) Stop() error {
 	for _, worker := range s.workers {
 		worker.Stop()
 	}
-	var err error
+	err := s.Wazuh5.end()
 	for _, h := range s.hosts {
 		err = errors.Join(err, h.service.end())
 	}
