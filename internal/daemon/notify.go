@@ -15,7 +15,7 @@ import (
 
 // notifyPeople makes the destinations besides Wazuh. Each has a publisher of its own, so that none waits for another.
 func (inst *instance) notifyPeople() error {
-	site := notify.Site{Console: inst.cfg.Console.URL, Dashboard: inst.cfg.Wazuh.Dashboard, View: inst.viewOf}
+	site := notify.Site{Console: inst.cfg.Console.URL, Dashboard: inst.cfg.Wazuh.Dashboard, Wazuh5: inst.cfg.Wazuh.Is5(), View: inst.viewOf}
 	for _, to := range inst.cfg.Destinations() {
 		name := event.Destination(to.Name)
 		receiver, err := notify.New(to, inst.cas.Notify[to.Name], site, inst.store.Outbox(name), inst.report)

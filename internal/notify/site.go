@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"custom-vault/internal/domain/incidentview"
+	"custom-vault/internal/wazuh/dashboard"
 )
 
 // Site is what messages say beyond their events. The zero value adds nothing.
 type Site struct {
 	Console, Dashboard string // addresses; empty: there is none
+	Wazuh5             bool
 	// View reads an incident as it stands now. It may be nil.
 	View func(ctx context.Context, incident string) (incidentview.View, error)
 }
@@ -36,18 +38,19 @@ func (s Site) complete(ctx context.Context, n Notice, forPeople bool) Notice {
 // link leads to the incident's page in the console, or else to its events in Wazuh's dashboard. It grants nothing, and holds
 // only ids of ours.
 func (s Site) link(t Item) string {
-	console, dashboard := strings.TrimSuffix(s.Console, "/"), strings.TrimSuffix(s.Dashboard, "/")
-	query := `data.custom_vault.event_id:"` + t.ID + `"`
+	names := dashboard.NamesFor(s.Wazuh5)
+	console, address := strings.TrimSuffix(s.Console, "/"), strings.TrimSuffix(s.Dashboard, "/")
+	query := names.EventID + `:"` + t.ID + `"`
 	switch {
 	case console != "" && t.Incident != "":
 		return console + "/incidents/" + url.PathEscape(t.Incident)
 	case console != "":
 		return console + "/"
-	case dashboard == "":
+	case address == "":
 		return ""
 	case t.Incident != "":
-		query = `data.custom_vault.incident:"` + t.Incident + `"`
+		query = names.Incident + `:"` + t.Incident + `"`
 	}
-	return dashboard + "/app/discover#/?_g=" + url.QueryEscape("(time:(from:now-30d,to:now))") +
-		"&_a=" + url.QueryEscape("(index:'wazuh-alerts-*',query:(language:kuery,query:'"+query+"'))")
+	return address + "/app/discover#/?_g=" + url.QueryEscape("(time:(from:now-30d,to:now))") +
+		"&_a=" + url.QueryEscape("(index:'"+names.Events+"',query:(language:kuery,query:'"+query+"'))")
 }

@@ -23,6 +23,7 @@ func (s *Setup) importDashboards(ctx context.Context) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
+	server.Wazuh5 = server.HasFindings(ctx)
 	objects, err := server.Import(ctx)
 	if errors.Is(err, dashboard.ErrRefused) {
 		return exit.With(exit.NotPermitted, err)
@@ -31,7 +32,9 @@ func (s *Setup) importDashboards(ctx context.Context) error {
 	}
 	address := strings.TrimSuffix(s.Dashboard, "/")
 	s.say("%d saved objects are imported. Begin at %s%s", objects, address, dashboard.FirstPage)
-	s.say("After custom-vault's first event, refresh the fields of the index pattern wazuh-alerts-* (Dashboard management).")
+	if !server.Wazuh5 {
+		s.say("After custom-vault's first event, refresh the fields of the index pattern wazuh-alerts-* (Dashboard management).")
+	}
 	s.say("For links in messages, write into config.yml, below wazuh:\n  dashboard: %s", address)
 	return nil
 }

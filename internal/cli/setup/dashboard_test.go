@@ -19,11 +19,15 @@ import (
 	"custom-vault/test/golden"
 )
 
-// dashboardAt answers an import as OpenSearch Dashboards does. Only the global tenant has Wazuh's index pattern.
+// dashboardAt answers an import as OpenSearch Dashboards does. The tenant private has no index pattern, and the tenant five that of Wazuh 5.
 func dashboardAt(w http.ResponseWriter, r *http.Request) {
 	file, about, err := r.FormFile("file")
 	if user, password, _ := r.BasicAuth(); user != "admin" || password != "planted" {
 		w.WriteHeader(http.StatusUnauthorized)
+		return
+	}
+	isFive := r.Header.Get("securitytenant") == "five"
+	if isFive && r.URL.Path == "/api/saved_objects/index-pattern/wazuh-findings-v5*" {
 		return
 	}
 	if r.URL.RequestURI() != "/api/saved_objects/_import?overwrite=true" {
@@ -36,6 +40,9 @@ func dashboardAt(w http.ResponseWriter, r *http.Request) {
 	}
 	text, _ := io.ReadAll(file)
 	known, objects := map[string]bool{"wazuh-alerts-*": r.Header.Get("securitytenant") != "private"}, []gjson.Result{}
+	if isFive {
+		known = map[string]bool{"wazuh-findings-v5*": true}
+	}
 	gjson.ForEachLine(string(text), func(o gjson.Result) bool { objects = append(objects, o); return true })
 	for _, o := range objects {
 		known[o.Get("id").Str] = strings.HasPrefix(o.Get("id").Str, "custom-vault-")
@@ -66,6 +73,7 @@ func TestSetupImportsTheDashboardsOrSaysWhyNot(t *testing.T) {
 		code   int
 	}{
 		{func(*Setup) {}, "imported", exit.Done},
+		{func(s *Setup) { s.DashboardTenant = "five" }, "imported into Wazuh 5", exit.Done},
 		{func(s *Setup) { s.DashboardPassword = wrong }, "a wrong password", exit.NotPermitted},
 		{func(s *Setup) { s.DashboardTenant = "private" }, "another tenant", exit.Failed},
 		{func(s *Setup) { s.Dashboard += "/elsewhere" }, "a redirect", exit.Failed},

@@ -90,7 +90,7 @@ func (v *visit) incident() error {
 	if err != nil {
 		return err
 	}
-	return v.show(pages.Incident{Case: c, AskedVault: asked, Dashboard: v.Config.Wazuh.Dashboard})
+	return v.show(pages.Incident{Case: c, AskedVault: asked, Dashboard: v.Config.Wazuh.Dashboard, Wazuh5: v.Config.Wazuh.Is5()})
 }
 
 func (v *visit) certificate() error {

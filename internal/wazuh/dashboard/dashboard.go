@@ -25,6 +25,9 @@ import (
 // File has the saved objects, below ossec-snippets. Their ids begin with custom-vault-.
 const File = "dashboard/custom-vault.ndjson"
 
+// FindingsFile has those for Wazuh 5.
+const FindingsFile = "dashboard/custom-vault-wazuh5.ndjson"
+
 // FirstPage is the path of the dashboard that leads to the others.
 const FirstPage = "/app/dashboards#/view/custom-vault-incidents"
 
@@ -40,10 +43,38 @@ type Server struct {
 	User     string
 	Password secret.Text
 	Tenant   string // empty: the user's default
+	Wazuh5   bool   // see HasFindings
 }
 
 // ErrRefused says that the login is wrong, or may not write.
 var ErrRefused = errors.New("the dashboard refuses the user")
+
+// HasFindings reports whether the dashboard has the index pattern of Wazuh 5's findings. Import reports why it cannot be asked.
+func (s Server) HasFindings(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, importTime)
+	defer cancel()
+	address := s.Address.JoinPath("api/saved_objects/index-pattern", NamesFor(true).Events)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), nil)
+	if err != nil {
+		return false
+	}
+	response, err := s.send(request)
+	if err != nil {
+		return false
+	}
+	defer response.Body.Close()
+	return response.StatusCode == http.StatusOK
+}
+
+// send adds the login, and follows no redirect.
+func (s Server) send(request *http.Request) (*http.Response, error) {
+	request.SetBasicAuth(s.User, string(s.Password.Reveal()))
+	if s.Tenant != "" {
+		request.Header.Set("securitytenant", s.Tenant)
+	}
+	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: s.Roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true}
+	return transport.RoundTrip(request)
+}
 
 // Import writes the objects over those of an earlier import, and says how many there are.
 func (s Server) Import(ctx context.Context) (objects int, err error) {
@@ -53,8 +84,7 @@ func (s Server) Import(ctx context.Context) (objects int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: s.Roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true}
-	response, err := transport.RoundTrip(request) // which follows no redirect
+	response, err := s.send(request)
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w", s.Address, err)
 	}
@@ -80,7 +110,8 @@ func (s Server) Import(ctx context.Context) (objects int, err error) {
 	case len(answer.Errors) == 0:
 		return 0, errors.New("the dashboard says that the import has failed, and not why")
 	case answer.Errors[0].Error.Type == "missing_references":
-		return 0, errors.New("this tenant has no index pattern wazuh-alerts-*: open Wazuh's dashboard in it once, which makes the pattern")
+		return 0, errors.New("this tenant has no index pattern wazuh-alerts-* or wazuh-findings-v5*: " +
+			"open Wazuh's dashboard in it once, which makes the pattern")
 	}
 	first := answer.Errors[0]
 	return 0, fmt.Errorf("the dashboard refuses %s, the first being %s: %s",
@@ -88,7 +119,11 @@ func (s Server) Import(ctx context.Context) (objects int, err error) {
 }
 
 func (s Server) request(ctx context.Context) (*http.Request, error) {
-	objects, err := snippets.Files.ReadFile(File)
+	name := File
+	if s.Wazuh5 {
+		name = FindingsFile
+	}
+	objects, err := snippets.Files.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
@@ -105,11 +140,7 @@ func (s Server) request(ctx context.Context) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
-	request.SetBasicAuth(s.User, string(s.Password.Reveal()))
 	request.Header.Set("Content-Type", form.FormDataContentType())
 	request.Header.Set("osd-xsrf", "true")
-	if s.Tenant != "" {
-		request.Header.Set("securitytenant", s.Tenant)
-	}
 	return request, nil
 }

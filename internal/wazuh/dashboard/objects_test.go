@@ -17,8 +17,6 @@ import (
 
 var update = flag.Bool("update", false, "write the saved objects")
 
-const shipped = "../../../ossec-snippets/" + File
-
 type object = map[string]any
 
 type board struct {
@@ -113,13 +111,13 @@ func text(value any) string {
 const indexRef = "kibanaSavedObjectMeta.searchSourceJSON.index"
 
 // saved is a visualization. The index pattern is Wazuh's own, which an import of ours would overwrite.
-func (p panel) saved() object {
+func (p panel) saved(pattern string) object {
 	aggs, search, references := append([]agg{}, p.aggs...), object{"query": object{"language": "lucene", "query": p.query}, "filter": []int{}}, []object{}
 	for i := range aggs {
 		aggs[i].ID, aggs[i].Enabled = fmt.Sprint(i+1), true
 	}
 	if len(aggs) > 0 {
-		search["indexRefName"], references = indexRef, []object{{"name": indexRef, "type": "index-pattern", "id": "wazuh-alerts-*"}}
+		search["indexRefName"], references = indexRef, []object{{"name": indexRef, "type": "index-pattern", "id": pattern}}
 	}
 	return object{
 		"id": "custom-vault-" + p.id, "type": "visualization", "migrationVersion": object{"visualization": "7.10.0"}, "references": references,
@@ -158,15 +156,21 @@ func (b board) saved() object {
 }
 
 func TestTheSavedObjectsAreUpToDate(t *testing.T) {
+	compareFile(t, File, NamesFor(false).Events, boards())
+	compareFile(t, FindingsFile, NamesFor(true).Events, findingsBoards())
+}
+
+func compareFile(t *testing.T, file, pattern string, boards []board) {
+	shipped := "../../../ossec-snippets/" + file
 	var links []string
-	for _, b := range boards() {
+	for _, b := range boards {
 		links = append(links, fmt.Sprintf("[%s](#/view/custom-vault-%s)", b.title, b.id))
 	}
 	menu := panel{"menu", "Menu", "markdown", "", 48, 3, object{"fontSize": 12, "openLinksInNewTab": false, "markdown": strings.Join(links, " · ")}, nil}
-	want := text(menu.saved()) + "\n"
-	for _, b := range boards() {
+	want := text(menu.saved(pattern)) + "\n"
+	for _, b := range boards {
 		for _, p := range b.panels {
-			want += text(p.saved()) + "\n"
+			want += text(p.saved(pattern)) + "\n"
 		}
 		b.panels = append([]panel{menu}, b.panels...)
 		want += text(b.saved()) + "\n"
@@ -185,7 +189,7 @@ func TestTheSavedObjectsAreUpToDate(t *testing.T) {
 func TestPanelsNameFieldsThatEventsHave(t *testing.T) {
 	for _, b := range boards() {
 		for _, p := range b.panels {
-			for _, found := range regexp.MustCompile(`data\.custom_vault\.([a-z_.]+)`).FindAllStringSubmatch(text(p.saved()), -1) {
+			for _, found := range regexp.MustCompile(`data\.custom_vault\.([a-z_.]+)`).FindAllStringSubmatch(text(p.saved("")), -1) {
 				of := reflect.TypeFor[event.Event]()
 				for name := range strings.SplitSeq(found[1], ".") {
 					if of.Kind() == reflect.Pointer {

@@ -17,6 +17,7 @@ type Incident struct {
 	service.Case
 	AskedVault bool   // about the checklist, which must not be repeated every few seconds
 	Dashboard  string // address of Wazuh's dashboard; empty: none is configured
+	Wazuh5     bool
 }
 
 func (n Incident) head() head {
