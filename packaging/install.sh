@@ -53,6 +53,7 @@ place() {
   local kind mode owner target from file
   while read -r kind mode owner target from; do
     target=$root$target
+    [[ -z ${wazuh5-} || $target != "$ossec"/* ]] || continue
     case $kind in
       folder) folder "$mode" "$owner" "$target" ;;
       sample) [ "$target" = "${kept-}" ] || once "$mode" "$owner" "$from" "$target" ;;
@@ -73,6 +74,10 @@ place() {
 }
 
 manager() {
+  if [ -e "$root/var/wazuh-manager/etc/wazuh-manager.conf" ]; then
+    wazuh5=yes place manager
+    return
+  fi
   # First, since it looks for rules of others that have an id of ours, and then nothing is installed.
   "$bin/enrich" ruleset install --home "$ossec" ${RULE_BASE:+--base "$RULE_BASE"} ${LEVELS:+--levels "$LEVELS"}
   while read -r _ file; do own wazuh:wazuh "$ossec/$file"; done < "$ossec/queue/custom-vault/ruleset.sha256"

@@ -29,7 +29,8 @@ if [ "$role" = manager ]; then
     sed -i "\\|^[[:space:]]*$jobs[[:space:]]*\$|d; s|$jobs||" $conf
   fi
   rm -f $home/etc/lists/vault-declared-jobs $home/etc/lists/vault-declared-jobs.cdb
-  for shared in $home/etc/shared/*/agent.conf; do
+  rm -f /var/wazuh-manager/etc/outputs/*/custom-vault.yml # only enrich setup --undo can reach the indexer
+  for shared in $home/etc/shared/*/agent.conf /var/wazuh-manager/etc/shared/*/agent.conf; do
     if [ -f "$shared" ] && grep -q "$begin" "$shared" && [ "$(grep -c "$begin" "$shared")" = "$(grep -c "$end" "$shared")" ]; then
       sed -i "/$begin/,/$end/d" "$shared"
     fi

@@ -96,6 +96,9 @@ func (r *release) linux(ctx context.Context, f format, side int, arch, bin strin
 	all := files.Contents{content(versionFile, share+"/version", files.TypeFile, "root", "root", 0o644)}
 	samples := ""
 	for _, e := range entries {
+		if about.role == "manager" && strings.HasPrefix(e.target, "/var/ossec/") {
+			continue // see after.sh
+		}
 		switch e.kind {
 		case "folder":
 			all = append(all, content("", e.target, files.TypeDir, e.owner, e.group, e.mode))
@@ -134,6 +137,9 @@ func (r *release) linux(ctx context.Context, f format, side int, arch, bin strin
 	})
 	if f.packager == rpm.DefaultRPM {
 		info.Depends = []string{"/usr/sbin/useradd"}
+		// rpm erases the files of the old version after %post, and 0.2.0 had the hook among them.
+		info.RPM.Scripts.PostTrans = info.Scripts.PostInstall
+		info.Scripts.PostInstall = ""
 	}
 	name = f.packager.ConventionalFileName(info)
 	return name, r.write(name, func(to *os.File) error { return f.packager.Package(info, to) })

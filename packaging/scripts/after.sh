@@ -1,9 +1,16 @@
 # Runs after the files are there. Of all programs it restarts only our own services, and only those that run.
-if [ "$role" = manager ]; then
+if [ "$role" = manager ] && [ ! -e /var/wazuh-manager/etc/wazuh-manager.conf ]; then
+  # The lines of manager.files below /var/ossec. A package cannot hold them: Wazuh 5 has neither that folder nor its owners.
+  install -d -m 0750 -o root -g wazuh /var/ossec/queue/custom-vault
+  install -d -m 0770 -o wazuh -g wazuh /var/ossec/queue/custom-vault/journal
+  install -m 0750 -o root -g wazuh /usr/lib/custom-vault/hook /var/ossec/integrations/custom-vault.new
+  mv -f /var/ossec/integrations/custom-vault.new /var/ossec/integrations/custom-vault
   /usr/bin/enrich ruleset install ||
     echo "custom-vault is installed, but the decoders and rules are those of before. Do what is said above, then run: enrich ruleset install" >&2
   # Wazuh's installer leaves it at 0640. As user wazuh, because that user could have put a link there.
   setpriv --reuid wazuh --regid wazuh --clear-groups chmod g+w /var/ossec/logs/integrations.log 2>/dev/null || true
+fi
+if [ "$role" = manager ]; then
   [ -d /var/backups/custom-vault ] || echo "to prepare Wazuh for custom-vault, run: enrich setup"
   if [ -e /etc/systemd/system/custom-vault.service ]; then
     echo "/etc/systemd/system/custom-vault.service is used in place of the packaged unit. Remove it, and run: systemctl daemon-reload"

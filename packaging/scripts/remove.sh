@@ -3,3 +3,4 @@ case $role in manager) units=custom-vault.service ;; *) units="vault-seal-renew.
 if [ -d /run/systemd/system ]; then
   for unit in $units; do systemctl disable --now "$unit" || true; done
 fi
+if [ "$role" = manager ]; then rm -f /var/ossec/integrations/custom-vault; fi

@@ -127,6 +127,24 @@ must dpkg -P custom-vault-agent
 state | diff "$work/before" - >"$work/out" || fail "this is other than before, after the agent's package was purged"
 say "deb: the agent's package, installed and purged"
 
+fresh wazuh5
+must groupadd --system wazuh-manager
+must install -d -m 0750 -g wazuh-manager /var/wazuh-manager /var/wazuh-manager/etc
+echo '<wazuh_config></wazuh_config>' >"$root/var/wazuh-manager/etc/wazuh-manager.conf"
+state >"$work/before"
+must dpkg -i "/root/$new"
+[ ! -e "$root/var/ossec" ] || fail "the package has made /var/ossec"
+must id -nG custom-vault
+said wazuh-manager
+in_root enrich check || true
+said wazuh-unsupported
+printf 'wazuh:\n  version: "5.0"\n' >"$root/etc/custom-vault/config.yml"
+must systemctl enable --now custom-vault
+serves
+must dpkg -P custom-vault
+state | diff "$work/before" - >"$work/out" || fail "this is other than before, after the package was purged from Wazuh 5"
+say "deb: on Wazuh 5, installed without /var/ossec, started and purged"
+
 fresh rpm
 wazuh
 state >"$work/before"

@@ -15,7 +15,8 @@ func runScript(t *testing.T, root, role, name string) {
 	text, err := os.ReadFile("../../../packaging/" + name)
 	must(t, err)
 	script := regexp.MustCompile(`([ =])/(var|etc|run|usr)/`).ReplaceAllString(string(text), "${1}"+root+"/${2}/")
-	const stubs = "getent() { false; }; setpriv() { shift 5; \"$@\"; }\n"
+	const stubs = "getent() { false; }; setpriv() { shift 5; \"$@\"; }\n" +
+		"install() { case $* in *custom-vault*) ;; *) command install \"$@\" ;; esac; }; mv() { :; }\n" // make test-packages checks the hook
 	if out, err := exec.CommandContext(t.Context(), "sh", "-ec", "role="+role+"; "+stubs+script).CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", name, err, out)
 	}
