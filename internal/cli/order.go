@@ -30,6 +30,9 @@ func CarryOut(ctx context.Context, command *cobra.Command, daemon *api.Client, o
 			return nil, err
 		}
 	}
+	if preview.DelayS > 0 {
+		fmt.Fprintf(command.ErrOrStderr(), "Commands go through the Wazuh indexer, which takes up to %d s.\n", preview.DelayS)
+	}
 	ordered, err := api.Order.Call(ctx, daemon, order)
 	if err == nil {
 		ordered, err = daemon.Await(ctx, ordered, Progress(command))

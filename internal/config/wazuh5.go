@@ -5,10 +5,11 @@ import (
 	"strings"
 
 	"custom-vault/internal/wazuh/follow"
+	layout "custom-vault/internal/wazuh/manager"
 )
 
 // Wazuh5Home is the home of a Wazuh 5 manager. It replaces /var/ossec, which on Wazuh 5 is the home of an agent.
-const Wazuh5Home = "/var/wazuh-manager"
+const Wazuh5Home = layout.Home5
 
 // Is5 reports whether the site runs Wazuh 5.
 func (w *Wazuh) Is5() bool { return strings.HasPrefix(w.Version, "5.") }

@@ -199,13 +199,13 @@ func (inst *instance) workers() error {
 		return &ConfigError{err}
 	}
 	inst.carriers = &carriers.Watch{Set: ways, Token: inst.vaults.NoteService}
-	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.commandAPI()}
+	inst.agents = &watch.Agents{Config: inst.cfg, API: inst.api}
 	if inst.term != nil {
 		inst.agents.Nodes = inst.term.WazuhNodes
 	}
 	failed := slices.ContainsFunc(inst.monitor.faults.Faults(), func(f health.Fault) bool { return f.Code.OfCanary() })
 	inst.streams = inst.newStreams()
-	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.commandAPI(), inst.progress.alertsReadUntil, failed)
+	inst.canaries = watch.NewCanaries(inst.cfg, inst.vaults, inst.api, inst.progress.alertsReadUntil, failed)
 	if inst.api != nil {
 		inst.closers = append(inst.closers, func() error { inst.api.Close(); return nil })
 	}
@@ -221,7 +221,7 @@ func (inst *instance) workers() error {
 		Changed:      func() { inst.stepWritten(); inst.responder.Wake() },
 	})
 	inst.drills = &drill.Drills{
-		Config: inst.cfg, Store: inst.store, Responder: inst.responder, Seals: inst.seals, API: inst.commandAPI(), Report: inst.report,
+		Config: inst.cfg, Store: inst.store, Responder: inst.responder, Seals: inst.seals, API: inst.api, Report: inst.report,
 		Carriers: ways,
 	}
 	inst.service = service.New(inst.serviceDeps())
@@ -229,10 +229,10 @@ func (inst *instance) workers() error {
 	return err
 }
 
-// newAPI makes the client of the Wazuh API; nil where none is configured.
+// newAPI makes the client of the Wazuh API; nil where none is configured, and on Wazuh 5.
 func newAPI(cfg config.Config, cas preflight.Authorities) (*wazuhapi.Client, error) {
 	api := cfg.Wazuh.API
-	if len(api.Addresses) == 0 {
+	if !cfg.HasAPI() {
 		return nil, nil
 	}
 	client, err := wazuhapi.New(wazuhapi.Config{

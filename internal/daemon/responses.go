@@ -25,7 +25,7 @@ func (inst *instance) newCarrier() response.Carrier {
 	switch {
 	case inst.cfg.Wazuh.CommandsViaIndexer():
 		return activeresponse.IndexerCarrier{Indexer: inst.indexer.Client, Sign: sign}
-	case inst.cfg.HasAPI():
+	case inst.api != nil:
 		return activeresponse.New(inst.api, activeresponse.Commands{Seal: api.Command, Drill: api.DrillCommand}, sign)
 	}
 	return nil

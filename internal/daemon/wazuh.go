@@ -6,7 +6,6 @@ import (
 	"custom-vault/internal/notify/analysisd"
 	"custom-vault/internal/notify/findings"
 	"custom-vault/internal/notify/publish"
-	"custom-vault/internal/wazuhapi"
 )
 
 const (
@@ -43,12 +42,4 @@ func (inst *instance) publishToWazuh() (err error) {
 	cfg.MaxSends = findingAttempts
 	inst.publishers[cfg.To], err = publish.NewAcknowledged(cfg, outbox, findings.Destination{Indexer: inst.indexer})
 	return err
-}
-
-// commandAPI is the Wazuh API if it carries commands, and otherwise nil.
-func (inst *instance) commandAPI() *wazuhapi.Client {
-	if !inst.cfg.HasAPI() {
-		return nil
-	}
-	return inst.api
 }

@@ -40,6 +40,12 @@ type Answers struct {
 	APIUser     string `yaml:"api_user"`          // an administrator of the Wazuh API
 	APIPassword string `yaml:"api_password_file"` // file with that one's password
 
+	Indexer         string `yaml:"indexer"`      // address of Wazuh 5's indexer; empty: the manager's
+	IndexerCA       string `yaml:"indexer_ca"`   // PEM file; empty: the manager's
+	IndexerUser     string `yaml:"indexer_user"` // an administrator
+	IndexerPassword string `yaml:"indexer_password_file"`
+	IndexerCommands bool   `yaml:"indexer_commands"` // seal commands may go through the indexer
+
 	Deploy         string `yaml:"deploy"`      // a deploy.Target; empty: a manager on this host
 	Image          string `yaml:"image"`       // empty: that of this release
 	VaultChart     string `yaml:"vault_chart"` // NAMESPACE/STATEFULSET; empty: Vault runs on hosts
@@ -61,7 +67,7 @@ type Answers struct {
 func Default() Answers {
 	return Answers{
 		Home: "/var/ossec", Cluster: "vault", AuditLog: "/var/log/vault_audit.log", APIUser: "wazuh",
-		VaultReplicas: 3, VaultTLSSecret: "vault-tls", DashboardUser: "admin",
+		VaultReplicas: 3, VaultTLSSecret: "vault-tls", DashboardUser: "admin", IndexerUser: "admin",
 		// HashiCorp's unit logs to the journal, which agents read by default from 4.9 on.
 		ServerLogs: []string{"/var/log/vault/vault.log", "journald"},
 	}

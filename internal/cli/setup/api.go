@@ -159,6 +159,9 @@ func rightsIn(state changeset.State) (actions, resources []string) {
 
 // open finds what a run has changed besides files.
 func (s *Setup) open(name string) (changeset.Thing, error) {
+	if thing, err := s.indexerThing(name); thing != nil || err != nil {
+		return thing, err
+	}
 	if thing, isVault := vaultThing(s.vault, name); isVault && s.vault != nil {
 		return thing, nil
 	} else if isVault {

@@ -27,7 +27,8 @@ func (s *Setup) configured() (config.Config, error) {
 		return config.Config{}, err
 	}
 	cfg, err := file.Check(nil)
-	if err == nil && cfg.Wazuh.Home != s.Home {
+	upgrades := manager.Is5(s.Home) && !cfg.Wazuh.Is5()
+	if err == nil && cfg.Wazuh.Home != s.Home && !upgrades {
 		err = fmt.Errorf("%s is for the manager in %s, and not for the one in %s: change wazuh.home there, or name the folder with --home", s.Config, cfg.Wazuh.Home, s.Home)
 	}
 	return cfg, err
@@ -109,7 +110,7 @@ func (s *Setup) known(ctx context.Context, clusters []config.Cluster, m manager.
 	if s.hasToken() && len(clusters) == 1 && !exists(cmp.Or(first.TokenFile, first.AppRole.SecretIDFile)) {
 		s.say("The daemon has no token of Vault yet.")
 	} else if !isWorker(m) && len(s.Nodes) == 0 && !s.Direct && !s.Responder &&
-		s.APIPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.DirectCert+s.Group+s.Print == "" {
+		s.APIPassword+s.IndexerPassword+s.VaultToken+s.VaultCA+s.VaultUnit+s.DirectCert+s.Group+s.Print == "" {
 		return nil, nil
 	}
 	if len(clusters) > 1 && s.VaultToken+s.VaultCA != "" {
@@ -206,6 +207,9 @@ func (s *Setup) askForVault(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+	}
+	if manager.Is5(s.Home) {
+		return nil
 	}
 	return s.ask(ctx, &s.APIPassword, "File with the password of "+s.APIUser+" at the Wazuh API (empty: custom-vault cannot seal Vault yet):")
 }

@@ -24,6 +24,9 @@ import (
 // notInstalled says what of custom-vault a manager lacks. With the blocks in ossec.conf and without the program,
 // integratord would hand alerts to nobody.
 func notInstalled(m manager.Manager) error {
+	if m.Is5 {
+		return nil
+	}
 	hook := filepath.Join(m.Home, "integrations", "custom-vault")
 	switch _, err := os.Stat(hook); {
 	case errors.Is(err, fs.ErrNotExist):
@@ -39,6 +42,9 @@ func notInstalled(m manager.Manager) error {
 func found(m manager.Manager) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "Found a Wazuh manager%s in %s, with %s.\n", strings.TrimSuffix(" "+m.Version, " "), m.Home, display.Count(len(m.Agents), "agent"))
+	if m.Is5 {
+		return out.String() + "Support for Wazuh 5 is a preview. In a cluster, run enrich setup on each manager.\n"
+	}
 	if m.Cluster.Name != "" || m.Cluster.Node != "" {
 		fmt.Fprintf(&out, "It is the %s %s of the Wazuh cluster %s. Run enrich setup on each node: Wazuh does not copy ossec.conf to the others.\n",
 			m.Cluster.Role, m.Cluster.Node, m.Cluster.Name)
@@ -141,7 +147,7 @@ var units = []string{"/etc/systemd/system/wazuh-manager.service", "/usr/lib/syst
 
 // restarts is the command that restarts a manager: systemd's where systemd has started it, else Wazuh's own.
 func restarts(m manager.Manager) []string {
-	control := filepath.Join(m.Home, "bin", "wazuh-control")
+	control := m.ControlScript()
 	if exists(systemdRuns) {
 		for _, unit := range units {
 			if text, err := os.ReadFile(unit); err == nil && bytes.Contains(text, []byte(control+" start")) {

@@ -92,7 +92,7 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 		step("An administrator of Vault runs these commands here, as root. Or run enrich setup --vault-token-file FILE.", inVault)
 	}
 	if cfg, err := s.configured(); err == nil && !cfg.CanSeal() && !s.Direct {
-		step("custom-vault cannot seal Vault without a user of the Wazuh API. To make one:", "enrich setup --api-password-file FILE\n")
+		step(howToSeal(m))
 	}
 	if cfg, err := s.configured(); err == nil && m.Cluster.Role != "" && cfg.Store.URL == "" {
 		step("Agents move between the nodes of a cluster. Give the daemons of all nodes one PostgreSQL (store.url): see docs/managers.md.", "")
@@ -105,12 +105,14 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 			"this before you copy the files:",
 			"enrich setup --vault-unit vault\n")
 	}
-	if m.Rules.Profile != manager.Busy && !isWorker(m) {
+	if m.Rules.Profile != manager.Busy && !isWorker(m) && !m.Is5 {
 		step("If Vault writes more than a million audit records a day, cut Wazuh's alert volume to a third (docs/sizing.md):",
 			"enrich ruleset install --profile busy\n")
 	}
-	step("The Wazuh indexer rejects many Vault alerts without this template. Its administrator "+
-		"installs it once:", catalog.InstallTemplate+"\n")
+	if !m.Is5 {
+		step("The Wazuh indexer rejects many Vault alerts without this template. Its administrator "+
+			"installs it once:", catalog.InstallTemplate+"\n")
+	}
 	if !isWorker(m) {
 		step("For ready-made views in Wazuh's dashboard, import them (docs/queries.md):", importCommand)
 	}
@@ -121,6 +123,14 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 	}
 	step("Then see whether everything works:", "enrich check\n")
 	return out.String()
+}
+
+// howToSeal is the step for a site that has no way to a node.
+func howToSeal(m manager.Manager) (what, command string) {
+	if m.Is5 {
+		return "custom-vault cannot seal Vault yet. Use the direct transport, or else the slower --indexer-commands:", "enrich setup --direct\n"
+	}
+	return "custom-vault cannot seal Vault without a user of the Wazuh API. To make one:", "enrich setup --api-password-file FILE\n"
 }
 
 // copyCommands bring the files of each node there.

@@ -21,6 +21,7 @@ import (
 	"custom-vault/internal/platform/secret"
 	"custom-vault/internal/platform/terminal"
 	"custom-vault/internal/vault/vaultclient"
+	"custom-vault/internal/wazuh/indexer"
 	"custom-vault/internal/wazuh/manager"
 	"custom-vault/internal/wazuhapi"
 )
@@ -46,6 +47,8 @@ type Setup struct {
 	onWorker      bool            // the manager is a worker of a Wazuh cluster
 	hasClusters   bool            // the configuration has some
 
+	indexerAdmin *indexer.Client // nil: Wazuh 4, or no administrator was named
+
 	api     *api                     // nil: nobody has named an administrator
 	vault   *vaultclient.Client      // the same
 	openBao bool                     // the server takes audit devices from its configuration file only
@@ -61,7 +64,7 @@ func (s *Setup) say(format string, args ...any) { fmt.Fprintf(s.Out, format+"\n"
 func (s *Setup) Do(ctx context.Context) (err error) {
 	host, err := manager.Inspect(s.Home)
 	if err == nil {
-		err = notInstalled(host)
+		err = errors.Join(notInstalled(host), s.checkVersionFlags(host))
 	}
 	if err != nil {
 		return err
@@ -95,6 +98,9 @@ func (s *Setup) Do(ctx context.Context) (err error) {
 		return errors.Join(s.unmark(takenBack), s.startUnchanged(ctx, clusters))
 	}
 	commands := [][]string{restarts(host)}
+	if host.Is5 && s.starts() != nil { // the package has done it, unless it was installed beside Wazuh 4
+		commands = append(commands, []string{"usermod", "--append", "--groups", "wazuh-manager", "custom-vault"})
+	}
 	if s.canStart(clusters) {
 		commands = append(commands, s.starts()...)
 	}
@@ -154,6 +160,9 @@ func (s *Setup) carryOut(ctx context.Context, journal *changeset.Journal, plan c
 		return err
 	}
 	err := journal.Do(ctx, plan, func(ctx context.Context) error {
+		if host.Is5 { // the content manager has tested the decoder
+			return s.mark(restartDue)
+		}
 		s.say("wazuh-analysisd -t checks the result.")
 		if err := accepts(ctx, host); err != nil {
 			return err
@@ -180,6 +189,9 @@ func (s *Setup) changes(ctx context.Context, host manager.Manager) ([]changeset.
 		return nil, nil, err
 	}
 	s.configuredAPI, s.hasClusters, s.onWorker = cfg.Wazuh.API, len(cfg.Clusters) > 0, isWorker(host)
+	if host.Is5 {
+		return s.changes5(ctx, host, cfg)
+	}
 	s.article = exists(filepath.Join(host.Home, articleRules))
 	changes, err := managerFiles(ctx, host, jobList(cfg))
 	if err != nil {
@@ -314,6 +326,11 @@ func (s *Setup) restart(ctx context.Context, commands [][]string) error {
 
 // reach connects to the servers at which something was changed, if this run knows an administrator.
 func (s *Setup) reach(ctx context.Context, names []string) error {
+	if s.IndexerPassword != "" && manager.Is5(s.Home) {
+		if err := s.reachIndexer(); err != nil {
+			return err
+		}
+	}
 	if slices.Contains(names, accountName) && s.APIPassword != "" {
 		host, err := manager.Inspect(s.Home)
 		if err == nil {
@@ -370,7 +387,10 @@ func (s *Setup) Undo(ctx context.Context) (err error) {
 		return fmt.Errorf("everything is as it was before enrich setup, but for this:\n%s", changeset.DescribeLeft(left))
 	}
 	s.say("As before enrich setup:\n  %s", strings.Join(names, "\n  "))
-	commands := [][]string{restarts(manager.Manager{Home: s.Home})}
+	if slices.Contains(names, decoderThing) {
+		s.say("If setup has added a root decoder to the custom space, that stays: other decoders may need it.")
+	}
+	commands := [][]string{restarts(manager.Manager{Home: s.Home, Is5: manager.Is5(s.Home)})}
 	if slices.Contains(names, s.Config) && s.starts() != nil {
 		commands = append(commands, []string{"systemctl", "try-restart", "custom-vault"})
 	}

@@ -70,7 +70,7 @@ func (s *Setup) checkMode(undo bool) error {
 		return exit.With(exit.Usage, errors.New("--print changes nothing, so it does not go with --undo"))
 	case undo:
 		s.warnUnused("with --undo", s.givenExcept("home", "backups", "restart", "node", "vault-ca", "vault-token-file",
-			"api-address", "api-ca", "api-user", "api-password-file")...)
+			"api-address", "api-ca", "api-user", "api-password-file", "indexer", "indexer-ca", "indexer-user", "indexer-password-file")...)
 		return nil
 	}
 	var wrong []error
@@ -84,6 +84,7 @@ func (s *Setup) checkMode(undo bool) error {
 	refuse(s.Print != "", "with --print, which changes nothing", "restart", "diff", "backups", "vault-token-file", "api-password-file")
 	refuse(s.Deploy == "", "without --deploy", "console-url")
 	refuse(s.Deploy != "", "with --deploy", "home", "group", "config")
+	refuse(s.Deploy != "", "with --deploy", indexerFlags...)
 	refuse(s.Deploy != "" && s.APICA == "", "without --api-ca", "api-address", "api-user")
 	refuse(s.Deploy != "" && !s.Direct, "without --direct", "direct-cert", "direct-key")
 	refuse(s.VaultChart != "", "with --vault-chart", "audit-log", "server-log", "vault-unit", "direct-cert", "direct-key", "api-ca")

@@ -9,9 +9,11 @@ import (
 	"os/exec"
 	"os/signal"
 	"runtime"
+	"slices"
 	"syscall"
 
 	"custom-vault/internal/platform/exit"
+	"custom-vault/internal/wazuh/manager"
 )
 
 // workerMark is in the environment of the worker.
@@ -43,6 +45,9 @@ func (s *Setup) Run(ctx context.Context, undo bool, stderr io.Writer) error {
 	}
 	if err := s.readEnvironment(s.In, os.Getenv); err != nil {
 		return exit.With(exit.Usage, err)
+	}
+	if !slices.Contains(s.Flags, "home") {
+		s.Home = manager.Find(s.Home)
 	}
 	if undo {
 		return s.Undo(ctx)

@@ -45,6 +45,9 @@ func (d *Drills) Conditions(ctx context.Context, name string) []service.Conditio
 		found := watch.CheckReadiness(ctx, d.API, activeresponse.NewLookout(d.API, time.Now), []config.Cluster{cluster})
 		viaWazuh = append([]service.Condition{apiCondition(found)}, agentConditions(found, cluster)...)
 	}
+	if d.Config.Wazuh.CommandsViaIndexer() {
+		viaWazuh = []service.Condition{indexerCondition(watch.CheckIndexer(ctx, d.Config.Wazuh))}
+	}
 	looking.Wait()
 	return slices.Concat([]service.Condition{d.orderKey()}, viaWazuh, wayConditions(ways, cluster), nodes)
 }
@@ -83,12 +86,21 @@ func answers(node string, sealed bool, err error) service.Condition {
 // orderKey is whether orders are signed.
 func (d *Drills) orderKey() service.Condition {
 	switch err := orderkey.Check(d.Config.Wazuh.API.OrderKeyFile); {
-	case errors.Is(err, fs.ErrNotExist):
+	case errors.Is(err, fs.ErrNotExist) && !d.Config.Wazuh.Is5():
 		return service.Condition{About: "orders", Met: true, Found: "they are not signed, since there is no key"}
 	case err != nil:
 		return service.Condition{About: "orders", Found: "they cannot be signed: " + err.Error()}
 	}
 	return service.Condition{About: "orders", Met: true, Found: "they are signed"}
+}
+
+// indexerCondition is whether Wazuh 5's indexer takes orders.
+func indexerCondition(err error) service.Condition {
+	const about = "Wazuh indexer"
+	if err != nil {
+		return service.Condition{About: about, Found: "it would not take a command: " + err.Error()}
+	}
+	return service.Condition{About: about, Met: true, Found: "it accepts the daemon's login; a command through it takes up to a minute"}
 }
 
 // apiCondition is whether the Wazuh API takes orders.

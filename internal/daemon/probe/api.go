@@ -21,7 +21,7 @@ import (
 // api looks at the Wazuh API: the way to it, the login, its clock, its version, and the agents of the Vault nodes.
 func (i *Installation) api(ctx context.Context) (found []catalog.Finding, err error) {
 	api := i.Config.Wazuh.API
-	if len(api.Addresses) == 0 {
+	if !i.Config.HasAPI() {
 		return nil, nil
 	}
 	ca, err := smallfile.ReadCertificates(api.CAFile)
@@ -81,7 +81,7 @@ func (i *Installation) awaitAPI(ctx context.Context) {
 			started = info.ModTime()
 		}
 	}
-	if addresses := i.Config.Wazuh.API.Addresses; len(addresses) > 0 {
+	if addresses := i.Config.Wazuh.API.Addresses; i.Config.HasAPI() {
 		wazuhapi.AwaitListening(ctx, addresses[0], started.Add(apiStartTime)) // the probe says what is wrong
 	}
 }
@@ -111,7 +111,7 @@ func (i *Installation) judgeAPI(clock, now time.Time) (found []catalog.Finding) 
 
 // responding looks at what could keep the daemon from sealing, as the daemon itself does.
 func (i *Installation) responding(context.Context) ([]catalog.Finding, error) {
-	r := catalog.Report{Now: time.Now()}
+	r := catalog.Report{Now: time.Now(), Found: i.slowSeals()}
 	watch.ReportArming(&r, i.Config)
 	if i.Config.SendsOrders() {
 		watch.ReportOrderKey(&r, i.Config)

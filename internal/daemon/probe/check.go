@@ -19,6 +19,7 @@ import (
 	"custom-vault/internal/daemon/health"
 	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/domain/coverage"
+	"custom-vault/internal/wazuh/manager"
 )
 
 // probe looks at one thing. All probes run side by side, so none may wait for another.
@@ -54,6 +55,7 @@ type Unseen struct {
 // Check looks at everything, and then follows a request to Vault through the alarm chain. With full it also sends an
 // event through the chain, and tests the honey paths.
 func (i *Installation) Check(ctx context.Context, full bool) Report {
+	i.full = full
 	i.awaitAPI(ctx)
 	began, probes := time.Now(), i.probes()
 	var vaults []*vault
@@ -95,7 +97,9 @@ func (i *Installation) Check(ctx context.Context, full bool) Report {
 // ossec.conf: a daemon in a container of its own sees only the manager's logs and its queue.
 func Manager(ctx context.Context, cfg config.Config) []catalog.Finding {
 	i := &Installation{Config: cfg, daemon: thisProcess(), inDaemon: true}
-	if _, err := os.Stat(i.home("etc", "ossec.conf")); cfg.Wazuh.Sidecar || errors.Is(err, fs.ErrNotExist) {
+	_, err := os.Stat(i.home("etc", "ossec.conf"))
+	noManager := errors.Is(err, fs.ErrNotExist) && !manager.Is5(manager.Find(i.home()))
+	if cfg.Wazuh.Sidecar || noManager {
 		return nil
 	}
 	i.readManager()

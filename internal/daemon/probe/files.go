@@ -257,6 +257,9 @@ func (i *Installation) secrets() (all []secretFile) {
 	if path := i.Config.Wazuh.API.OrderKeyFile; exists(path) && i.Config.SendsOrders() && badAccess(path) {
 		all = append(all, secretFile{"order-key", path, func(secret.Text) error { return nil }})
 	}
+	if i.Config.Wazuh.HasIndexer() {
+		all = append(all, secretFile{wazuhIndexer, i.Config.Wazuh.Indexer.PasswordFile, func(secret.Text) error { return nil }})
+	}
 	if api := i.Config.Wazuh.API; len(api.Addresses) > 0 {
 		all = append(all, secretFile{wazuhAPI, api.PasswordFile, func(held secret.Text) error { return wazuhapi.CheckPassword(held.Reveal()) }})
 	}
@@ -307,6 +310,9 @@ func (i *Installation) authorities() map[string]string {
 		if to.CAFile != "" {
 			all[to.CAFile] = to.Name
 		}
+	}
+	if i.Config.Wazuh.HasIndexer() {
+		all[i.Config.Wazuh.Indexer.CAFile] = wazuhIndexer
 	}
 	if api := i.Config.Wazuh.API; len(api.Addresses) > 0 {
 		all[api.CAFile] = wazuhAPI

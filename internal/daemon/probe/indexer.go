@@ -60,6 +60,12 @@ func NewIndexer(address, caFile, user, passwordFile string) (*Indexer, error) {
 // indexTemplate looks whether the indexer has our template.
 func (i *Installation) indexTemplate(ctx context.Context) ([]catalog.Finding, error) {
 	x := i.Indexer
+	if i.Config.Wazuh.Is5() && x != nil {
+		return nil, errors.New("--indexer checks a template that only Wazuh 4 needs")
+	}
+	if i.Config.Wazuh.Is5() {
+		return nil, nil
+	}
 	if x == nil && exists(filebeatDir) {
 		return fault(catalog.TemplateUnseen, "", nil, "no indexer was given, so its templates were not checked"), nil
 	} else if x == nil {

@@ -30,6 +30,7 @@ import (
 // Installation is what is looked at.
 type Installation struct {
 	inDaemon bool // the daemon runs the probes, and may keep notes in its folder
+	full     bool // the check may send an event
 
 	ConfigPath string
 	Version    string          // of the program that runs now
@@ -127,8 +128,12 @@ func (i *Installation) probes() []probe {
 	if i.Config.Wazuh.Sidecar {
 		place = i.sidecarProbes()
 	}
+	events := i.Config.Wazuh.QueueSocket()
+	if i.Config.Wazuh.Is5() {
+		events = "the Wazuh indexer"
+	}
 	return slices.Concat(i.files(), []probe{
-		{i.Config.Wazuh.QueueSocket(), i.queue},
+		{events, i.queue},
 		{"the daemon", i.daemonRuns},
 		{"the Wazuh indexer", i.indexTemplate},
 		{i.Config.Wazuh.API.OrderKeyFile, i.orderKey},

@@ -89,8 +89,11 @@ func (i *Installation) changedSince(since time.Time) (newest string) {
 	return newest
 }
 
-// queue looks whether wazuh-analysisd would take an event. It sends none.
-func (i *Installation) queue(context.Context) ([]catalog.Finding, error) {
+// queue looks whether Wazuh would take an event.
+func (i *Installation) queue(ctx context.Context) ([]catalog.Finding, error) {
+	if i.Config.Wazuh.Is5() {
+		return i.takesFindings(ctx)
+	}
 	if path := i.Config.Wazuh.QueueSocket(); blocked(path) != path { // no restart mends a folder
 		return i.unreadable(path), nil
 	}
@@ -151,6 +154,12 @@ func (i *Installation) ruleMemory(perMinute int) []catalog.Finding {
 
 // managerProbes look at the Wazuh manager.
 func (i *Installation) managerProbes() []probe {
+	if found := i.otherVersion(); len(found) > 0 { // all else would only follow from it
+		return []probe{{i.home(), func(context.Context) ([]catalog.Finding, error) { return found, nil }}}
+	}
+	if i.Config.Wazuh.Is5() {
+		return i.managerProbes5()
+	}
 	return []probe{
 		{i.home("etc", "ossec.conf"), i.settings},
 		{i.home("integrations", "custom-vault"), i.program},

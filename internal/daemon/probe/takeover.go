@@ -31,7 +31,7 @@ func Takeover(ctx context.Context, cfg config.Config) []catalog.Finding {
 	obstacles := []catalog.Code{
 		catalog.ConfigRefused, catalog.AnalysisdAway, catalog.APIUnreachable, catalog.APILoginRefused, catalog.APINotPermitted,
 		catalog.DirectAway, catalog.DirectRefuses, catalog.ScaleImpossible, catalog.OrdersUnsigned, catalog.OrderKeyUnusable,
-		catalog.VaultUnreachable,
+		catalog.VaultUnreachable, catalog.IndexerMissing, catalog.IndexerAway, catalog.IndexerDenied,
 	}
 	found = slices.DeleteFunc(found, func(f catalog.Finding) bool { return !slices.Contains(obstacles, f.Code) })
 	for _, u := range unseen {

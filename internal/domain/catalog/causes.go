@@ -126,7 +126,7 @@ func links() []link {
 		{"the audit device", []Code{AuditDeviceNone, AuditDeviceUnknown, AuditUnreadable, AuditFiltered}},
 		{"the agent", []Code{AgentAway, AgentElsewhere}},
 		{"the manager", []Code{ManagerDaemonDown, AnalysisdAway, AnalysisdDrops}},
-		{"the ruleset", append(rulesetFaults(), RuleIDsTaken, ManagerOldSettings)},
+		{"the ruleset", append(rulesetFaults(), RuleIDsTaken, ManagerOldSettings, EngineOutput)},
 		{"alerts.json", []Code{JSONAlertsOff, AlertLevelHigh, AlertsDetached, DiskFull, SourceUnreadable, AlertsSilent}},
 		{"the daemon", []Code{SourceUnlisted, StoreFailing, WorkerStuck, SourceBehind}},
 	}

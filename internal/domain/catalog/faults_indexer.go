@@ -2,7 +2,7 @@ package catalog
 
 import "time"
 
-// The faults of Wazuh 5's indexer.
+// The faults of a site with Wazuh 5.
 var (
 	IndexerMissing = alarmChain.fault(Fault{
 		Code: "indexer-missing", Severity: Error,
@@ -38,6 +38,20 @@ var (
 		Why:  "a seal command is stamped with the indexer's clock, and the manager may delay or drop it",
 		Do:   "synchronise the clocks of both machines",
 		Run:  "timedatectl set-ntp true",
+	})
+	SealSlow = site.fault(Fault{
+		Code: "seal-slow", Severity: Note,
+		What: "seal commands reach some nodes through the Wazuh indexer",
+		Why:  "the manager polls for them every 30 seconds and the agent every 10, so a seal and a drill take up to a minute",
+		Do:   "install the direct transport on these nodes",
+		Run:  "enrich setup --direct",
+	})
+	EngineOutput = manager.fault(Fault{
+		Code: "engine-output", Severity: Error,
+		What: "the output of custom-vault is missing from Wazuh 5's engine, or was changed",
+		Why:  "the engine may not write Vault's lines to the file that the daemon reads",
+		Do:   "run enrich setup, which installs it, and restart the manager",
+		Run:  "enrich setup --restart",
 	})
 	FindingsLost = alarmChain.fault(Fault{
 		Code: "findings-lost", Severity: Error,

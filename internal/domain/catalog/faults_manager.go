@@ -27,10 +27,10 @@ var (
 	})
 	WazuhUnsupported = manager.fault(Fault{
 		Code: "wazuh-unsupported", Severity: Error,
-		What: "custom-vault does not work with this release of Wazuh",
-		Why:  "Wazuh 5 has neither integratord nor the active responses that custom-vault needs",
-		Do:   "stay with Wazuh 4.14 on this manager",
-		Run:  "apt-mark hold wazuh-manager",
+		What: "the configuration is for another major version of Wazuh than the manager has",
+		Why:  "Wazuh 4 and 5 have different files and interfaces, so the daemon reads no alerts",
+		Do:   "after an upgrade to Wazuh 5, run enrich setup; otherwise correct wazuh.version and wazuh.home",
+		Run:  setUpIndexer,
 	})
 	OssecConfBroken = manager.fault(Fault{
 		Code: "ossec-conf-broken", Severity: Error,

@@ -97,8 +97,9 @@ type Preview struct {
 	Cluster string            `json:"cluster"`
 	Action  escalation.Action `json:"action"`
 	Nodes   []ProposedNode    `json:"nodes"`
-	Held    string            `json:"held,omitempty"`   // why nothing would be done; empty: it would
-	Drilled time.Time         `json:"drilled,omitzero"` // when a drill last succeeded with these agents; zero: never
+	Held    string            `json:"held,omitempty"`    // why nothing would be done; empty: it would
+	Drilled time.Time         `json:"drilled,omitzero"`  // when a drill last succeeded with these agents; zero: never
+	DelayS  int               `json:"delay_s,omitempty"` // how long a command may take to reach an agent, if that is more than a moment
 }
 
 // Preview says what a person's order would lead to. Where the configuration has one cluster, it need not be named.
@@ -117,6 +118,9 @@ func (s Site) Preview(c Command, guards Guards) (p Preview, err error) {
 	p = Preview{Cluster: target.Name, Action: c.Action, Nodes: []ProposedNode{}}
 	for _, node := range target.Nodes {
 		p.Nodes = append(p.Nodes, ProposedNode(node))
+		if node.Agent != "" && !takesAccess(c.Action) {
+			p.DelayS = int(s.AgentDelay / time.Second)
+		}
 	}
 	state, _ := guards(target.Name, nil) // a person needs no store
 	if p.Held = s.heldFromPeople(state, c.Action); !escalation.Carries(c.Action) && c.Action != escalation.Drill {

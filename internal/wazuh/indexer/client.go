@@ -11,7 +11,6 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"strings"
@@ -54,6 +53,11 @@ func New(cfg Config) (*Client, error) {
 	if len(cfg.Addresses) == 0 {
 		return nil, errors.New("wazuh.indexer.addresses is empty")
 	}
+	for _, address := range cfg.Addresses {
+		if !strings.HasPrefix(address, "https://") || strings.Contains(address, "@") { // it is not quoted, as it may hold a password
+			return nil, errors.New("an address of the indexer is not https://HOST:PORT")
+		}
+	}
 	ca, err := smallfile.ReadCertificates(cfg.CAFile)
 	if err != nil {
 		return nil, err
@@ -94,7 +98,7 @@ func (c *Client) call(ctx context.Context, method, path string, body, result any
 	first := int(c.preferred.Load())
 	for i := range c.cfg.Addresses {
 		at := (first + i) % len(c.cfg.Addresses)
-		err = c.callAt(ctx, password, method, strings.TrimSuffix(c.cfg.Addresses[at], "/")+path, body, result)
+		err = c.callAt(ctx, password, method, c.cfg.Addresses[at], path, body, result)
 		if !IsTemporary(err) || ctx.Err() != nil {
 			break
 		}
@@ -103,7 +107,8 @@ func (c *Client) call(ctx context.Context, method, path string, body, result any
 	return err
 }
 
-func (c *Client) callAt(ctx context.Context, password secret.Text, method, url string, body, result any) error {
+func (c *Client) callAt(ctx context.Context, password secret.Text, method, base, path string, body, result any) error {
+	url := strings.TrimSuffix(base, "/") + path
 	request := c.http.R().SetContext(ctx).SetBasicAuth(c.cfg.User, string(password.Reveal()))
 	switch body := body.(type) {
 	case nil:
@@ -124,7 +129,7 @@ func (c *Client) callAt(ctx context.Context, password secret.Text, method, url s
 		return nil
 	}
 	if json.Unmarshal(answer.Body(), result) != nil {
-		return fmt.Errorf("%s: %w", name, ErrUnexpected)
+		return unexpected(name + ": the answer cannot be read")
 	}
 	return nil
 }

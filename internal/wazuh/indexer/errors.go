@@ -18,6 +18,8 @@ const maxDetailBytes = 300
 // ErrUnexpected says that the server differs from the release of Wazuh 5 that this client was written for.
 var ErrUnexpected = errors.New("this differs from what custom-vault knows of Wazuh 5")
 
+func unexpected(what string) error { return fmt.Errorf("%s: %w", what, ErrUnexpected) }
+
 // Error is a request, or an item of a bulk request, that failed.
 type Error struct {
 	Request string

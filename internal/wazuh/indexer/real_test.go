@@ -18,6 +18,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/internal/domain/event"
+	"custom-vault/internal/wazuh/dashboard"
+	snippets "custom-vault/ossec-snippets"
 )
 
 // realIndexer returns a client of the OpenSearch that make test-findings starts. Both streams are empty. Their templates are Wazuh's
@@ -167,5 +169,43 @@ func TestADifferentTemplateIsNoticedOnARealIndexer(t *testing.T) {
 	ask(t, client, http.MethodDelete, "/_data_stream/"+findingsStream, "")
 	if _, err := client.Publish(t.Context(), rowsOf(t, "a")); !errors.Is(err, ErrUnexpected) {
 		t.Errorf("without the stream: %v", err)
+	}
+}
+
+func TestEachPanelHasValuesOnARealIndexer(t *testing.T) {
+	client := realIndexer(t)
+	events := []event.Event{
+		{
+			Kind: event.KindEnriched, Level: 15, Actor: &event.Actor{Name: "bob"}, Request: &event.Request{Path: "a", RemoteAddress: "::1"},
+			Decision: &event.Decision{Action: "notify", Wanted: "seal", Rule: "theft"},
+		},
+		{Kind: event.KindResponse, Response: &event.Response{Plan: "p", Action: "seal", State: "sealed"}},
+		{Kind: event.KindResponse, Response: &event.Response{Plan: "q", Action: "seal", State: "stuck"}},
+		{Kind: event.KindApproval, Approval: &event.Approval{ID: "a", Action: "seal", State: "waiting"}},
+		{Kind: event.KindClosed}, {Kind: event.KindSilentLog},
+	}
+	for i, e := range events {
+		e.ID, e.Sentence, e.Incident, e.Cluster, e.Agent = fmt.Sprint(i), "Text.", "inc-1", "prod", event.Agent{ID: "001", Name: "vault-1"}
+		must(t, client.PublishOne(t.Context(), e))
+	}
+	countFindings(t, client)
+	objects, err := snippets.Files.ReadFile(dashboard.FindingsFile)
+	must(t, err)
+
+	asked := 0
+	for _, panel := range gjson.GetBytes(objects, `..#(references.0.type=="index-pattern")#`).Array() {
+		query := gjson.Get(panel.Get("attributes.kibanaSavedObjectMeta.searchSourceJSON").Str, "query.query").Raw
+		for _, agg := range gjson.Get(panel.Get("attributes.visState").Str, "aggs").Array() {
+			field := cmp.Or(agg.Get("params.field").Str, "event.id")
+			body := fmt.Sprintf(`{"size":0,"query":{"query_string":{"query":%s}},"aggs":{"a":{"terms":{"field":%q}}}}`, query, field)
+			answer := ask(t, client, http.MethodPost, "/"+panel.Get("references.0.id").Str+"/_search", body)
+			if answer.Get("aggregations.a.buckets.#").Int() == 0 {
+				t.Errorf("%s has no value of %s", panel.Get("id"), field)
+			}
+			asked++
+		}
+	}
+	if asked == 0 {
+		t.Error("no panel was found")
 	}
 }

@@ -28,6 +28,7 @@ const maxFile = 16 << 20
 // Manager is a manager as its files describe it.
 type Manager struct {
 	Home    string
+	Is5     bool
 	Conf    *ossecconf.File // etc/ossec.conf
 	Version string          // such as 4.14.4; empty where no file says it
 	Cluster Cluster
@@ -54,6 +55,9 @@ type Agent struct {
 
 // Inspect reads a manager's files. The error says which one is missing or cannot be understood.
 func Inspect(home string) (Manager, error) {
+	if Is5(home) {
+		return inspect5(home)
+	}
 	m := Manager{Home: home}
 	text, err := read(m.ConfFile(), "configuration of the manager")
 	if errors.Is(err, fs.ErrNotExist) {
@@ -80,7 +84,12 @@ func read(path, what string) ([]byte, error) {
 }
 
 // ConfFile is the manager's configuration.
-func (m Manager) ConfFile() string { return filepath.Join(m.Home, "etc/ossec.conf") }
+func (m Manager) ConfFile() string {
+	if m.Is5 {
+		return filepath.Join(m.Home, confFile5)
+	}
+	return filepath.Join(m.Home, "etc/ossec.conf")
+}
 
 // WritesAlerts reports whether analysisd writes alerts.json.
 func (m Manager) WritesAlerts() bool { return m.Conf.Value("global", "jsonout_output") != "no" }

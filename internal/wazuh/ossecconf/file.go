@@ -15,6 +15,8 @@ type Kind string
 const (
 	// Host is etc/ossec.conf of a manager or of an agent.
 	Host Kind = "ossec_config"
+	// Manager5 is the wazuh-manager.conf of Wazuh 5.
+	Manager5 Kind = "wazuh_config"
 	// Group is etc/shared/GROUP/agent.conf on a manager, which the agents of the group get.
 	Group Kind = "agent_config"
 )
