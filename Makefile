@@ -271,7 +271,7 @@ test-vaults: ## the same on each supported version of Vault, from conda-forge
 	for version in $(VAULT_VERSIONS); do $(MAKE) --no-print-directory test-vault VAULT_BIN= VAULT_VERSION=$$version; done
 
 .PHONY: docs
-docs: build lab-vault ## write the generated parts of the manual, and the table of rules for enrich scan
+docs: build lab-vault ## write the generated parts of the manual, and the table of rules for enrich scan and Wazuh 5
 	@# one test at a time: others read the pages that are being written
 	$(GO_TEST) -p 1 -parallel 1 ./internal/config ./internal/domain/catalog ./internal/domain/detector ./internal/domain/rules ./internal/notify ./internal/wazuh/dashboard -update
 	$(GO_TEST) -run Reference ./internal/cli/commands -update

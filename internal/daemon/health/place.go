@@ -3,6 +3,7 @@ package health
 import (
 	"maps"
 	"net/url"
+	"path/filepath"
 
 	"custom-vault/internal/config"
 	"custom-vault/internal/domain/catalog"
@@ -21,6 +22,9 @@ func (p Place) Fill(found []catalog.Finding) []catalog.Finding {
 		with := p.of(f.Of)
 		maps.Copy(with, f.With)
 		found[i].With = with
+		if file := p.Config.Wazuh.AlertsFile(); p.Config.Wazuh.Is5() {
+			found[i] = found[i].OnWazuh5(file, filepath.Dir(file))
+		}
 		if p.Config.Store.URL != "" {
 			found[i] = found[i].OnPostgres()
 		}

@@ -65,7 +65,7 @@ type measurement struct {
 // Run measures until ctx ends.
 func (s *Streams) Run(ctx context.Context) {
 	every := s.Config.Wazuh.API.MeasureEvery
-	if s.API == nil || every == 0 {
+	if s.API == nil || every == 0 || s.Config.Wazuh.Is5() {
 		return
 	}
 	s.settings = make(map[wazuh.AgentID]runSettings)
@@ -264,6 +264,8 @@ func (s *Streams) stateOf(agent wazuh.AgentID) (measured bool, reason string) {
 	defer s.mu.Unlock()
 	state, asked := s.states[agent]
 	switch {
+	case s.Config.Wazuh.Is5():
+		return false, "the API of Wazuh 5 has no statistics of logcollector"
 	case s.API == nil:
 		return false, "wazuh.api.addresses is empty"
 	case s.Config.Wazuh.API.MeasureEvery == 0:

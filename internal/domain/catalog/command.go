@@ -21,6 +21,9 @@ func (k Fault) For(f Finding) Fault {
 	if f.With[onPostgres] != "" {
 		k = k.forPostgres()
 	}
+	if f.With[onWazuh5] != "" {
+		k = k.forWazuh5()
+	}
 	if f.With[onOpenBao] != "" {
 		return k.forOpenBao(f.With)
 	}

@@ -117,6 +117,15 @@ func TestALineOfAnotherFormIsAnError(t *testing.T) {
 	}
 }
 
+func BenchmarkTranslate(b *testing.B) {
+	padding := `"client_token":"` + strings.Repeat("a", 1000) + `","accessor"`
+	line := []byte(eventLine("e1", auditLog, strings.Replace(request(0), `"accessor"`, padding, 1)))
+	var translator Translator
+	for b.Loop() {
+		translator.Translate(line)
+	}
+}
+
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(eventLine("e1", auditLog, request(0))))
 	classifier := detection.NewClassifier()

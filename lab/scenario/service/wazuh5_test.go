@@ -156,6 +156,14 @@ func TestASiteMovesToWazuh5WithItsStore(t *testing.T) {
 	if foreign := published(t, s, "foreign-source"); len(foreign) != 1 {
 		t.Errorf("events about the record in another file: %s", foreign)
 	}
+	for _, fault := range runJSON(ctx, t, s, "status").Get("faults").Array() {
+		if fault.Get("code").Str != "foreign-source" || strings.Contains(fault.Raw, "alerts.json") {
+			t.Errorf("status: %s", fault)
+		}
+	}
+	if scanned := runJSON(ctx, t, s, "scan", s.Wazuh5.Engine.File()); scanned.Get("incidents.0.action").Str != "seal" {
+		t.Errorf("scan of the engine's file: %s", scanned)
+	}
 	replayed := runJSON(ctx, t, s, "replay", "--as-set", s.Wazuh5.Engine.File()).Get("results.0")
 	if replayed.Get("same").Int() < story.Reads {
 		t.Errorf("replay of the engine's file: %s", replayed)
