@@ -48,10 +48,12 @@ func parseEngineCursor(cursor Cursor) (engineCursor, error) {
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return engineCursor{}, fmt.Errorf("cursor of the engine's file in the store: %w", err)
 	}
-	for _, bookmark := range []follow.Bookmark{c.At, c.Recount} {
-		if _, err := follow.ParseEngineBookmark(bookmark.String()); err != nil {
+	for _, bookmark := range []*follow.Bookmark{&c.At, &c.Recount} {
+		checked, err := follow.ParseEngineBookmark(bookmark.String())
+		if err != nil {
 			return engineCursor{}, fmt.Errorf("cursor of the engine's file in the store: %w", err)
 		}
+		*bookmark = checked
 	}
 	return c, nil
 }
