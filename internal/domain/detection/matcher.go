@@ -62,8 +62,8 @@ const (
 type Matcher struct {
 	TimedOut int // matches that took too long, and counted as none
 
-	root  *node // for audit records
-	other *node // for all other lines; it is no rule, and has level 0
+	root  *node            // for audit records
+	other *node            // for all other lines; it is no rule, and has level 0
 	cache map[string]*node // by keyFields: the tree without the rules that these fields exclude
 	key   []byte
 	runes []rune

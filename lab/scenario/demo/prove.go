@@ -97,7 +97,9 @@ func (s *stage) proveOrders(tell *teller) error {
 			return err
 		}
 		// The daemon repeats a command that takes long, because the poller may have skipped it.
-		toAnother := func(command gjson.Result) bool { return command.Get("wazuh.active_response.agent_id").Str != site.Agent }
+		toAnother := func(command gjson.Result) bool {
+			return command.Get("wazuh.active_response.agent_id").Str != site.Agent
+		}
 		if len(commands) == 0 || slices.ContainsFunc(commands, toAnother) {
 			return fmt.Errorf("the indexer has the commands %s, expected only some to agent %s", commands, site.Agent)
 		}
