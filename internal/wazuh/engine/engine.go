@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,6 +40,7 @@ type document struct {
 // Translator is for readers that take lines of alerts.json as well as of the engine's file. The zero value is ready to use.
 type Translator struct {
 	classifier *detection.Classifier
+	last       time.Time // of the last event
 }
 
 // Translate returns the alert of an event, which is nil if it has none. It returns any other line as it is.
@@ -53,6 +55,10 @@ func (t *Translator) Translate(line []byte) []byte {
 	if t.classifier == nil {
 		t.classifier = detection.NewClassifier()
 	}
+	if event.At.IsZero() {
+		event.At = t.last
+	}
+	t.last = event.At
 	return event.Alert(t.classifier)
 }
 
@@ -60,19 +66,24 @@ func (t *Translator) Translate(line []byte) []byte {
 func (t *Translator) SawEvents() bool { return t.classifier != nil }
 
 // Parse reads a line of at most alert.MaxLine bytes. Its errors wrap ErrNotEvent.
+//
+// The engine ends a line at the first byte of its text that is not UTF-8, as where the agent has cut a long record within a
+// character. Such an event has the text up to there, and no time: see Date.
 func Parse(line []byte) (*Event, error) {
 	if len(line) > alert.MaxLine {
 		return nil, fmt.Errorf("%w: it has %d bytes", ErrNotEvent, len(line))
 	}
 	var doc document
-	if err := json.Unmarshal(line, &doc); err != nil {
+	err := json.Unmarshal(line, &doc)
+	endsInText := err != nil && json.Unmarshal(slices.Concat(line, []byte(`"}}`)), &doc) == nil
+	if err != nil && !endsInText {
 		return nil, fmt.Errorf("%w: %w", ErrNotEvent, err)
 	}
 	var missing string
 	switch {
 	case doc.Event.Original == nil:
 		missing = "event.original"
-	case doc.Timestamp.IsZero():
+	case doc.Timestamp.IsZero() && !endsInText:
 		missing = "@timestamp"
 	case doc.Wazuh.Event.ID == "":
 		missing = "wazuh.event.id"
@@ -90,6 +101,20 @@ func Parse(line []byte) (*Event, error) {
 		AgentName: doc.Wazuh.Agent.Name,
 		Node:      doc.Wazuh.Cluster.Node,
 	}, nil
+}
+
+// Date gives each event without a time that of the next one, and the last ones now. Events may be nil.
+func Date(events []*Event, now time.Time) {
+	next := now
+	for _, e := range slices.Backward(events) {
+		if e == nil {
+			continue
+		}
+		if e.At.IsZero() {
+			e.At = next
+		}
+		next = e.At
+	}
 }
 
 // alertLine has the members of a line of alerts.json that alert.Parse reads.

@@ -126,11 +126,43 @@ func BenchmarkTranslate(b *testing.B) {
 	}
 }
 
+// A client can choose where the agent cuts its record, so such a line must not hide the request.
+func TestALineThatEndsWithinItsTextIsAnEvent(t *testing.T) {
+	t.Parallel()
+	whole := eventLine("e2", auditLog, strings.Replace(request(1), `"time"`, `"x":"J<END>`, 1))
+	cut, _, _ := strings.Cut(whole, `\u003cEND`)
+	var events []*Event
+	for _, line := range []string{cut, eventLine("e3", auditLog, request(2)), cut} {
+		event, err := Parse([]byte(line))
+		if err != nil {
+			t.Fatal(err)
+		}
+		events = append(events, event)
+	}
+	now := events[1].At.Add(time.Hour)
+	Date(events, now)
+	if !events[0].At.Equal(events[1].At) || !events[2].At.Equal(now) {
+		t.Errorf("dated %s and %s", events[0].At, events[2].At)
+	}
+
+	var translator Translator
+	translator.Translate([]byte(eventLine("e1", auditLog, request(0))))
+	for _, line := range [][]byte{events[0].Alert(detection.NewClassifier()), translator.Translate([]byte(cut))} {
+		a, err := alert.Parse(line)
+		if err != nil {
+			t.Fatalf("%v: %s", err, line)
+		}
+		if !a.Record.Cut || a.Record.Path != "secret/<a>" || a.Record.Auth.Accessor != "a1" || !a.Timestamp.Equal(events[1].At) {
+			t.Errorf("at %s: %+v", a.Timestamp, a.Record)
+		}
+	}
+}
+
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(eventLine("e1", auditLog, request(0))))
 	classifier := detection.NewClassifier()
 	f.Fuzz(func(t *testing.T, line []byte) {
-		if _, err := Parse(line); err == nil {
+		if event, err := Parse(line); err == nil && !event.At.IsZero() {
 			alertOf(t, classifier, string(line))
 		}
 	})

@@ -114,6 +114,7 @@ func parseEvents(items []follow.Item) ([]*engine.Event, []error) {
 			events[i], errs[i] = engine.Parse(items[i].Text)
 		}
 	})
+	engine.Date(events, time.Now().UTC().Truncate(time.Millisecond))
 	return events, errs
 }
 

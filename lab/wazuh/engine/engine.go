@@ -1,5 +1,5 @@
 // Package engine stands in for the way of a log line in Wazuh 5: the agent's batches, the manager's engine with our decoder
-// and our output, and the file that the output writes. It follows the source of beta 5.
+// and our output, and the file that the output writes. It follows the source of beta 5, and is tested against recordings of that engine.
 //
 // It evaluates only as much of the engine's language as ossec-snippets/wazuh5 uses. It has no standard space, sends nothing
 // to the indexer, and deletes no old files.

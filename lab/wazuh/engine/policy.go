@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/goccy/go-yaml"
 )
@@ -28,7 +29,8 @@ func (d document) get(field string) any {
 	return value
 }
 
-// encode leaves out temporary fields. Like the engine it writes the member wazuh first.
+// encode leaves out temporary fields. Like the engine it writes the member wazuh first, and ends at the first byte of the
+// event's text that is not UTF-8.
 func (d document) encode() []byte {
 	tree := make(map[string]any)
 	for field, value := range d {
@@ -45,8 +47,21 @@ func (d document) encode() []byte {
 		object[names[len(names)-1]] = value
 	}
 	wazuh := marshal(tree["wazuh"])
+	if text, _ := d["event.original"].(string); !utf8.ValidString(text) {
+		start := marshal(validPrefix(text))
+		return slices.Concat([]byte(`{"wazuh":`), wazuh, []byte(`,"event":{"original":`), start[:len(start)-1])
+	}
 	delete(tree, "wazuh")
 	return slices.Concat([]byte(`{"wazuh":`), wazuh, []byte(","), marshal(tree)[1:])
+}
+
+func validPrefix(text string) string {
+	for i := range text {
+		if r, size := utf8.DecodeRuneInString(text[i:]); r == utf8.RuneError && size == 1 {
+			return text[:i]
+		}
+	}
+	return text
 }
 
 func marshal(value any) []byte {
@@ -195,9 +210,9 @@ func (p *Policy) apply(d document) bool {
 	if !p.decoder.Enabled || !p.decoder.Check.holds(d) {
 		return false
 	}
-	d["wazuh.integration.name"] = "vault"
+	d["wazuh.integration.name"] = "custom-vault"
 	d["wazuh.integration.category"] = "security"
-	d["wazuh.integration.decoders"] = []string{p.decoder.Name}
+	d["wazuh.integration.decoders"] = []string{"decoder/core-wazuh-message/0", p.decoder.Name}
 	for _, block := range p.decoder.Normalize {
 		if !block.Check.holds(d) {
 			continue
