@@ -543,9 +543,10 @@ build/opensearch3:
 WAZUH5_FILES ?= lab/wazuh/indexer/templates
 
 .PHONY: test-findings
-test-findings: $(OPENSEARCH3) ## try findings, seal commands and the dashboards of Wazuh 5 on a real OpenSearch 3: [WAZUH5_FILES=DIR] [OPENSEARCH3=DIR]
+test-findings: build lab-vault $(OPENSEARCH3) ## try findings, seal commands and the dashboards of Wazuh 5 on a real OpenSearch 3: [WAZUH5_FILES=DIR] [OPENSEARCH3=DIR]
 	WAZUH5_FILES='$(abspath $(WAZUH5_FILES))' bash tools/opensearch.sh '$(OPENSEARCH3)' bash -c \
-		'$(GO_TEST) -count=1 -v ./internal/wazuh/indexer -run OnARealIndexer && cd lab && go test -count=1 ./wazuh/poller'
+		'$(GO_TEST) -count=1 -v ./internal/wazuh/indexer -run OnARealIndexer && cd lab && go test -count=1 ./wazuh/poller && \
+		go test -count=1 ./scenario/wazuh5 -run "Outages|SetupMoves"'
 
 .PHONY: test-dashboard
 test-dashboard: $(OPENSEARCH) ## run each panel's query on a real OpenSearch that holds a company's alerts: COMPANY=DIR [WAZUH_FILES=DIR] [OPENSEARCH=DIR]

@@ -19,7 +19,8 @@ import (
 	"custom-vault/test/golden"
 )
 
-// dashboardAt answers an import as OpenSearch Dashboards does. The tenant private has no index pattern, and the tenant five that of Wazuh 5.
+// dashboardAt answers an import as OpenSearch Dashboards does. The tenant private has no index pattern, and the tenant five
+// that of Wazuh 5.
 func dashboardAt(w http.ResponseWriter, r *http.Request) {
 	file, about, err := r.FormFile("file")
 	if user, password, _ := r.BasicAuth(); user != "admin" || password != "planted" {

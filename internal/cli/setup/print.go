@@ -128,7 +128,8 @@ func (s *Setup) left(m manager.Manager, clusters []config.Cluster) string {
 // howToSeal is the step for a site that has no way to a node.
 func howToSeal(m manager.Manager) (what, command string) {
 	if m.Is5 {
-		return "custom-vault cannot seal Vault yet. Use the direct transport, or else the slower --indexer-commands:", "enrich setup --direct\n"
+		return "custom-vault cannot seal Vault yet. Give each node direct in the configuration (or use the slower --indexer-commands):",
+			"enrich setup --direct\n"
 	}
 	return "custom-vault cannot seal Vault without a user of the Wazuh API. To make one:", "enrich setup --api-password-file FILE\n"
 }

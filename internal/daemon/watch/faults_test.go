@@ -327,7 +327,9 @@ func TestEachComponentReportsItsFaults(t *testing.T) {
 		"events-unseen":       {link(event.Queue{NewestFault: ago(hour)}, 0)},
 		"analysisd-away":      {link(event.Queue{OldestPending: ago(hour)}, hour, refused, publish.Accepted{To: "other"})},
 		"indexer-missing":     {indexerAfter(CheckIndexer(t.Context(), config.Wazuh{Version: "5.0"}), nil, event.Queue{})},
-		"indexer-away":        {indexerAfter(&indexer.Error{}, nil, event.Queue{}), indexerAfter(nil, &indexer.Error{Status: 429}, event.Queue{Pending: 1})},
+		"indexer-away": {
+			indexerAfter(&indexer.Error{}, nil, event.Queue{}), indexerAfter(nil, &indexer.Error{Status: 429}, event.Queue{Pending: 1}),
+		},
 		"indexer-denied":      {indexerAfter(nil, &indexer.Error{Status: 403}, event.Queue{Pending: 1})},
 		"indexer-differs":     {indexerAfter(indexer.ErrUnexpected, nil, event.Queue{})},
 		"indexer-clock":       {indexerAfter(errClockSkew, nil, event.Queue{})},

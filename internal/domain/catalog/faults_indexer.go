@@ -43,7 +43,7 @@ var (
 		Code: "seal-slow", Severity: Note,
 		What: "seal commands reach some nodes through the Wazuh indexer",
 		Why:  "the manager polls for them every 30 seconds and the agent every 10, so a seal and a drill take up to a minute",
-		Do:   "install the direct transport on these nodes",
+		Do:   "give these nodes direct in the configuration, and run enrich setup",
 		Run:  "enrich setup --direct",
 	})
 	EngineOutput = manager.fault(Fault{

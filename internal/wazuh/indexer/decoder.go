@@ -35,21 +35,7 @@ func ShippedDecoder() (Decoder, error) {
 	if err != nil {
 		return Decoder{}, err
 	}
-	var file struct {
-		Name      string   `json:"name"`
-		Enabled   bool     `json:"enabled"`
-		Metadata  metadata `json:"metadata"`
-		Check     string   `json:"check"`
-		Normalize []struct {
-			Check string              `json:"check,omitempty"`
-			Map   []map[string]string `json:"map"`
-		} `json:"normalize"`
-	}
-	if _, err := strictyaml.Read(text, &file, "json"); err != nil {
-		return Decoder{}, err
-	}
-	// Through JSON it gets the types of a decoder from the server, with which it is compared.
-	text, err = json.Marshal(file)
+	text, err = strictyaml.ToJSON(text)
 	if err != nil {
 		return Decoder{}, err
 	}
