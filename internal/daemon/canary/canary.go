@@ -79,6 +79,9 @@ type Canary struct {
 // New makes a canary that has not tested anything yet.
 func New(cfg Config) *Canary { return &Canary{cfg: cfg, back: wait.NewSignal()} }
 
+// SendsEvents reports whether the test includes an event.
+func (c *Canary) SendsEvents() bool { return c.cfg.Event != nil }
+
 // Run tests the chain until ctx ends. The pauses are random, so that an attacker who sees a test learns little about
 // the next one.
 func (c *Canary) Run(ctx context.Context) {

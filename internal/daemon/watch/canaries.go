@@ -87,6 +87,9 @@ func (all Canaries) EventCame(id string) {
 func (all Canaries) Report(r *catalog.Report, seals *sealwatch.Watch) {
 	for cluster, c := range all {
 		trip := c.Trip()
+		if !c.SendsEvents() {
+			trip.Event.Tried = true // or a fault from before the move to Wazuh 5 would never end
+		}
 		trip.KeepUntested(r, cluster)
 		if !seals.Status(cluster).Sealed && !r.Has(catalog.SealedByUs, cluster) {
 			trip.Report(r, cluster)

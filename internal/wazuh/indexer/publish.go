@@ -22,9 +22,14 @@ const (
 // searchedIndices is how many of the newest backing indices are searched for an earlier copy of a finding. Each holds 20 GB.
 const searchedIndices = 8
 
+// publishTimeout bounds all requests of a batch, at all addresses. The daemon takes a publisher for stuck after a minute.
+const publishTimeout = 40 * time.Second
+
 // Publish stores each event as a finding, unless the indexer has it already. If err is nil, results has an entry for each row: nil
 // if the finding is there, an *event.LossError if the row is invalid, or else why the indexer rejected it.
 func (c *Client) Publish(ctx context.Context, rows []event.Row) (results []error, err error) {
+	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
+	defer cancel()
 	results = make([]error, len(rows))
 	var findings []finding
 	for i, row := range rows {

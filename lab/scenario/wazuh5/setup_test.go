@@ -277,7 +277,8 @@ func TestTheDaemonsLoginMayOnlyCreateFindings(t *testing.T) {
 	roots.AppendCertsFromPEM([]byte(read(t, h.indexer.CAFile)))
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}}
 	create := func(stream string) int {
-		request, err := http.NewRequest(http.MethodPut, h.indexer.URL+"/"+stream+"/_create/a", strings.NewReader(`{"@timestamp":"2026-01-01T00:00:00Z"}`))
+		body := strings.NewReader(`{"@timestamp":"2026-01-01T00:00:00Z"}`)
+		request, err := http.NewRequest(http.MethodPut, h.indexer.URL+"/"+stream+"/_create/a", body)
 		must(t, err)
 		request.SetBasicAuth("custom-vault", strings.TrimSpace(read(t, filepath.Join(h.dir, "etc/secrets/wazuh-indexer-password"))))
 		answer, err := client.Do(request)

@@ -22,7 +22,8 @@ import (
 func quick() site.Wazuh5Config {
 	const pause = 50 * time.Millisecond
 	return site.Wazuh5Config{
-		Batch: pause, Poll: pause, KeepAlive: pause, Indexer: indexer.Config{Upstream: os.Getenv("INDEXER"), Templates: os.Getenv("WAZUH5_FILES")},
+		Batch: pause, Poll: pause, KeepAlive: pause,
+		Indexer: indexer.Config{Upstream: os.Getenv("INDEXER"), Templates: os.Getenv("WAZUH5_FILES")},
 	}
 }
 

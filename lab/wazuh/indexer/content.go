@@ -39,7 +39,7 @@ func newContent() *Content {
 		c.spaces[name] = space{"integrations": {}, "decoders": {}, "policy": {policyID: {
 			"id": policyID, "enabled": name == "draft", "integrations": []any{}, "filters": []any{}, "enrichments": []any{},
 			"index_unclassified_events": false, "index_discarded_events": false,
-			"metadata": object{"title": "Custom space", "author": "Custom", "description": "Custom space", "documentation": "", "references": []any{}},
+			"metadata": object{"title": "Custom", "author": "Custom", "description": "Custom", "documentation": "", "references": []any{}},
 		}}}
 	}
 	c.handle("POST /{index}/_search", c.search)
