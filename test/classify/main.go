@@ -31,7 +31,9 @@ func main() {
 				log.Fatal(err)
 			}
 			fmt.Fprintf(out, "%s\n", event.Alert(classifier))
-		} else if !line.Read(in.Bytes()) {
+			continue
+		}
+		if !line.Read(in.Bytes()) {
 			fmt.Fprintln(out, "none")
 		} else if rule := matcher.Match(&line); rule.Level == 0 {
 			fmt.Fprintln(out, 0, 0) // analysisd does not tell which rule it was

@@ -105,8 +105,8 @@ func TestWazuh5DecidesAsWazuh4(t *testing.T) {
 	program := alertsProgram(t)
 	for _, story := range []string{"insider-list-then-read", "break-glass-root-child"} {
 		var out bytes.Buffer
-		args := []string{"-parity", filepath.Join(stories, story), "-wazuh5", "-restart", "1", "-alerts", program, "-pack", "../../ossec-snippets"}
-		if code := run(t.Context(), args, &out, &out); code != 0 {
+		args := []string{"-parity", filepath.Join(stories, story), "-restart", "1", "-alerts", program, "-pack", "../../ossec-snippets"}
+		if code := run(t.Context(), append(args, "-wazuh5"), &out, &out); code != 0 {
 			t.Errorf("%s: exit code %d: %s", story, code, out.String())
 		}
 	}

@@ -41,7 +41,9 @@ func (m *Member) collect(ctx context.Context, tried func()) {
 // left. late says that an attempt has failed since the start.
 func (m *Member) files(ctx context.Context, late bool) (inbox.Files, error) {
 	cfg := m.config()
-	files := inbox.Files{Alerts: cfg.Wazuh.AlertsFile(), Journal: cfg.Wazuh.JournalDir(), NoHook: !cfg.Wazuh.HasHook(), Engine: cfg.Wazuh.Is5()}
+	files := inbox.Files{
+		Alerts: cfg.Wazuh.AlertsFile(), Journal: cfg.Wazuh.JournalDir(), NoHook: !cfg.Wazuh.HasHook(), Engine: cfg.Wazuh.Is5(),
+	}
 	if err := m.db.Join(ctx, m.name); err != nil {
 		return files, err
 	}

@@ -135,7 +135,8 @@ func TestRestartsAndRotationsChangeNoAlert(t *testing.T) {
 			cursor = batch.Cursor
 		}
 		f.check(steady.Close())
-		if len(want) != f.events || len(f.reported) > 0 || !slices.ContainsFunc(want, func(a *alert.Alert) bool { return a.Rule.ID == "100617" }) {
+		counted := slices.ContainsFunc(want, func(a *alert.Alert) bool { return a.Rule.ID == "100617" })
+		if len(want) != f.events || len(f.reported) > 0 || !counted {
 			t.Fatalf("seed %d: %d alerts of %d events, or none of rule 100617; reported: %v", seed, len(want), f.events, f.reported)
 		}
 		if !slices.EqualFunc(got, want, func(a, b *alert.Alert) bool { return a.Key == b.Key }) {
