@@ -126,7 +126,8 @@ var keyInText = regexp.MustCompile("(?m)(?:^|[\\s`(])((?:wazuh|clusters\\[\\]|lo
 // Whoever looks for a key that a page names has to find it.
 func TestTheDocumentationNamesNoKeyThatIsNone(t *testing.T) {
 	t.Parallel()
-	known := map[string]bool{"store.json": true, "wazuh.manager": true} // a file, and a service of wazuh-docker
+	// A file, a service of wazuh-docker, and a field of a finding.
+	known := map[string]bool{"store.json": true, "wazuh.manager": true, "wazuh.rule.level": true}
 	for _, key := range Reference() {
 		known[key.Path] = true
 	}
