@@ -20,12 +20,17 @@ func (f *Follower) forgetVanishedNewest(all []entry) {
 	}
 }
 
-// isNewestRemade reports whether the newest file is held empty, and its name now stands for a file that is not held.
+// isNewestRemade reports whether nothing was read under the newest name, and it now stands for a file that is not held.
 func (f *Follower) isNewestRemade() bool {
-	isHeldEmpty := slices.ContainsFunc(f.held, func(t *tail) bool { return t.dated && t.key == f.newest && t.readTo() == 0 })
-	if !isHeldEmpty {
+	isNewest := func(t *tail) bool { return t.dated && t.key == f.newest }
+	wasRead := func(t *tail) bool { return isNewest(t) && t.readTo() > 0 }
+	if !slices.ContainsFunc(f.held, isNewest) || slices.ContainsFunc(f.held, wasRead) {
 		return false
 	}
-	info, err := os.Lstat(f.layout.path(f.layout.name(f.newest)))
+	path := f.layout.path(f.layout.name(f.newest))
+	info, err := os.Lstat(path)
+	if gone(err) {
+		info, err = os.Lstat(path + ".gz")
+	}
 	return err == nil && info.Mode().IsRegular() && f.holding(identify(info)) == nil
 }

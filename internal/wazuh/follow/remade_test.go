@@ -49,6 +49,16 @@ func TestANameThatIsUsedAgainIsRead(t *testing.T) {
 			got, _ = now(f)
 			expect(t, got)
 		})
+		t.Run(name+", and is compressed while the reader is held up", func(t *testing.T) {
+			t.Parallel()
+			m, f, _ := begin(t)
+			useAgain(m)
+			m.compress(c.used)
+			got, _ := now(f)
+			expect(t, got, "a", "b")
+			got, _ = now(f)
+			expect(t, got)
+		})
 		t.Run(name+", after a start while it was gone", func(t *testing.T) {
 			t.Parallel()
 			m, _, after := begin(t)
