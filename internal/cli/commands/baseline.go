@@ -56,11 +56,11 @@ func teach(ctx context.Context, daemon *api.Client, cluster string, result scan.
 	for _, identity := range result.Usage.Fresh.Identities {
 		requests += identity.Requests
 	}
-	said = fmt.Sprintf("the daemon imported %d of %d baselines; it keeps its own where they cover as much history\n", taken, len(rows))
-	said += fmt.Sprintf("the usage index got %s; periods that it already had were skipped", display.Count(requests, "request"))
+	said = fmt.Sprintf("the usage index got %s; periods that it already had were skipped", display.Count(requests, "request"))
 	if result.Usage.Incomplete {
 		said += "; the end of the log did not fit, so scan the later files again"
 	}
+	said += fmt.Sprintf("\nthe daemon imported %d of %d baselines; it keeps its own where they cover as much history", taken, len(rows))
 	return said, nil
 }
 
