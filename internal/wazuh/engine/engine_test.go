@@ -158,6 +158,18 @@ func TestALineThatEndsWithinItsTextIsAnEvent(t *testing.T) {
 	}
 }
 
+func TestALineMayEndAnywhereInItsText(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{"", "2026-11-24T14:13:39.663Z [WARN]  core: J", `ends in a backslash \`} {
+		whole := eventLine("e1", serverLog, text)
+		cut, _, _ := strings.Cut(whole, `"},"@timestamp"`)
+		event, err := Parse([]byte(cut))
+		if err != nil || string(event.Text) != text {
+			t.Errorf("%q: %+v, %v", text, event, err)
+		}
+	}
+}
+
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(eventLine("e1", auditLog, request(0))))
 	classifier := detection.NewClassifier()
