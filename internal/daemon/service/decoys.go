@@ -117,7 +117,9 @@ func (n *NewDecoy) Normalize() error {
 	n.Place = strings.TrimPrefix(n.Place, "/")
 	parts := strings.Split(n.Place, "/")
 	isPattern := strings.ContainsAny(n.Place, "*+")
-	if len(parts) < 2 || slices.Contains(parts, "") || isPattern || strings.HasPrefix(n.Place, "-") {
+	hasMountAndName := len(parts) >= 2 && !slices.Contains(parts, "")
+	looksLikeFlag := strings.HasPrefix(n.Place, "-")
+	if !hasMountAndName || isPattern || looksLikeFlag {
 		return errors.New("the place of a decoy secret is its mount and name, without wildcards, such as secret/payments/legacy-db")
 	}
 	return nil

@@ -93,7 +93,10 @@ func (l *lessons) add(part Lesson) (all gathered, err error) {
 }
 
 func (l *lessons) drop() {
-	if l.scan, l.parts, l.all = "", 0, (gathered{}); l.expires != nil {
+	l.scan = ""
+	l.parts = 0
+	l.all = gathered{}
+	if l.expires != nil {
 		l.expires.Stop()
 	}
 }

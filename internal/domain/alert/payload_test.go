@@ -37,8 +37,8 @@ func FuzzPayload(f *testing.F) {
 	f.Add(`{"data":{"db":{"password":"hmac-sha256:1"},"hosts":["hmac-sha256:2",5432],"old":null},"metadata":{"version":4}}`)
 	f.Add(`{"password":"in clear","a":[[{"b":true}]]}`)
 	f.Fuzz(func(t *testing.T, data string) {
-		if !json.Valid([]byte(data)) { // a payload is part of a valid record
-			t.Skip()
+		if !json.Valid([]byte(data)) {
+			t.Skip("a payload is part of a valid record")
 		}
 		p := Payload{Sent: []byte(strings.TrimSpace(data)), Answer: []byte(strings.TrimSpace(data))}
 		for _, content := range []Content{p.Written(true), p.Written(false), p.Returned(true), p.Returned(false)} {

@@ -41,7 +41,9 @@ func Verify(histories []History, exposure Exposure, rekeyed []time.Time) Rotatio
 		r := histories[i].verify(exposure, rekeyed)
 		exposed = append(exposed, r.Exposed...)
 		isSameWrite := r.At.Sub(best.At).Abs() < overtaking
-		if isSameWrite && best.Outcome == Unverified || !isSameWrite && r.At.After(best.At) {
+		isClearer := isSameWrite && best.Outcome == Unverified
+		isLaterWrite := !isSameWrite && r.At.After(best.At)
+		if isClearer || isLaterWrite {
 			best = r
 		}
 	}

@@ -200,7 +200,7 @@ func splitLast(path string) (parent, last string) {
 	return path[:max(at, 0)], path[at+1:]
 }
 
-// login names the role of a login. Whoever creates a secret id can set any metadata but role_name, so each method has its own key.
+// login names the role of a login. The creator of a secret id can set any metadata but role_name, so each method has its own key.
 func login(r *alert.Record) (Access, bool) {
 	folder, key := "role/", "role"
 	switch r.MountType {

@@ -83,7 +83,9 @@ func (n *Identity) merge(other *Identity) {
 	n.Capped = n.Capped || other.Capped
 	n.First = earlier(n.First, other.First)
 	newer := !other.Last.Before(n.Last)
-	if (other.Verified && !n.Verified) || (other.Verified == n.Verified && newer) {
+	isFirstVerified := other.Verified && !n.Verified
+	isNewerName := other.Verified == n.Verified && newer
+	if isFirstVerified || isNewerName {
 		n.Name = other.Name
 		n.Verified = other.Verified
 	}

@@ -18,7 +18,7 @@ type indexer struct {
 	isFull  bool // later requests are missing
 
 	counted usage.Spans
-	fresh   *usage.Index // of the requests outside counted; nil: nobody wants it
+	fresh   *usage.Index // of the requests outside counted; nil without --learn
 }
 
 func newIndexer(opts Options) *indexer {
