@@ -62,10 +62,10 @@ func TestTheManualShowsRealOutput(t *testing.T) {
 
 	d.readDecoy(t, users["test-1"])
 	d.untilIncident(t, "test-1", "open")
-	tr.run("sudo enrich incident show last", lineRange(1, 8))
+	tr.run("sudo enrich incident show last", firstLines(8))
 	tr.compare("quickstart.md", "observed")
 	d.copyAlerts(t, tr.files["alerts.json"], func(gjson.Result) bool { return true })
-	tr.run("sudo enrich replay --report /var/lib/custom-vault/replay.json alerts.json", lineRange(4, 6))
+	tr.run("sudo enrich replay --report /var/lib/custom-vault/replay.json alerts.json", afterHeader(firstLines(3)))
 	tr.compare("quickstart.md", "replay")
 
 	stop()
@@ -73,7 +73,7 @@ func TestTheManualShowsRealOutput(t *testing.T) {
 	d.mustServe(t)
 	token := d.readDecoy(t, users["test-2"])
 	d.untilIncident(t, "test-2", "contained")
-	tr.run("sudo enrich incident show last", lineRange(1, 8))
+	tr.run("sudo enrich incident show last", firstLines(8))
 	tr.compare("quickstart.md", "contained")
 	if _, err := token.LookupSelf(t.Context()); vault.StatusOf(err) != http.StatusForbidden {
 		t.Errorf("Vault still accepts the token: %v", err)
@@ -89,7 +89,7 @@ func TestTheManualShowsRealOutput(t *testing.T) {
 	d.copyAlerts(t, tr.files["alert.json"], func(alert gjson.Result) bool {
 		return alert.Get("rule.id").Str == "100611" && alert.Get("data.request.path").Str == "secret/data/"+decoy
 	})
-	tr.run("sudo enrich explain --rules article --why-not seal alert.json", lineRange(1, 3))
+	tr.run("sudo enrich explain --rules article --why-not seal alert.json", firstLines(3))
 	tr.compare("rules.md", "explain")
 }
 

@@ -27,15 +27,18 @@ const ellipsis = "…\n"
 
 func whole(output string) string { return output }
 
-// lineRange selects from first to last, which count from 1.
-func lineRange(first, last int) excerpt {
+func firstLines(count int) excerpt {
 	return func(output string) string {
 		lines := slices.Collect(strings.Lines(output))
-		text := strings.Join(lines[min(first-1, len(lines)):min(last, len(lines))], "") + ellipsis
-		if first > 1 {
-			return ellipsis + text
-		}
-		return text
+		return strings.Join(lines[:min(count, len(lines))], "") + ellipsis
+	}
+}
+
+// afterHeader skips the first paragraph, whose length can differ from run to run.
+func afterHeader(shorten excerpt) excerpt {
+	return func(output string) string {
+		_, body, _ := strings.Cut(output, "\n\n")
+		return ellipsis + shorten(body)
 	}
 }
 
