@@ -112,7 +112,7 @@ func responseLevel(r *Response) int {
 	case "failed", "partly", "unproved", "stuck", "reopened":
 		return 14
 	case "held", "cancelled":
-		if strings.Contains(r.Detail, "somebody has unsealed it") {
+		if strings.Contains(r.Detail, escalation.UnsealedSince) {
 			return 12
 		}
 		return 8
