@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/netip"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -79,7 +80,8 @@ func open(cfg config.Config, cluster config.Cluster, ca []byte, own conn.Own, lo
 func logAs(code string, log logrus.FieldLogger) report.Func {
 	return func(what any) {
 		if entry, ok := what.(report.Entry); ok {
-			entry.Text = code + ": " + entry.Text
+			// Some lines of a connection have the code of the lookups already.
+			entry.Text = code + ": " + strings.TrimPrefix(entry.Text, "lookup: ")
 			logs.Write(log, entry)
 		}
 	}
