@@ -74,28 +74,46 @@ func restoreDatabase(t *testing.T, server *postgres.Server, file string) {
 }
 
 // includesInAnyOrder reports whether got has each value of want. Each item of a list needs an item of its own.
-func includesInAnyOrder(path string, got, want gjson.Result) bool {
+func includesInAnyOrder(path string, got, want gjson.Result) (reworded []rewording, ok bool) {
 	switch {
 	case want.IsArray():
 		left := got.Array()
 		for _, item := range want.Array() {
-			i := slices.IndexFunc(left, func(candidate gjson.Result) bool { return includesInAnyOrder(path, candidate, item) })
+			i, found := closestItem(path, left, item)
 			if i < 0 {
-				return false
+				return nil, false
 			}
+			reworded = append(reworded, found...)
 			left = slices.Delete(left, i, i+1)
 		}
-		return true
+		return reworded, true
 	case want.IsObject():
 		fields := got.Map()
 		for key, field := range want.Map() {
-			if !includesInAnyOrder(path+"."+key, fields[key], field) {
-				return false
+			found, ok := includesInAnyOrder(path+"."+key, fields[key], field)
+			if !ok {
+				return nil, false
 			}
+			reworded = append(reworded, found...)
 		}
-		return true
+		return reworded, true
+	case isReworded(path, want.Str, got.Str):
+		return []rewording{{want.Str, got.Str}}, true
 	}
-	return isReworded(path, want.Str, got.Str) || (want.Type == got.Type && want.String() == got.String())
+	return nil, want.Type == got.Type && want.String() == got.String()
+}
+
+// closestItem returns the index of the candidate that includes want with the fewest rewordings, or -1.
+func closestItem(path string, candidates []gjson.Result, want gjson.Result) (index int, reworded []rewording) {
+	index = -1
+	for i, candidate := range candidates {
+		found, ok := includesInAnyOrder(path, candidate, want)
+		if ok && (index < 0 || len(found) < len(reworded)) {
+			index = i
+			reworded = found
+		}
+	}
+	return index, reworded
 }
 
 func TestPostgresStoreOfEachReleaseLoadsWhole(t *testing.T) {

@@ -63,8 +63,9 @@ var corrections = map[string]map[string]string{"0.1.0": {
 	"explained.json.25.against.revoke.1": "", "explained.json.25.against.disable.1": "",
 }}
 
-// wantValues fails for each value of want that got lacks, or has otherwise. got may have more.
-func wantValues(t *testing.T, corrected map[string]string, path string, want, got gjson.Result) {
+// wantValues fails for each value of want that got lacks, or has otherwise. got may have more. It returns the
+// reworded sentences.
+func wantValues(t *testing.T, corrected map[string]string, path string, want, got gjson.Result) (reworded []rewording) {
 	t.Helper()
 	if right, ok := corrected[path]; ok {
 		want = gjson.Parse(right)
@@ -84,20 +85,22 @@ func wantValues(t *testing.T, corrected map[string]string, path string, want, go
 			}
 			if len(items) == 0 {
 				t.Errorf("%s has %d items, the release had %d", path, len(got.Array()), len(want.Array()))
-				return
+				return reworded
 			}
-			wantValues(t, corrected, at, item, items[0])
+			reworded = append(reworded, wantValues(t, corrected, at, item, items[0])...)
 			items = items[1:]
 		}
 	case want.IsObject():
 		fields := got.Map()
 		for key, field := range want.Map() {
-			wantValues(t, corrected, path+"."+key, field, fields[key])
+			reworded = append(reworded, wantValues(t, corrected, path+"."+key, field, fields[key])...)
 		}
 	case isReworded(path, want.Str, got.Str):
+		return []rewording{{want.Str, got.Str}}
 	case want.Type != got.Type || want.String() != got.String():
 		t.Errorf("%s is %s, the release had %s", path, got.Raw, want.Raw)
 	}
+	return reworded
 }
 
 func TestTheStoreOfEachReleaseLoadsWhole(t *testing.T) {
@@ -122,12 +125,16 @@ func wantStoreLoaded(t *testing.T, s installation, recorded string) {
 		t.Errorf("the daemon did not load all: %s", log)
 	}
 	corrected := corrections[strings.TrimPrefix(recorded, "testdata/")]
+	var reworded []rewording
 	for file, got := range stored(t, s) {
 		want := gjson.Parse(read(t, recorded, "stored", file))
 		// PostgreSQL returns the alerts of one millisecond in any order.
-		if filepath.Base(recorded) != "postgres" || !includesInAnyOrder(file+".", gjson.Parse(got), want) {
-			wantValues(t, corrected, file, want, gjson.Parse(got))
+		found, isIncluded := includesInAnyOrder(file+".", gjson.Parse(got), want)
+		if filepath.Base(recorded) != "postgres" || !isIncluded {
+			found = wantValues(t, corrected, file, want, gjson.Parse(got))
 		}
+		reworded = append(reworded, found...)
 	}
+	checkRewordings(t, reworded)
 	s.must(t, "ledger", "verify")
 }
