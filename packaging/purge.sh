@@ -24,6 +24,9 @@ if [ "$role" = manager ]; then
       esac
     done < $home/queue/custom-vault/ruleset.sha256
   fi
+  if [ -e $home/queue/custom-vault/log-mode-changed ]; then
+    setpriv --reuid wazuh --regid wazuh --clear-groups chmod g-w $home/logs/integrations.log 2>/dev/null || true
+  fi
   rm -rf /etc/custom-vault /var/lib/custom-vault /var/backups/custom-vault $home/queue/custom-vault
   if [ -f $conf ] && grep -q "$jobs" $conf; then
     sed -i "\\|^[[:space:]]*$jobs[[:space:]]*\$|d; s|$jobs||" $conf

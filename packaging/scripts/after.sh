@@ -8,7 +8,9 @@ if [ "$role" = manager ] && [ ! -e /var/wazuh-manager/etc/wazuh-manager.conf ]; 
   /usr/bin/enrich ruleset install ||
     echo "custom-vault is installed, but the decoders and rules are those of before. Do what is said above, then run: enrich ruleset install" >&2
   # Wazuh's installer leaves it at 0640. As user wazuh, because that user could have put a link there.
-  setpriv --reuid wazuh --regid wazuh --clear-groups chmod g+w /var/ossec/logs/integrations.log 2>/dev/null || true
+  if [ -n "$(setpriv --reuid wazuh --regid wazuh --clear-groups chmod --changes g+w /var/ossec/logs/integrations.log 2>/dev/null)" ]; then
+    : > /var/ossec/queue/custom-vault/log-mode-changed # for the purge
+  fi
 fi
 if [ "$role" = manager ]; then
   [ -d /var/backups/custom-vault ] || echo "to prepare Wazuh for custom-vault, run: enrich setup"
@@ -27,8 +29,9 @@ if [ "$role" = agent ]; then
   size=$(sed -n 's/^logcollector\.queue_size=[[:space:]]*\([0-9][0-9]*\).*/\1/p' $options 2>/dev/null | head -n 1)
   if [ "${size:-0}" -lt 100000 ]; then
     [ -e $options ] || install -m 0640 -o root -g wazuh /dev/null $options
-    [ -s $options ] || echo >> $options
-    sed -i '1i # custom-vault: room for bursts of audit lines\nlogcollector.queue_size=100000' $options
+    lines='# custom-vault: room for bursts of audit lines\nlogcollector.queue_size=100000'
+    # sed inserts nothing into an empty file.
+    if [ -s $options ]; then sed -i "1i $lines" $options; else printf '%b\n' "$lines" > $options; fi
     echo "the agent's queue for log lines is larger after: systemctl restart wazuh-agent"
   fi
   # By default logcollector looks for a rotated file every 64 s, and sends nothing of the new one until then.

@@ -25,7 +25,7 @@ func runScript(t *testing.T, root, role, name string) {
 func TestThePackageEnlargesLogcollectorsQueue(t *testing.T) {
 	t.Parallel()
 	for before, want := range map[string]string{
-		"# local\n": "100000", "logcollector.queue_size=2048\n": "100000", "logcollector.queue_size=220000\n": "220000",
+		"": "100000", "# local\n": "100000", "logcollector.queue_size=2048\n": "100000", "logcollector.queue_size=220000\n": "220000",
 	} {
 		root := t.TempDir()
 		options := filepath.Join(root, "var/ossec/etc/local_internal_options.conf")
@@ -52,6 +52,7 @@ func TestTheDaemonMayWriteItsLogAndNotCommandAgents(t *testing.T) {
 	root := t.TempDir()
 	log := filepath.Join(root, "var/ossec/logs/integrations.log")
 	must(t, os.MkdirAll(filepath.Dir(log), 0o700))
+	must(t, os.MkdirAll(filepath.Join(root, "var/ossec/queue/custom-vault"), 0o700))
 	must(t, os.WriteFile(log, nil, 0o640))
 	runScript(t, root, "manager", "scripts/after.sh")
 	if info, err := os.Stat(log); err != nil || info.Mode()&0o020 == 0 {
@@ -59,5 +60,25 @@ func TestTheDaemonMayWriteItsLogAndNotCommandAgents(t *testing.T) {
 	}
 	if unit, err := os.ReadFile("../../../packaging/custom-vault.service"); !strings.Contains(string(unit), "\nInaccessiblePaths=-/var/ossec/queue/alerts\n") {
 		t.Errorf("the unit does not hide queue/alerts/ar: %v", err)
+	}
+}
+
+func TestAPurgeRestoresTheModeOfWazuhsLog(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []os.FileMode{0o600, 0o640, 0o660} {
+		root := t.TempDir()
+		log := filepath.Join(root, "var/ossec/logs/integrations.log")
+		must(t, os.MkdirAll(filepath.Dir(log), 0o700))
+		must(t, os.MkdirAll(filepath.Join(root, "var/ossec/queue/custom-vault"), 0o700))
+		must(t, os.WriteFile(log, nil, mode))
+		must(t, os.Chmod(log, mode))
+		runScript(t, root, "manager", "scripts/after.sh")
+		runScript(t, root, "manager", "scripts/after.sh") // an upgrade
+		runScript(t, root, "manager", "purge.sh")
+		info, err := os.Stat(log)
+		must(t, err)
+		if info.Mode() != mode {
+			t.Errorf("mode %v became %v", mode, info.Mode())
+		}
 	}
 }
