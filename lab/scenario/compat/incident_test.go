@@ -38,7 +38,7 @@ func read(t testing.TB, path ...string) string {
 
 func releases(t *testing.T) []string {
 	t.Helper()
-	folders, err := filepath.Glob("testdata/*")
+	folders, err := filepath.Glob("testdata/[0-9]*")
 	if len(folders) == 0 {
 		t.Fatalf("no release is recorded: %v", err)
 	}
