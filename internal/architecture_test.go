@@ -61,7 +61,7 @@ var limits = []limit{
 // names: os/user, os/signal, io/ioutil.
 var pure = in("bufio", "bytes", "cmp", "container", "crypto/hmac", "crypto/sha256", "encoding", "errors", "fmt", "hash", "io$", "iter",
 	"maps", "math$", "math/bits", "net/netip", "path$", "reflect", "regexp", "slices", "sort", "strconv", "strings", "sync", "time",
-	"unicode", "unique")
+	"unicode", "unique", "golang.org/x/text/unicode/norm")
 
 const stdlib = "$stdlib"
 

@@ -169,13 +169,17 @@ func TestAValueIsFoundAsPeopleSaveIt(t *testing.T) {
 		"s3c=ret": {
 			"s3c=ret", "s3c=ret\n", "s3c=ret\r\n", "\n  s3c=ret \t\n\n", "\u00a0s3c=ret", `"s3c=ret"`, "“s3c=ret”", "PASS=s3c=ret\n",
 			"export DB_PASS='s3c=ret'", "password: s3c=ret", `  "password": "s3c=ret",`, "Authorization: Bearer s3c=ret", "X-Vault-Token: s3c=ret",
+			`PASS="s3c=ret"  # checked`, "password = s3c=ret ; old", `"password": "s3c=ret", // old`, "# prod\r\nPASS=s3c=ret\r\n",
 		},
-		" padded ": {" padded \r\n"},
-		"line\n":   {"line"},
-		pem:        {strings.TrimSpace(pem), strings.ReplaceAll(pem, "\n", "\r\n"), pem + "\n"},
+		"a #b":      {"a #b", "PASS=a #b", `PASS="a #b"`, `PASS="a #b" # checked`},
+		"#a":        {"#a\n", "PASS=#a"},
+		"p\u00e4ss": {"pa\u0308ss", "PASS='pa\u0308ss'"},
+		" padded ":  {" padded \r\n"},
+		"line\n":    {"line"},
+		pem:         {strings.TrimSpace(pem), strings.ReplaceAll(pem, "\n", "\r\n"), pem + "\n"},
 	} {
 		for _, input := range inputs {
-			if got := Spellings(input); !slices.Contains(got, value) || len(got) > 8 {
+			if got := Spellings(input); !slices.Contains(got, value) || len(got) > 12 {
 				t.Errorf("%q: %q", input, got)
 			}
 		}
@@ -190,7 +194,7 @@ func FuzzSpellings(f *testing.F) {
 	f.Add("Authorization: Bearer hvs.CAESIA")
 	f.Add("-----BEGIN KEY-----\r\nabc\r\n")
 	f.Fuzz(func(t *testing.T, input string) {
-		const most = 8
+		const most = 12
 		got := Spellings(input)
 		isBlank := strings.TrimSpace(input) == ""
 		if len(got) > most || slices.Contains(got, input) == isBlank || slices.Contains(got, "") {
