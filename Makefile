@@ -287,6 +287,7 @@ WITH_GOLDEN = $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}'
 .PHONY: golden
 golden: docs ## after a rewording: write the golden files and the generated parts of the manual
 	$(GO_TEST) -p 1 -parallel 1 $(WITH_GOLDEN) -update
+	$(GO_TEST) ./internal/wazuh/ossecconf -update
 	$(LAB_TEST) -p 1 $(WITH_GOLDEN) -update
 
 .PHONY: fmt
@@ -502,8 +503,16 @@ packages: ## build what people install, into build/packages: deb, rpm, tar.gz, a
 host-packages:
 	@$(MAKE) --no-print-directory packages ARCH=$$(go env GOHOSTARCH)
 
+RELEASE := build/release-0.2.0
+
+$(RELEASE)/build/packages/SHA256SUMS:
+	rm -rf $(RELEASE)
+	git clone -q --no-checkout . $(RELEASE)
+	git -C $(RELEASE) checkout -q b74f1de0
+	$(MAKE) --no-print-directory -C $(RELEASE) host-packages VERSION=0.2.0
+
 .PHONY: test-packages
-test-packages: host-packages ## install, upgrade, remove and purge the packages in fresh Debian systems, as root
+test-packages: host-packages $(RELEASE)/build/packages/SHA256SUMS ## install, upgrade, remove and purge the packages in fresh Debian systems, as root
 	@bash packaging/test/packages.sh
 
 .PHONY: test-systemd

@@ -35,6 +35,8 @@ if [ ! build/lower/SHA256SUMS -nt build/packages/SHA256SUMS ]; then
   say "building packages of a lower version, from the same programs"
   build/bin/packages -version 0.0.0~a -arch "$arch" -programs "build/programs/$arch" -out build/lower >/dev/null
 fi
+released=build/release-0.2.0/build/packages
+if [ ! -e $released/SHA256SUMS ]; then fail "the packages of 0.2.0 are missing: run make test-packages"; fi
 new=$(cd build/packages && ls custom-vault_*_"$arch".deb)
 new_agent=$(cd build/packages && ls custom-vault-agent_*_"$arch".deb)
 old=custom-vault_0.0.0~a_$arch.deb
@@ -127,6 +129,21 @@ must dpkg -P custom-vault-agent
 state | diff "$work/before" - >"$work/out" || fail "this is other than before, after the agent's package was purged"
 say "deb: the agent's package, installed and purged"
 
+# The package of 0.2.0 owns files below /var/ossec, which the package manager deletes in an upgrade.
+fresh released
+wazuh
+cp -r $released "$root/root/old"
+must sh -c 'dpkg -i /root/old/*.deb'
+must systemctl enable --now custom-vault
+serves
+must dpkg -i "/root/$new" "/root/$new_agent"
+as_listed manager
+as_listed agent
+cmp "$root/var/ossec/integrations/custom-vault" "build/programs/$arch/custom-vault" || fail "the hook is not the new one"
+serves
+must systemctl stop custom-vault
+say "deb: upgraded from 0.2.0"
+
 fresh wazuh5
 must groupadd --system wazuh-manager
 must install -d -m 0750 -g wazuh-manager /var/wazuh-manager /var/wazuh-manager/etc
@@ -170,6 +187,15 @@ rpm_in -e custom-vault custom-vault-agent || fail "rpm -e, after the purge"
 diff <(grep -v ^d "$work/before") <(state | grep -v ^d) >"$work/out" || fail "this is other than before, after the purge"
 [ ! -e "$root/usr/share/custom-vault" ] || fail "rpm: /usr/share/custom-vault is still there"
 say "rpm: installed, upgraded, a lower version refused, removed, purged"
+
+fresh released-rpm
+wazuh
+rpm_in -i $released/*.rpm || fail "rpm -i, 0.2.0"
+rpm_in -U build/packages/*.rpm || fail "rpm -U, from 0.2.0"
+as_listed manager
+as_listed agent
+cmp "$root/var/ossec/integrations/custom-vault" "build/programs/$arch/custom-vault" || fail "rpm: the hook is not the new one"
+say "rpm: upgraded from 0.2.0"
 
 fresh archive
 wazuh
