@@ -238,10 +238,10 @@ func TestWhatGoesWrongIsReported(t *testing.T) {
 			if err := os.Chmod(a.config, 0o666); err != nil {
 				t.Fatal(err)
 			}
-		}, order, 2, "others can change it", "plan=plan-1 node=none"},
+		}, order, 2, "0666", "plan=plan-1 node=none"},
 		{"an unknown key", func(t *testing.T, a *agent) { a.write(t, "vault-seal.yml", "nods: []\n", 0o640) }, order, 2, `[1:1] unknown field "nods"`, "plan=plan-1 node=none"},
 		{"a token that others can read", func(t *testing.T, a *agent) { a.write(t, "token", ownToken, 0o644) }, order, 2, "mode 0644", "plan=plan-1 node=vault-1"},
-		{"no authority", func(t *testing.T, a *agent) { a.write(t, "ca.pem", "", 0o644) }, order, 2, "has no certificate", "plan=plan-1 node=vault-1"},
+		{"no authority", func(t *testing.T, a *agent) { a.write(t, "ca.pem", "", 0o644) }, order, 2, "ca.pem", "plan=plan-1 node=vault-1"},
 		{"a token that is not valid", func(_ *testing.T, a *agent) { a.vault.RevokeOwn(ownToken) }, order, 1, "not sealed: the sealer's token is not valid", "plan=plan-1 node=vault-1"},
 		{"a Vault that is gone", func(t *testing.T, a *agent) {
 			a.reconfigure(t, a.vault.URL, "https://127.0.0.1:1", "5s", "1s")

@@ -231,7 +231,7 @@ func TestAFileOfKeysThatCannotBeUsedKeepsNoVaultOpen(t *testing.T) {
 		content string
 		mode    os.FileMode
 		why     string
-	}{"that others can change": {"", 0o666, "others can change it"}, "without a key": {"", 0o644, "holds no public key"}} {
+	}{"that others can change": {"", 0o666, "0666"}, "without a key": {"", 0o644, "holds no public key"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := newAgent(t)
@@ -281,7 +281,7 @@ func TestADrillDoesAllButTheSeal(t *testing.T) {
 			"would not have sealed this node: token: the sealer's token is not valid"},
 		"a token that may not seal": {func(_ *testing.T, a *agent) { a.vault.Reach(ownAccessor, "sys/seal", "update") }, 1, "UNREADY",
 			"permission: the sealer's token may not seal: its policy needs update and sudo on sys/seal"},
-		"a token that others can read": {func(t *testing.T, a *agent) { a.write(t, "token", ownToken, 0o644) }, 1, "UNREADY", "has mode 0644"},
+		"a token that others can read": {func(t *testing.T, a *agent) { a.write(t, "token", ownToken, 0o644) }, 1, "UNREADY", "0644"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -43,8 +43,8 @@ func TestWhoIsNotThereIsNamed(t *testing.T) {
 	if len(table) != 0 || len(wrong) != 3 {
 		t.Fatalf("%v, %v", table, wrong)
 	}
-	for i, want := range []string{`access.people[0].user: there is no user "no-such-user" in /etc/passwd`,
-		`access.people[1].group: there is no group "no-such-group"`, "access.people[2]"} {
+	for i, want := range []string{"access.people[0].user", "access.people[1].group", "access.people[2]"} {
+		golden.CheckError(t, want, wrong[i])
 		if !strings.Contains(wrong[i].Error(), want) {
 			t.Errorf("%v does not say %s", wrong[i], want)
 		}

@@ -296,7 +296,7 @@ func (inst *instance) run(ctx context.Context, d *Daemon) error {
 	running.Go(func() error { inst.runConsole(ctx); return nil })
 	inst.firstLogin(ctx)
 	inst.log.WithFields(logrus.Fields{"alerts": inst.cfg.Wazuh.AlertsFile(),
-		"journal": inst.cfg.Wazuh.JournalDir()}).Info("serve: following")
+		"journal": inst.cfg.Wazuh.JournalDir()}).Info(catalog.LogFollowing)
 	inst.storeMeters(ctx, false)
 	running.Go(func() error { inst.streams.Run(ctx); return nil })
 	running.Go(func() error { return inst.pipeline.Run(ctx, inst.sources...) })

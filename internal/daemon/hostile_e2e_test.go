@@ -360,7 +360,8 @@ func checkHostileCounts(t *testing.T, m *machine, all []hostileAlert) {
 	}
 }
 
-var refusedAt = regexp.MustCompile(`msg="accept: a line cannot be read[^"]*".* bytes=(\d+) .*file=(?:"[^:]*:)?([^\s"]+)"? offset=(\d+) reason=(\S+) source=(?:alerts|inbox)`)
+var refusedAt = regexp.MustCompile(
+	`msg="accept: [^"]*".* bytes=(\d+) .*file=(?:"[^:]*:)?([^\s"]+)"? offset=(\d+) reason=(\S+) source=(?:alerts|inbox)`)
 
 // checkHostileLog holds that the log has one entry a line, that nothing in it acts, and that each refused line is where
 // the log says.

@@ -74,7 +74,8 @@ func TestADayInTheLedger(t *testing.T) {
 	if got := strings.Join(kinds, " "); !regexp.MustCompile(`^began configured armed decided planned (sent )+proved( halted resumed){2}$`).MatchString(got) {
 		t.Errorf("the ledger has: %s", got)
 	}
-	if got := p.enrich(exit.Done, "ledger", "verify", "--anchors", heads); !strings.Contains(got, fmt.Sprintf("covers %d entries", len(kinds))) {
+	covered := regexp.MustCompile(fmt.Sprintf(`(?m)^heads .* %d entries`, len(kinds)))
+	if got := p.enrich(exit.Done, "ledger", "verify", "--anchors", heads); !covered.MatchString(got) {
 		t.Errorf("verify says:\n%s", got)
 	}
 	must(t, os.WriteFile(p.path("head"), []byte(p.enrich(exit.Done, "ledger", "head")), 0o600))

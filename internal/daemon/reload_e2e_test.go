@@ -346,7 +346,7 @@ func TestAReloadOutlastsAStoreThatFails(t *testing.T) {
 	must(t, err)
 	r.signals(syscall.SIGHUP)
 	r.hears("RELOADING=1")
-	r.says("alerts cannot be read; the daemon tries again")
+	r.says(catalog.LogAlertsUnreadable)
 	must(t, held.Rollback())
 	r.hears("READY=1")
 	r.works(2)

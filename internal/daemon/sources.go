@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"custom-vault/internal/daemon/inbox"
+	"custom-vault/internal/domain/catalog"
 	"custom-vault/internal/platform/wait"
 	"custom-vault/internal/store"
 	"custom-vault/internal/wazuh/source"
@@ -46,7 +47,7 @@ func (inst *instance) openSources(ctx context.Context, d *Daemon) error {
 		if inst.term != nil && inst.term.Over() != nil {
 			return inst.term.Over()
 		}
-		inst.log.WithError(err).Error("serve: alerts cannot be read; the daemon tries again")
+		inst.log.WithError(err).Error(catalog.LogAlertsUnreadable)
 		inst.monitor.beat() // a disk that fails is no reason to be restarted
 		if !wait.For(ctx, reopenAfter) {
 			return ctx.Err()

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 func TestConcurrentCallersLogInOnce(t *testing.T) {
@@ -246,8 +248,10 @@ func TestAChangedPasswordIsNoticedBeforeItIsNeeded(t *testing.T) {
 		t.Errorf("with the right password: %v", err)
 	}
 	secret = "an0ther.Password"
-	if err := c.TryLogin(t.Context()); !failure(t, err).RefusesLogin() || !strings.Contains(err.Error(), "password") || strings.Contains(err.Error(), secret) {
-		t.Errorf("with a wrong one: %v", err)
+	denied := c.TryLogin(t.Context())
+	golden.CheckError(t, "", denied)
+	if !failure(t, denied).RefusesLogin() || strings.Contains(denied.Error(), secret) {
+		t.Errorf("with a wrong one: %v", denied)
 	}
 	secret = testPassword
 	api.Close()

@@ -386,7 +386,7 @@ func (s *Setup) Undo(ctx context.Context) (err error) {
 	case len(left) > 0:
 		return fmt.Errorf("everything is as it was before enrich setup, but for this:\n%s", changeset.DescribeLeft(left))
 	}
-	s.say("As before enrich setup:\n  %s", strings.Join(names, "\n  "))
+	s.say("%s:\n  %s", undoneHeading, strings.Join(names, "\n  "))
 	if slices.Contains(names, decoderThing) {
 		s.say("If setup has added a root decoder to the custom space, that stays: other decoders may need it.")
 	}

@@ -34,7 +34,7 @@ func Unfinished(ctx context.Context, backups string) string {
 	run, interrupted := changeset.Peek(ctx, backups)
 	if !interrupted {
 		if exists(filepath.Join(backups, restartDue)) {
-			return "enrich setup made all changes, and did not get through the restart: the files are in the new state"
+			return "enrich setup made all changes, and did not get through the restart: the files are " + inNewState
 		}
 		return ""
 	}
@@ -45,16 +45,20 @@ func Unfinished(ctx context.Context, backups string) string {
 	}
 	switch {
 	case changed == 0:
-		return what + "the files are in the old state, and Vault and the Wazuh API may have some of the changes"
+		return what + "the files are " + inOldState + ", and Vault and the Wazuh API may have some of the changes"
 	case old > 0:
-		return what + "it ended while it switched the files, so some are old and some are new"
+		return what + "it ended while it switched the files, so " + inMixedState
 	case run.Undo:
-		return what + "the files are in the new state, and Vault and the Wazuh API may lack some of the changes"
+		return what + "the files are " + inNewState + ", and Vault and the Wazuh API may lack some of the changes"
 	}
-	return what + "the files are in the new state, and Wazuh has not checked them"
+	return what + "the files are " + inNewState + ", and Wazuh has not checked them"
 }
 
 const (
+	inOldState      = "in the old state"
+	inNewState      = "in the new state"
+	inMixedState    = "some are old and some are new"
+	undoneHeading   = "As before enrich setup"
 	nothingToChange = "Nothing has to be changed."
 	noEarlierChange = "No earlier run of enrich setup has left a change here."
 )
@@ -65,7 +69,7 @@ func (s *Setup) printEarlier(ctx context.Context, journal *changeset.Journal) bo
 	case state != "":
 		s.say("An earlier run of %s.", state)
 	case s.marked(takenBack):
-		s.say("An earlier run of enrich setup was interrupted, and took its changes back: everything is in the old state.")
+		s.say("An earlier run of enrich setup was interrupted, and took its changes back: everything is %s.", inOldState)
 	case len(journal.Changed()) == 0:
 		s.say(noEarlierChange)
 	}

@@ -7,6 +7,8 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
+const firstDeadLink = "The first dead link is"
+
 // Report adds what a test of a cluster's alarm chain has found. The faults that r has already help to name the first
 // dead link.
 func (t Trip) Report(r *catalog.Report, cluster string) {
@@ -20,14 +22,13 @@ func (t Trip) Report(r *catalog.Report, cluster string) {
 		case t.Event.Tried:
 			guess = manager
 		}
-		r.Add(catalog.SilentLog, cluster, "the audit log of cluster %s does not arrive: the record of a request of %s is missing. The "+
-			"first dead link is %s",
-			cluster, catalog.Stamp(lost), cmp.Or(t.Dead, catalog.DeadLink(cluster, r.Found), guess)).Since = lost
+		r.Add(catalog.SilentLog, cluster, "the audit log of cluster %s does not arrive: the record of a request of %s is missing. %s %s",
+			cluster, catalog.Stamp(lost), firstDeadLink, cmp.Or(t.Dead, catalog.DeadLink(cluster, r.Found), guess)).Since = lost
 		return
 	}
 	if lost := t.Event.Lost; !lost.IsZero() {
-		r.Add(catalog.EventsSilent, cluster, "a test event of %s is not in alerts.json. The first dead link is %s", catalog.Stamp(lost),
-			manager).Since = lost
+		r.Add(catalog.EventsSilent, cluster, "a test event of %s is not in alerts.json. %s %s", catalog.Stamp(lost),
+			firstDeadLink, manager).Since = lost
 	}
 	if len(t.HoneyLost) > 0 {
 		r.Add(catalog.HoneySilent, cluster, "requests for these decoys of cluster %s raise no alert, though other requests do: %s",

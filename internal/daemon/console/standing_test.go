@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"regexp"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"custom-vault/internal/respond/halt"
 	"custom-vault/internal/respond/response"
 	"custom-vault/internal/store"
+	"custom-vault/test/golden"
 )
 
 // singleSignOn is a member of on-call whose name differs from the subject.
@@ -174,20 +176,24 @@ func TestAManualQuorumTakesTwoPeopleAndOneTarget(t *testing.T) {
 	w.deps.Responder, w.deps.OnOrder = clusterResponder{countingResponder{orders: &orders}}, func() {}
 	w.reload(new(Memory))
 	for i, step := range []struct {
-		who           access.Principal
-		cluster, held string
+		who     access.Principal
+		cluster string
+		held    bool
 	}{
-		{atShell(1001), "prod", "1 of 2"},
-		{atConsole("ann"), "prod", "1 of 2"},
-		{atShell(1002), "test", "1 of 2"},
-		{atConsole("bob"), "test", "cannot tell"},
-		{atShell(1003), "test", ""}, // the order that did not count has left the first one in place
-		{atShell(1002), "prod", ""},
+		{atShell(1001), "prod", true},
+		{atConsole("ann"), "prod", true},
+		{atShell(1002), "test", true},
+		{atConsole("bob"), "test", true},
+		{atShell(1003), "test", false}, // the order that did not count has left the first one in place
+		{atShell(1002), "prod", false},
 	} {
 		before := orders
 		_, err := w.Service.Order(t.Context(), step.who, response.Command{Action: escalation.Seal, Cluster: step.cluster, Why: "test"})
-		wasHeld := errors.Is(err, service.ErrHeld) && strings.Contains(err.Error(), step.held)
-		if wasHeld != (step.held != "") || wasHeld == (orders > before) {
+		wasHeld := errors.Is(err, service.ErrHeld)
+		if wasHeld {
+			golden.Check(t, fmt.Sprint("step ", i), golden.MaskTimes(err.Error()))
+		}
+		if wasHeld != step.held || wasHeld == (orders > before) {
 			t.Fatalf("step %d: %d new orders, %v", i, orders-before, err)
 		}
 	}

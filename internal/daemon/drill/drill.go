@@ -90,6 +90,8 @@ func (d *Drills) presenceChanged(ctx context.Context, cluster string, last *roll
 	return news && !slices.Equal(mute, response.OutcomeOf(drills[i]).Mute), nil
 }
 
+const whyPresenceChanged = "vault-seal has stopped or begun to answer on a node"
+
 // repeat begins a drill at a cluster if one is due. It repeats only what a person has seen succeed, with the same
 // agents: another one may have a vault-seal that takes a drill for an order to seal.
 func (d *Drills) repeat(ctx context.Context, cluster config.Cluster, last *rollCall) error {
@@ -112,7 +114,7 @@ func (d *Drills) repeat(ctx context.Context, cluster config.Cluster, last *rollC
 		if changed, err := d.presenceChanged(ctx, cluster.Name, last); err != nil || !changed {
 			return err
 		}
-		c.Why = "vault-seal has stopped or begun to answer on a node"
+		c.Why = whyPresenceChanged
 	}
 	now := time.Now()
 	intent, err := response.NewCommanded(c, response.Trigger{}, now)

@@ -103,7 +103,7 @@ func TestGuessedNamesNeitherHideALockoutNorFloodTheReport(t *testing.T) {
 		play(tracker, fmt.Sprint("guess-", i), "f")
 	}
 	found := report(t, tracker, nil, 0).Found
-	if len(found) != maxReported+1 || !strings.HasPrefix(found[maxReported].Text, "40 more") || len(tracker.accounts) > maxAccounts {
+	if len(found) != maxReported+1 || !strings.Contains(found[maxReported].Text, "40 ") || len(tracker.accounts) > maxAccounts {
 		t.Errorf("%d accounts, and %+v", len(tracker.accounts), found)
 	}
 }

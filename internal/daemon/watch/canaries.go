@@ -61,7 +61,7 @@ func deadLink(ctx context.Context, cluster config.Cluster, v *vaults.Cluster, cl
 	}
 	for _, node := range CheckReadiness(ctx, client, lookout, []config.Cluster{cluster}).Unready {
 		if node.Obstacle == activeresponse.Away {
-			return fmt.Sprintf("the agent: agent %s of node %s %s", node.Agent, node.Node, node.Why)
+			return fmt.Sprintf("%s: agent %s of node %s %s", catalog.LinkAgent, node.Agent, node.Node, node.Why)
 		}
 	}
 	return ""

@@ -150,13 +150,15 @@ func (s *Streams) probe(ctx context.Context, from sender) {
 	}
 }
 
+const agentIs = "the agent is"
+
 // measure hands an agent's statistics to the tracker. The remark says what cannot be measured.
 func (s *Streams) measure(ctx context.Context, cluster string, agent wazuhapi.Agent) (remark string, err error) {
 	if agent.Problem != "" {
 		return "", fmt.Errorf("the Wazuh API does not list the agent (%s); its user needs agent:read", agent.Problem)
 	}
 	if agent.Status != wazuhapi.StatusActive {
-		return "", fmt.Errorf("the agent is %s", agent.Status)
+		return "", fmt.Errorf("%s %s", agentIs, agent.Status)
 	}
 	stats, err := s.API.CollectorStats(ctx, agent.ID)
 	if err != nil {

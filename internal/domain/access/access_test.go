@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/test/golden"
 )
 
 const (
@@ -104,15 +105,15 @@ func TestWhoIsOnePerson(t *testing.T) {
 func TestAPersonIsNamedByAllUsersThatHeWas(t *testing.T) {
 	t.Parallel()
 	for want, who := range map[string]UnixUser{
-		"alice":                    {UID: 0, Login: alice},
-		"bob":                      {UID: bob, Login: bob},
-		"root":                     {UID: 0, Login: 0},
-		"alice (logged in as bob)": {UID: alice, Login: bob},
+		"alice": {UID: 0, Login: alice},
+		"bob":   {UID: bob, Login: bob},
+		"root":  {UID: 0, Login: 0},
 	} {
 		if got := table.Principal(who, nameOf).Name; got != want {
 			t.Errorf("%+v is called %q, want %q", who, got, want)
 		}
 	}
+	golden.CheckLines(t, "bob has become alice", table.Principal(UnixUser{UID: alice, Login: bob}, nameOf).Name, "bob")
 }
 
 func nameOf(uid uint32) string { return map[uint32]string{0: "root", alice: "alice", bob: "bob"}[uid] }

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"custom-vault/internal/domain/escalation"
 	"custom-vault/internal/domain/event"
+	"custom-vault/test/golden"
 )
 
 func codes(kind Kind) []string {
@@ -79,14 +81,23 @@ func TestANewGuardHasItsTextAndItsReference(t *testing.T) {
 // Whoever has the documentation at hand and whoever has the command alone are told the same.
 func TestTheStepsBeforeUnsealingAreThoseOfTheDocumentation(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/respond.md")
-	if err != nil {
-		t.Fatal(err)
+	const page, begin, end = "../../../docs/respond.md", "<!-- steps: begin -->\n", "<!-- steps: end -->"
+	var steps strings.Builder
+	for i, step := range beforeUnsealing {
+		fmt.Fprintf(&steps, "%d. %s\n", i+1, step)
 	}
-	plain := strings.NewReplacer("`", "", "\n   ", " ").Replace(string(page))
-	for _, step := range beforeUnsealing {
-		if !strings.Contains(plain, step) {
-			t.Errorf("docs/respond.md does not say: %s", step)
+	text, err := os.ReadFile(page)
+	before, rest, _ := strings.Cut(string(text), begin)
+	shown, after, marked := strings.Cut(rest, end)
+	switch {
+	case !marked:
+		t.Errorf("%s has no marks (%v)", page, err)
+	case shown == steps.String():
+	case golden.Updating():
+		if err := os.WriteFile(page, []byte(before+begin+steps.String()+end+after), 0o644); err != nil {
+			t.Error(err)
 		}
+	default:
+		t.Errorf("%s is out of date: run make docs", page)
 	}
 }

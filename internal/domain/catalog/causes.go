@@ -120,11 +120,14 @@ type link struct {
 	faults []Code
 }
 
+// LinkAgent names the Wazuh agent as a link of the alarm chain.
+const LinkAgent = "the agent"
+
 // links are in the order in which an audit record passes them.
 func links() []link {
 	return []link{
 		{"the audit device", []Code{AuditDeviceNone, AuditDeviceUnknown, AuditUnreadable, AuditFiltered}},
-		{"the agent", []Code{AgentAway, AgentElsewhere}},
+		{LinkAgent, []Code{AgentAway, AgentElsewhere}},
 		{"the manager", []Code{ManagerDaemonDown, AnalysisdAway, AnalysisdDrops}},
 		{"the ruleset", append(rulesetFaults(), RuleIDsTaken, ManagerOldSettings, EngineOutput)},
 		{"alerts.json", []Code{JSONAlertsOff, AlertLevelHigh, AlertsDetached, DiskFull, SourceUnreadable, AlertsSilent}},

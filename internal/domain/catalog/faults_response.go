@@ -2,17 +2,17 @@ package catalog
 
 import "time"
 
-// beforeUnsealing stands in docs/respond.md, too.
+// beforeUnsealing is also the source of the steps in docs/respond.md.
 var beforeUnsealing = []string{
-	"Read the incident that enrich status names: enrich incident show ID. It has the actor, the accessors, the addresses, and the " +
+	"Read the incident that `enrich status` names: `enrich incident show ID`. It has the actor, the accessors, the addresses, and the " +
 		"secrets that were read.",
 	"Stop the attacker outside Vault: disable the account at its source (LDAP, OIDC, the machine that has the AppRole), and isolate " +
 		"the machine from which the requests came.",
 	"Restrict Vault's port to administrators, at the firewall or the load balancer.",
-	"Release the seal: enrich release ID. Then unseal with the key holders: vault operator unseal.",
-	"Before any other client is let in, disable the actor's entity: vault write identity/entity/id/ID disabled=true",
-	"Revoke each of the actor's tokens by its accessor: vault token revoke -accessor ACCESSOR",
-	"Rotate the secrets that were read, until enrich incident rotate ID shows no open item. Then open the port again.",
+	"Release the seal: `enrich release ID`. Then unseal with the key holders: `vault operator unseal`.",
+	"Before any other client is let in, disable the actor's entity: `vault write identity/entity/id/ID disabled=true`",
+	"Revoke each of the actor's tokens by its accessor: `vault token revoke -accessor ACCESSOR`",
+	"Rotate the secrets that were read, until `enrich incident rotate ID` shows no open item. Then open the port again.",
 }
 
 // Faults of responses: those that run, wait or are held back.

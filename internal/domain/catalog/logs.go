@@ -10,6 +10,9 @@ const (
 	LogReloaded           = "serve: the configuration was reloaded"
 	LogReloadRejected     = "serve: the new configuration is rejected; the old one stays active"
 	LogAgentCommandFailed = "response: a command to an agent failed"
+	LogAlertsUnreadable   = "serve: alerts cannot be read; the daemon tries again"
+	// LogFollowing is frozen: scripts wait for it, in every release.
+	LogFollowing = "serve: following"
 )
 
 func log(code, what, why, do string) Text {

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -10,9 +9,8 @@ import (
 	"testing"
 
 	"custom-vault/internal/domain/escalation"
+	"custom-vault/test/golden"
 )
-
-var update = flag.Bool("update", false, "write docs/faults.md and docs/guards.md")
 
 // reference is every kind of fault in Markdown, each below a heading that others can link to.
 func reference() string {
@@ -70,7 +68,7 @@ func TestTheReferencePagesSayWhatTheCatalogSays(t *testing.T) {
 		switch {
 		case err != nil || !marked:
 			t.Errorf("%s has no mark (%v)", page, err)
-		case *update:
+		case golden.Updating():
 			if err := os.WriteFile(page, []byte(before+mark+want), 0o644); err != nil {
 				t.Error(err)
 			}

@@ -3,7 +3,6 @@ package escalation
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -466,20 +465,19 @@ func TestHostileTextStaysTextInReasons(t *testing.T) {
 // An attacker writes what conditions look at: a condition whose cost he could raise is refused when it is read.
 func TestExpensiveConditionsAreRefused(t *testing.T) {
 	t.Parallel()
-	for condition, says := range map[string]string{
-		`path matches user_agent`:                                  "matches",
-		`len(1..100000000) > 3`:                                    "ranges",
-		`any(signals, any(.channels, any(signals, .row == "A1")))`: "any, all",
-		`toJSON(path) == "x"`:                                      "toJSON",
-		`path + path == "x" or len(repeat(path, 1000000)) > 3`:     "repeat",
-		`now().Year() > 3`:                                         "now",
-		`rule.lvl > 3`:                                             "lvl",
-		`path`:                                                     "bool",
-		`1 +`:                                                      "unexpected",
+	for _, condition := range []string{
+		`path matches user_agent`,
+		`len(1..100000000) > 3`,
+		`any(signals, any(.channels, any(signals, .row == "A1")))`,
+		`toJSON(path) == "x"`,
+		`path + path == "x" or len(repeat(path, 1000000)) > 3`,
+		`now().Year() > 3`,
+		`rule.lvl > 3`,
+		`path`,
+		`1 +`,
 	} {
-		if _, err := Compile("test", []Rule{{When: condition}}); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v", condition, err)
-		}
+		_, err := Compile("test", []Rule{{When: condition}})
+		golden.CheckError(t, condition, err)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"custom-vault/internal/domain/observe"
+	"custom-vault/test/golden"
 )
 
 func TestNoValueOfAReasonShowsControlCharacters(t *testing.T) {
@@ -24,7 +25,5 @@ func TestAReasonNamesTheFamiliesInWords(t *testing.T) {
 	facts := Facts{Signals: []observe.Signal{{Family: "F", Severity: 9}, {Family: "A", Severity: 7}, {Family: "D", Severity: 8}, {Family: "F", Severity: 8}}}
 	facts.sum()
 	got := compileTemplate("signs of {signs}", func(err *wrong) { t.Fatal(err) }).fill(evaluatorOf(facts))
-	if got != "signs of a misused credential and of taking secrets" {
-		t.Error(got)
-	}
+	golden.Check(t, "", got)
 }

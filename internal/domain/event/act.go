@@ -5,6 +5,8 @@ import (
 	"custom-vault/internal/domain/endpoint"
 )
 
+const destroyedAllVersions = "permanently destroyed all versions of"
+
 // versionActs are requests that say in their path what they do with the versions of a secret (KV version 2).
 var versionActs = []struct {
 	operation string
@@ -12,7 +14,7 @@ var versionActs = []struct {
 	done, do  string
 }{
 	{"update", endpoint.DestroyVersions, "permanently destroyed versions of", "permanently destroy versions of"},
-	{"delete", endpoint.Metadata, "permanently destroyed all versions of", "permanently destroy all versions of"},
+	{"delete", endpoint.Metadata, destroyedAllVersions, "permanently destroy all versions of"},
 	{"update", endpoint.DeleteVersions, "deleted versions of", "delete versions of"},
 	{"update", endpoint.RestoreVersions, "restored versions of", "restore versions of"},
 }

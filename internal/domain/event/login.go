@@ -18,10 +18,12 @@ func hasPasswords(record *alert.Record) bool {
 	return record == nil || slices.Contains(passwordMethods, record.MountType)
 }
 
+const passwordGuessing = "an attacker may be guessing passwords"
+
 // refusedLoginMeaning says what failed logins can mean with the record's auth method.
 func refusedLoginMeaning(record *alert.Record) string {
 	if hasPasswords(record) {
-		return "an attacker may be guessing passwords"
+		return passwordGuessing
 	}
 	return "a client's credentials or role do not match the auth method, or an attacker is trying stolen ones"
 }

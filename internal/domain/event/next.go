@@ -124,13 +124,15 @@ func stepsAfterSeal(in escalation.Input) []Step {
 	return []Step{stop, SealStep(in.State.Cluster)}
 }
 
+const findWhoSealed = "Find out who sealed Vault before you unseal it"
+
 // ServerSteps says what to do about an alert without an audit record.
 func ServerSteps(a *alert.Alert) []Step {
 	switch {
 	case a.InGroup(alert.GroupShutdown):
 		return advise("If no restart was planned, find out who stopped the service. Unseal Vault once it runs again", "vault status")
 	case a.Operational != nil && strings.Contains(a.Operational.Message, "sealed"):
-		return advise("Find out who sealed Vault before you unseal it: search Wazuh for sys/seal. Check each node", "vault status")
+		return advise(findWhoSealed+": search Wazuh for sys/seal. Check each node", "vault status")
 	case a.Operational != nil && strings.Contains(a.Operational.Message, "audit"):
 		return advise("Check which audit devices are left", "vault audit list -detailed")
 	case a.Report != nil:

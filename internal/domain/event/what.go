@@ -14,13 +14,15 @@ import (
 	"custom-vault/internal/platform/display"
 )
 
+const deadTokenOf = "a client with a dead token of"
+
 // whoText names the actor, and says how far that can be believed. isName is false for a description, which takes a
 // capital at the beginning of a sentence.
 func whoText(id identity.Identity) (text string, isName bool) {
 	name := id.Name()
 	switch {
 	case id.Owner != nil:
-		return "a client with a dead token of " + display.Word(id.Owner.Name, maxShown), false
+		return deadTokenOf + " " + display.Word(id.Owner.Name, maxShown), false
 	case id.Rung == identity.RungNobody:
 		return anonymousText(id.Why), false
 	case name == "unknown":
@@ -141,6 +143,10 @@ const maxDeed = 400
 // whatText says what a record tells: the act, where it was, and where it came from.
 func whatText(record *alert.Record) string { return actText(record) + circumstancesOf(record) }
 
+const cutRecordWarning = "a part of the audit record was cut off, so this may be wrong"
+
+const otherPathChecked = "Vault checked its policies for another path"
+
 func circumstancesOf(record *alert.Record) string {
 	text := ""
 	if record.Namespace != "" {
@@ -148,10 +154,10 @@ func circumstancesOf(record *alert.Record) string {
 	}
 	text += fromText(record) + answerText(record)
 	if _, unclean := record.UsedPath(); unclean {
-		text += "; Vault checked its policies for another path, " + display.Word(record.Path, maxShown)
+		text += "; " + otherPathChecked + ", " + display.Word(record.Path, maxShown)
 	}
 	if record.Cut {
-		text += "; a part of the audit record was cut off, so this may be wrong"
+		text += "; " + cutRecordWarning
 	}
 	return text
 }
@@ -260,6 +266,8 @@ func extentText(l observe.Lately, record *alert.Record) string {
 	return within + strings.Join(parts, ", ")
 }
 
+const shutDown = "was shut down by a signal, as at a restart or an upgrade"
+
 // messageText is what an alert tells that has no audit record.
 func messageText(a *alert.Alert) string {
 	on := display.Word(a.Agent.Name, maxShown)
@@ -268,7 +276,7 @@ func messageText(a *alert.Alert) string {
 	}
 	switch {
 	case a.InGroup(alert.GroupShutdown):
-		return fmt.Sprintf("Vault on %s was shut down by a signal, as at a restart or an upgrade", on)
+		return fmt.Sprintf("Vault on %s %s", on, shutDown)
 	case a.Operational != nil && a.Operational.Message != "":
 		return fmt.Sprintf("Vault's server log on %s says %s", on, quoted(a.Operational.Message))
 	case a.Report != nil:

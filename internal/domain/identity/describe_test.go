@@ -41,9 +41,6 @@ func TestAnIdentityForAPersonBeginsWithItsPowers(t *testing.T) {
 
 func TestPowersThatAreNotKnownAreNotNone(t *testing.T) {
 	t.Parallel()
-	for want, reach := range map[string]*Reach{"not known": nil, "none of those that were asked about": {}} {
-		if got := powersText(Identity{Reach: reach}); got != want {
-			t.Errorf("%q, wanted %q", got, want)
-		}
-	}
+	golden.Check(t, "unknown", powersText(Identity{}))
+	golden.Check(t, "none", powersText(Identity{Reach: &Reach{}}))
 }

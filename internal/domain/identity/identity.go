@@ -69,6 +69,7 @@ const (
 )
 
 // Reason says why the answer is not better than it is: a closed set, used alike in logs, metrics and events.
+// The values are codes, so their spelling is frozen.
 type Reason string
 
 // ReasonNone says that nothing is missing.

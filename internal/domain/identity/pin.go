@@ -10,7 +10,7 @@ import (
 // Anyone who may create a role, a user or an entity chooses its name. So a name that exempts from responses is pinned: it stands for
 // the identities that it fitted when it was first resolved, and not for those that get the same name later.
 
-// RootTokens is the Form of the match for the reference Root.
+// RootTokens is the Form of the match for the reference Root. Pins store it, so its spelling is frozen.
 const RootTokens = "the root tokens"
 
 // Pin is the identities that a reference stands for.

@@ -26,7 +26,7 @@ type Loss struct {
 	// FirstFrom is the From under which the loss was first stored. It is set only if From has moved since.
 	FirstFrom time.Time `json:"first_from,omitzero"`
 
-	Dropped   int64 `json:"dropped,omitempty"`      // lines that logcollector dropped
+	Dropped   int64 `json:"dropped,omitempty"`      // lines that " + linesDropped + "
 	Missing   int64 `json:"missing,omitempty"`      // lines that it sent, and that did not arrive; a lower bound
 	Probes    int   `json:"own_requests,omitempty"` // requests of the daemon whose records did not arrive
 	Full      bool  `json:"buffer_full,omitempty"`  // the agent reported that its buffer was full
@@ -70,16 +70,22 @@ func (l Loss) Overlaps(from, until time.Time) bool {
 	return !l.From.Add(-margin).After(until) && !l.Until.Add(margin).Before(from)
 }
 
+const (
+	linesDropped  = "logcollector dropped"
+	linesMissing  = "that it sent did not arrive"
+	probesMissing = "of the daemon did not arrive"
+)
+
 func (l Loss) String() string {
 	var signs []string
 	if l.Dropped > 0 {
 		signs = append(signs, "logcollector dropped "+display.Count(l.Dropped, "line"))
 	}
 	if l.Missing > 0 {
-		signs = append(signs, "at least "+display.Count(l.Missing, "line")+" that it sent did not arrive")
+		signs = append(signs, "at least "+display.Count(l.Missing, "line")+" "+linesMissing)
 	}
 	if l.Probes > 0 {
-		signs = append(signs, display.Count(l.Probes, "test request")+" of the daemon did not arrive")
+		signs = append(signs, display.Count(l.Probes, "test request")+" "+probesMissing)
 	}
 	if l.Full {
 		signs = append(signs, "its buffer was full")

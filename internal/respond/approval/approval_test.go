@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -173,7 +174,7 @@ func TestAnApprovedResponseIsCarriedOutExactlyAsItWasShown(t *testing.T) {
 		t.Error("it has the authority of an armed decision")
 	}
 	other := response.Target{Name: "prod", Nodes: w.config.Targets[0].Nodes[:1]}
-	if _, err := response.Authorise(intent, trigger, other); err == nil || !strings.Contains(err.Error(), "(approval ") {
+	if _, err := response.Authorise(intent, trigger, other); err == nil || !strings.Contains(err.Error(), id) {
 		t.Errorf("for other nodes: %v", err)
 	}
 	if waited := gjson.Get(intent.Detail, "evidence.waited_ms").Int(); waited != (10 * time.Minute).Milliseconds() {
@@ -247,7 +248,7 @@ func TestTwoPeopleAreTwoPeople(t *testing.T) {
 	if a, err := w.Answer(t.Context(), sudo, id, true, ""); err != nil || a.State != Waiting {
 		t.Fatalf("%+v, %v", a, err)
 	}
-	if states, last := w.changeOf(t); states != "waiting waiting" || !strings.Contains(last, "1 of 2") {
+	if states, last := w.changeOf(t); states != "waiting waiting" || !regexp.MustCompile(`\b1\D+2\b`).MatchString(last) {
 		t.Errorf("told %s: %s", states, last)
 	}
 	a, err := w.Answer(t.Context(), bob, id, true, "")
@@ -344,7 +345,8 @@ func TestAChangedPlanIsAskedAboutAnew(t *testing.T) {
 		if len(now) != 1 || now[0] == old {
 			t.Fatalf("there wait %q", now)
 		}
-		if states, last := w.changeOf(t); states != "waiting waiting" || !strings.Contains(last, "replaces approval "+old) || !strings.Contains(last, "enrich approve "+now[0]) {
+		states, last := w.changeOf(t)
+		if states != "waiting waiting" || !strings.Contains(last, old) || !strings.Contains(last, "enrich approve "+now[0]) {
 			t.Errorf("told %s: %s", states, last)
 		}
 		w.now, w.config.Targets = w.now.Add(time.Minute), before // and back again

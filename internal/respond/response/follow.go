@@ -17,11 +17,12 @@ func NewFollowed(about alert.Key, cluster string, trigger Trigger, at time.Time)
 	return newIntent(Intent{ID: "int-" + about.String()[:32], Alert: about, Cluster: cluster, Action: escalation.Follow}, trigger, at)
 }
 
+const notCommanded = "without a command from custom-vault"
+
 // followSentence is sentence for a seal that somebody else has ordered.
 func followSentence(plan *Goal, state, reason string) (said, do string) {
 	const who = "find out who did it: /var/ossec/logs/api.log on the Wazuh manager shows who requested an active response"
-	from := fmt.Sprintf("vault-seal sealed Vault on agent %s without a command from custom-vault",
-		display.Word(plan.Work.Trigger.Agent.Name, 100))
+	from := fmt.Sprintf("vault-seal sealed Vault on agent %s %s", display.Word(plan.Work.Trigger.Agent.Name, 100), notCommanded)
 	if state == stateSealed {
 		return fmt.Sprintf("Vault cluster %s is sealed (confirmed by %s): applications get no secrets from it. %s.", plan.Cluster, display.Count(len(plan.nodes()), "node"), from),
 			who + ". If there is an attack, " + event.BeforeUnsealing("")

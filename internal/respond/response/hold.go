@@ -44,13 +44,15 @@ func HoldEnds() []string {
 	return []string{endEnabled, endBefore, endLeft, endLonger, endNever, endLost}
 }
 
+const holdExpired = "because its time is up"
+
 // EndText says how it has ended that an entity was disabled, and what to do next.
 func (h *Hold) EndText() (said, do string) {
 	who := fmt.Sprintf("entity %s at Vault cluster %s", h.Entity, h.Cluster)
 	if h.Name != "" {
 		who = fmt.Sprintf("%s (entity %s) at Vault cluster %s", display.Word(h.Name, maxName), h.Entity, h.Cluster)
 	}
-	cause := "because its time is up"
+	cause := holdExpired
 	if h.UndoneBy != "" {
 		cause = "at the request of " + display.Clip(display.Visible(h.UndoneBy), maxName)
 	}

@@ -13,7 +13,7 @@ import (
 	"custom-vault/internal/vault/sealwatch"
 )
 
-// NodeState is what is known of a node.
+// NodeState is what is known of a node. Plans store it and --json prints it, so its spelling is frozen.
 type NodeState string
 
 // The states of a node. Nobody gets a secret from one that is sealed or stopped; all others leave something to do.
@@ -255,6 +255,8 @@ func (n *Node) inTrouble() bool { return n.resists() || n.State == NodeUnknown }
 // maxReported is how much of an agent's report is shown, in bytes.
 const maxReported = 300
 
+const byAgent = "says agent"
+
 // detail says who has proved that a node is closed, or why it is not, as far as that is known. In a drill it also names a
 // way that has failed beside one that works.
 func (n *Node) detail(scale *Scale) string {
@@ -267,7 +269,7 @@ func (n *Node) detail(scale *Scale) string {
 		case n.Witness == ByService:
 			add("says its vault-seal service")
 		case n.By != "":
-			add("says agent %s", n.By)
+			add("%s %s", byAgent, n.By)
 		}
 		if n.KeyServer {
 			add("a key service unseals it when it is started again")

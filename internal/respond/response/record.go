@@ -48,8 +48,8 @@ func (i Intent) Entry() ledger.Entry {
 	e.Kind, e.ID, e.By = ledger.Decided, "decided "+i.ID, "rule "+t.Decision.Rule
 	e.Text = fmt.Sprintf("Decided to %s%s", t.Act(i.Action, i.Cluster), t.because())
 	if t.Followed {
-		e.By, e.Text = ByExternal, fmt.Sprintf("vault-seal sealed Vault on agent %s of cluster %s without a command "+
-			"from custom-vault", display.Word(t.Agent.Name, 100), i.Cluster)
+		e.By, e.Text = ByExternal, fmt.Sprintf("vault-seal sealed Vault on agent %s of cluster %s %s",
+			display.Word(t.Agent.Name, 100), i.Cluster, notCommanded)
 	}
 	if c := t.Command; c != nil {
 		e.By, e.Text = c.By, display.Clip(fmt.Sprintf("%s has ordered to %s: %s", c.By, t.Act(i.Action, i.Cluster), display.Visible(c.Why)), maxSentence)
@@ -123,8 +123,7 @@ func (g *Goal) endedText() string {
 	states, met := strings.Join(g.nodeStates(), "; "), g.Work.Ending == Met
 	switch act := g.Work.Trigger.Act(g.Action, g.Cluster); {
 	case g.Action == escalation.Follow && met:
-		return fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed, without a command "+
-			"from custom-vault", g.Cluster)
+		return fmt.Sprintf("Each node of Vault cluster %s has confirmed that it is sealed, %s", g.Cluster, notCommanded)
 	case g.Action == escalation.Follow:
 		return fmt.Sprintf("Vault cluster %s was sealed outside custom-vault, and not every node has "+
 			"confirmed it: %s", g.Cluster, states)

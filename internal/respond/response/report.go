@@ -63,7 +63,7 @@ func (b Began) Entry() report.Entry {
 
 // Entry implements report.Logged.
 func (e Ended) Entry() report.Entry {
-	fields := report.Fields{"plan": e.Plan, "cluster": e.Cluster, "outcome": e.Outcome, "nodes": e.Nodes}
+	fields := report.Fields{"plan": e.Plan, "cluster": e.Cluster, "action": e.Action.String(), "outcome": e.Outcome, "nodes": e.Nodes}
 	switch {
 	case e.Action == escalation.Drill && e.Outcome == PlanClosed:
 		return report.Entry{Text: "response: a drill has ended, and every node would have sealed", Fields: fields}
@@ -71,7 +71,7 @@ func (e Ended) Entry() report.Entry {
 		return report.Failure("response: a drill has ended, and not every node would have sealed", nil, fields)
 	case takesAccess(e.Action):
 		delete(fields, "nodes")
-		fields["action"], fields["things"] = e.Action.String(), e.Nodes
+		fields["things"] = e.Nodes
 		if e.Outcome == PlanClosed {
 			return report.Entry{Level: report.Warning, Text: "response: Vault confirms that a response is done", Fields: fields}
 		}

@@ -11,6 +11,7 @@ import (
 
 	"custom-vault/test/vaultfake"
 
+	"custom-vault/test/golden"
 	"go.uber.org/goleak"
 )
 
@@ -144,30 +145,28 @@ func TestServerNameIsWhatTheCertificateIsCheckedFor(t *testing.T) {
 
 func TestATokenFileThatCannotBeUsed(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		file   func(*testing.T) string
-		reason string
-	}{
-		"missing":        {func(t *testing.T) string { return filepath.Join(t.TempDir(), "token") }, "no such file"},
-		"world-readable": {func(t *testing.T) string { return writeFile(t, "token", vaultfake.OwnToken, 0o644) }, "mode 0644"},
-		"empty":          {func(t *testing.T) string { return writeFile(t, "token", "", 0o600) }, "empty"},
-		"two lines":      {func(t *testing.T) string { return writeFile(t, "token", vaultfake.OwnToken+"\nX-Evil: 1\n", 0o600) }, "newline"},
-		"a space in it":  {func(t *testing.T) string { return writeFile(t, "token", "hvs. token", 0o600) }, "not a token"},
-		"a symbolic link": {func(t *testing.T) string {
+	for name, file := range map[string]func(*testing.T) string{
+		"missing":        func(t *testing.T) string { return filepath.Join(t.TempDir(), "token") },
+		"world-readable": func(t *testing.T) string { return writeFile(t, "token", vaultfake.OwnToken, 0o644) },
+		"empty":          func(t *testing.T) string { return writeFile(t, "token", "", 0o600) },
+		"two lines":      func(t *testing.T) string { return writeFile(t, "token", vaultfake.OwnToken+"\nX-Evil: 1\n", 0o600) },
+		"a space in it":  func(t *testing.T) string { return writeFile(t, "token", "hvs. token", 0o600) },
+		"a symbolic link": func(t *testing.T) string {
 			link := filepath.Join(t.TempDir(), "link")
 			if err := os.Symlink(writeFile(t, "token", vaultfake.OwnToken, 0o600), link); err != nil {
 				t.Fatal(err)
 			}
 			return link
-		}, "symbolic link"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			fake := vaultfake.ForTest(t, vaultfake.Good)
 			cfg := configFor(t, fake)
-			cfg.TokenFile = c.file(t)
+			cfg.TokenFile = file(t)
 			o := seal(t, cfg)
-			wantState(t, o, NotSealed, c.reason)
+			wantState(t, o, NotSealed, "")
+			golden.Check(t, "", o.Reason)
 			if !o.Misconfigured || fake.Count("sys/seal") != 0 {
 				t.Errorf("misconfigured %v, %d requests to seal", o.Misconfigured, fake.Count("sys/seal"))
 			}

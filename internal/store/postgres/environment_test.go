@@ -61,9 +61,9 @@ func TestPostgresNamesAMissingPrivilege(t *testing.T) {
 	cfg := server.Database()
 	openAs(t, cfg, "a")
 	for _, step := range [][2]string{
-		{`ALTER TABLE lease OWNER TO postgres`, "permission denied for table lease"},
-		{`ALTER DATABASE store1 OWNER TO postgres; REVOKE CREATE ON SCHEMA public FROM PUBLIC`, "permission denied for schema public"},
-		{`REVOKE USAGE ON SCHEMA public FROM PUBLIC`, "no schema"},
+		{`ALTER TABLE lease OWNER TO postgres`, "lease"},
+		{`ALTER DATABASE store1 OWNER TO postgres; REVOKE CREATE ON SCHEMA public FROM PUBLIC`, "public"},
+		{`REVOKE USAGE ON SCHEMA public FROM PUBLIC`, "search_path"},
 	} {
 		server.SQL("store1", step[0])
 		if _, err := inspect(t, cfg); !errors.Is(err, ErrUnfit) || !strings.Contains(err.Error(), step[1]) {

@@ -165,7 +165,7 @@ func TestPostgresSaysWhyItCannotBeUsed(t *testing.T) {
 	for want, change := range map[string]func(*config.Store){
 		"unknown authority":   func(c *config.Store) { c.CAFile = filepath.Join(other, "ca.pem") },
 		"store.password_file": func(c *config.Store) { c.PasswordFile = filepath.Join(other, "password") },
-		"create the database": func(c *config.Store) { c.URL += "x" },
+		advice["3D000"]:       func(c *config.Store) { c.URL += "x" },
 		"pg_hba.conf":         func(c *config.Store) { c.URL = strings.Replace(c.URL, "wazuh", "postgres", 1) },
 	} {
 		cfg := good

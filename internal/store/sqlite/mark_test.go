@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"custom-vault/test/golden"
 )
 
 func TestTheMarkIsReadAsItWasWritten(t *testing.T) {
@@ -121,7 +123,9 @@ func TestAMarkFromABackupIsNoMark(t *testing.T) {
 			if err := putBack(path, backup); err != nil {
 				t.Fatal(err)
 			}
-			if m, found, err := ReadMark(dir); found || err == nil || !strings.Contains(err.Error(), "copy") {
+			m, found, err := ReadMark(dir)
+			golden.CheckError(t, "", err)
+			if found {
 				t.Errorf("%+v, %t, %v", m, found, err)
 			}
 			if err := os.Chmod(path, 0o640); err != nil { // which makes nothing a copy

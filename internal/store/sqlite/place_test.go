@@ -84,8 +84,9 @@ func TestNothingIsWrittenIntoAStoreThatWasMoved(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, failed := s.Backlog(t.Context())
+			golden.CheckError(t, "", failed)
 			for _, err := range []error{s.Commit(t.Context(), storetest.CommitOf("b")), failed} {
-				if !errors.Is(err, ErrMoved) || !strings.Contains(err.Error(), filepath.Join(dir, "state.db")) || !strings.Contains(err.Error(), "back") {
+				if !errors.Is(err, ErrMoved) || !strings.Contains(err.Error(), filepath.Join(dir, "state.db")) {
 					t.Errorf("error %v", err)
 				}
 			}

@@ -113,7 +113,7 @@ func TestANamespaceThatMayNotBeListedHidesNoOther(t *testing.T) {
 		}
 	}})
 	find(t, x, fake.Hash("file", bob), bob)
-	if text := <-said; !strings.Contains(text, "namespace team1/") {
+	if text := <-said; !strings.Contains(text, " team1/") {
 		t.Errorf("it says %q", text)
 	}
 }

@@ -47,7 +47,7 @@ func (k *Keeper) learn(ctx context.Context) {
 	k.unfit.Set(unfitFor(data, k.source.AppRole != nil))
 	if first {
 		k.schedule(ttl)
-		k.report(report.Entry{Text: k.describe(ttl)})
+		k.report(report.Entry{Text: k.describe(ttl), Fields: report.Fields{"token_ttl_s": int64(ttl.Seconds())}})
 	}
 }
 

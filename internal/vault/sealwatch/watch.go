@@ -233,7 +233,8 @@ func (w *Watch) recordStatus(ctx context.Context, name, node string, status Node
 	}
 	w.mu.Unlock()
 	if restarted {
-		w.cfg.Report(report.Entry{Text: "seal watch: the node was restarted", Fields: report.Fields{"cluster": name, "node": node}})
+		fields := report.Fields{"cluster": name, "node": node, "restarted": true}
+		w.cfg.Report(report.Entry{Text: "seal watch: the node was restarted", Fields: fields})
 	}
 	if before != closed {
 		text := "seal watch: the cluster serves again"

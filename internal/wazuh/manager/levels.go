@@ -16,7 +16,7 @@ const (
 )
 
 // chosen stands in the first file of rules of a manager on which somebody wants the article's levels, so that an
-// upgrade keeps them.
+// upgrade keeps them. Its spelling is frozen.
 const chosen = "<!-- The levels are those of the published article, as chosen with LEVELS=article. -->"
 
 // counting are the beginnings of the two rules, in our files and with the article's levels.

@@ -129,13 +129,7 @@ func TestClashesAreTold(t *testing.T) {
 	for _, clash := range found.Clashes {
 		told = append(told, clash.String())
 	}
-	want := `rule 100620 is also in misp.xml ("feed event"): the rule of custom-vault is not loaded
-rule 100621 is also in misp.xml ("feed: no connection"): the rule of custom-vault is not loaded
-rule 100630 is also in zz.xml ("feed event"): it is not loaded
-rule 100631 is also in zz.xml ("feed: no connection"): it is not loaded`
-	if got := strings.Join(told, "\n"); got != want {
-		t.Errorf("got\n%s", got)
-	}
+	golden.Check(t, "", told...)
 	if moved := look(t, map[string]string{firstFile: installed(t, 110600), "misp.xml": feeds}); len(moved.Clashes) > 0 {
 		t.Errorf("moved out of the way, and still %v", moved.Clashes)
 	}

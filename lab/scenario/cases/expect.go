@@ -2,6 +2,7 @@ package cases
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"custom-vault/lab/scenario/service"
+	"custom-vault/lab/testbed/phrase"
 )
 
 // Verdict is what analysisd has to make of a line that was fed.
@@ -154,18 +156,36 @@ func holdsPiece(text, piece string) bool {
 func (w *Words) UnmarshalYAML(node ast.Node) error {
 	list, ok := node.(*ast.SequenceNode)
 	if !ok {
-		piece, err := scalar(node)
+		piece, err := pieceOf(node)
 		*w = Words{piece}
 		return err
 	}
 	for _, item := range list.Values {
-		piece, err := scalar(item)
+		piece, err := pieceOf(item)
 		if err != nil {
 			return err
 		}
 		*w = append(*w, piece)
 	}
 	return nil
+}
+
+var phraseMark = regexp.MustCompile(`\{phrase:([^}]*)\}`)
+
+// pieceOf returns a text with the product's wording in place of each {phrase:NAME}.
+func pieceOf(node ast.Node) (string, error) {
+	piece, err := scalar(node)
+	if err != nil {
+		return "", err
+	}
+	for _, mark := range phraseMark.FindAllStringSubmatch(piece, -1) {
+		text, err := phrase.Lookup(mark[1])
+		if err != nil {
+			return "", at(node, "%v", err)
+		}
+		piece = strings.ReplaceAll(piece, mark[0], text)
+	}
+	return piece, nil
 }
 
 // Levels is one level, or several: 12, "7+", "3-6".

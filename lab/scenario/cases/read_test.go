@@ -11,6 +11,7 @@ func TestMistakesAreToldWithTheirPlace(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
 		"unknown key":         {"{\n  \"seald\": true\n}", "[2:3] unknown field \"seald\"|did you mean \"sealed\"?"},
 		"indented by tabs":    {"{\n\t\"seald\": true\n}", "[2:2] unknown field"},
+		"unknown phrase":      {`{"never": [{"says": "{phrase:none}"}]}`, `[1:21]|"none"`},
 		"doubled key":         {"{\n  \"sealed\": true,\n  \"sealed\": false\n}", "[3:3]"},
 		"wrong type":          {"{\n  \"sealed\": \"yes\"\n}", "[2:13]"},
 		"unknown key inside":  {"{\n  \"never\": [\n    {\"evnt\": \"intruder\"}\n  ]\n}", "[3:6] unknown field \"evnt\"|did you mean \"event\"?"},

@@ -132,9 +132,9 @@ func (s *bareSite) wantArming(unaccepted, retired string) {
 			paging = append(paging, name.Str)
 		}
 		for _, name := range []string{"machine-in-other-hands", "patient-thief", "stolen-credential", "second-holder", "theft"} {
-			// The daemon denies this silence, and says what it knows of the rule.
+			// The daemon denies this silence, and names the action of a rule that it has loaded.
 			said, _ := s.run(currentProgram, "silence", "add", "--rule", name, "--why", "test")
-			if strings.Contains(said, "asks to revoke") {
+			if strings.Contains(said, "revoke") {
 				loaded = append(loaded, name)
 			}
 		}

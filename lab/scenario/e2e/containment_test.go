@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/lab/testbed/phrase"
 	"custom-vault/lab/vault"
 )
 
@@ -123,7 +124,8 @@ path "auth/token/lookup-self" { capabilities = ["read"] }`))
 	w.secretID(w.thief)
 	w.makes(w.thief, "create-orphan", map[string]any{"meta": map[string]string{strings.Repeat("k", 70_000): "v"}})
 	takeBait(t, w.thief)
-	wantText(t, w.revocationEnds("partly"), "auth/approle/role/app/secret-id-accessor/destroy", "was cut", "wazuh-respond.hcl")
+	wantText(t, w.revocationEnds("partly"), "auth/approle/role/app/secret-id-accessor/destroy",
+		phrase.Text("sweep-cut-record"), "wazuh-respond.hcl")
 	w.wantReads(false, clients{"the stolen token": w.thief})
 }
 

@@ -21,6 +21,7 @@ import (
 	"custom-vault/lab/scenario/site"
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/testbed/golden"
+	"custom-vault/lab/testbed/phrase"
 	"custom-vault/lab/vault"
 	"custom-vault/lab/vault/vaultproxy"
 	"custom-vault/lab/vault/vaulttest"
@@ -287,7 +288,7 @@ func sealedByOthers(t *testing.T) {
 	must(t, s.Idle(t.Context()))
 	s.startResponse("vault-seal")
 	text := s.certificate(t, s.responded(t, "sealed").Ours().Get("incident").String())
-	wantText(t, text, "an external actor")
+	wantText(t, text, phrase.Text("external-actor"))
 	s.wantSealed(t, true)
 	records, err := vault.ReadAudit(s.Story.AuditFile)
 	must(t, err)
@@ -333,7 +334,7 @@ func haltedBeforeDispatch(t *testing.T) {
 	apiDown(t, s)
 	must(t, s.Daemon.Start(t.Context()))
 	s.attack(t)
-	awaitFor(t, patience, "an order fails", func() bool { return strings.Contains(s.Daemon.Log(), "response: a command to an agent failed") })
+	awaitFor(t, patience, "an order fails", func() bool { return strings.Contains(s.Daemon.Log(), phrase.Text("agent-command-failed")) })
 	s.enrich(t, 0, "halt", "a test")
 	ended := s.responded(t, "failed")
 	wantWording(t, ended.Ours().Get("response.detail").String())
@@ -388,7 +389,7 @@ func binaryGoesMissing(t *testing.T) {
 	s.responded(t, "unready")
 	wantText(t, s.enrich(t, failed, "status"), "agent-mute")
 	must(t, os.Rename(s.program("elsewhere"), s.program("vault-seal")))
-	s.alerted(t, "100990", "stopped or begun to answer")
+	s.alerted(t, "100990", phrase.Text("presence-changed"))
 	s.wantPlans(t, 3)
 	s.wantSealed(t, false)
 	for _, e := range s.All() {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"custom-vault/lab/scenario/site"
+	"custom-vault/lab/testbed/phrase"
 	"custom-vault/lab/vault/vaultproxy"
 )
 
@@ -38,7 +39,7 @@ func runFaultTable(t *testing.T, slow bool) {
 		{"standbys missing in the configuration", long, standbysUnlisted},
 
 		{"200 with failure", quick, staysOpen(one, failed, "agent-responses-disabled", responsesDisabled)},
-		{"200 affected but nothing done", long, staysOpen(one, partly, "the plan's time is over", binaryMissing)},
+		{"200 affected but nothing done", long, staysOpen(one, partly, phrase.Text("plan-expired"), binaryMissing)},
 		{"3021 delivered", quick, closes(one, "", apiTimesOut(true))},
 		{"3021 not delivered", long, closes(one, "", apiTimesOut(false))},
 		{"API down", long, staysOpen(one, failed, "unreachable", apiDown)},
@@ -59,7 +60,7 @@ func runFaultTable(t *testing.T, slow bool) {
 		{"307 that means nothing", long, staysOpen(one, partly, "it points elsewhere", sealAnswered(vaultproxy.Fault{Status: http.StatusTemporaryRedirect}))},
 		{"204 that means nothing", long, staysOpen(one, partly, "goes on saying that it is not sealed", sealAnswered(vaultproxy.Fault{Status: http.StatusNoContent}))},
 		{"seal accepted and connection cut", quick, connectionCut},
-		{"node unreachable but sealed", quick, closes(one, "says agent 001", nodeUnreachable)},
+		{"node unreachable but sealed", quick, closes(one, phrase.Text("by-agent")+" 001", nodeUnreachable)},
 		{"unsealed again by hand", quick, unsealedByHand},
 		{"unsealed again by auto-unseal", long, unsealedByKeyService},
 		{"already sealed", quick, closes(one, "", alreadySealed)},

@@ -83,7 +83,7 @@ func lockOut(t *testing.T, w *world) {
 	w.user(t, "bob")
 	fed := len(records(t, w)) // the daemon has seen no login of the role
 	s := serve(t, w)
-	await(t, "the daemon knows its token", func() bool { return strings.Contains(s.logged(), "the daemon's Vault token has the policies") })
+	await(t, "the daemon knows its token", func() bool { return strings.Contains(s.logged(), "token_ttl_s") })
 	must(t, write(w.root, t, "auth/approle/role/pay/secret-id/destroy", map[string]any{"secret_id": "stolen"}))
 	for range 6 {
 		logIn("stolen")

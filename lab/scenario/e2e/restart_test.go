@@ -17,19 +17,19 @@ func TestARestartOfANodeIsNoticed(t *testing.T) {
 	s := install(t, site.Config{AutoUnseal: true}, "observe")
 	must(t, s.Daemon.Start(t.Context()))
 	logged := func(text string) int { return strings.Count(s.Daemon.Log(), text) }
-	const restarted = "the node was restarted"
+	const restarted, sealed, serving = `"restarted":true`, `"closed":true`, `"closed":false`
 
 	_, err := s.Vault.Root().Seal(t.Context())
 	must(t, err)
-	await(t, "the seal is seen", func() bool { return logged("every node of the cluster is sealed") > 0 })
+	await(t, "the seal is seen", func() bool { return logged(sealed) > 0 })
 	must(t, s.Vault.Signal(syscall.SIGHUP))
 	must(t, s.Daemon.Reload(t.Context()))
-	await(t, "the seal is seen after the reload", func() bool { return logged("every node of the cluster is sealed") > 1 })
+	await(t, "the seal is seen after the reload", func() bool { return logged(sealed) > 1 })
 	for _, key := range s.Vault.Keys().Recovery {
 		_, err := s.Vault.UnsealKey(t.Context(), key)
 		must(t, err)
 	}
-	await(t, "the node serves", func() bool { return logged("the cluster serves again") > 0 })
+	await(t, "the node serves", func() bool { return logged(serving) > 0 })
 	if logged(restarted) > 0 {
 		t.Fatal("key holders count as a restart")
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"custom-vault/lab/testbed/phrase"
 	"custom-vault/lab/vault"
 )
 
@@ -168,7 +169,7 @@ func disableEntity(t *testing.T) {
 	s.stop(t)
 	s.start(t)
 	awaitFor(t, time.Minute, "dave works again", func() bool { return w.works(t, batch) })
-	await(t, "an event says so", func() bool { return s.saidOf(`"state":"enabled"`, "its time is up") })
+	await(t, "an event says so", func() bool { return s.saidOf(`"state":"enabled"`, phrase.Text("hold-expired")) })
 	s.knowsItself(t, responder)
 }
 

@@ -29,7 +29,7 @@ func TestTheMakerOfTheDaemonsTokenIsNotItsOwn(t *testing.T) {
 	must(t, w.own.WriteTokenFile(file))
 	s := serve(t, w)
 	s.relayMarkers(t)
-	await(t, "the daemon knows its token", func() bool { return strings.Contains(s.logged(), "the daemon's Vault token has the policies") })
+	await(t, "the daemon knows its token", func() bool { return strings.Contains(s.logged(), "token_ttl_s") })
 	if out, code := w.run(t, "revoke", alice.Accessor, "--reason", "a test"); code != refusedByGuard {
 		t.Errorf("the parent of the daemon's token: exit code %d: %s", code, out)
 	}

@@ -15,6 +15,7 @@ import (
 	"custom-vault/lab/scenario/service"
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/testbed/pause"
+	"custom-vault/lab/testbed/phrase"
 )
 
 // One fault of each kind: a file, the manager, Vault. make planted-faults plants all of them.
@@ -73,7 +74,8 @@ func theDaemonTestsTheChain(ctx context.Context, t *testing.T, stage *planted.St
 	stage.Manager.Agent("001").StopAgentd()
 	// On a slow machine an earlier test may have failed, so only the status has to name the agent.
 	alarm := await("alarm", func(e service.Event) bool { return e.Ours().Get("fault.code").String() == "audit-log-silent" })
-	if alarm.Level() != 14 || !strings.Contains(alarm.Sentence(), "(row A1)") || !strings.Contains(alarm.Sentence(), "The first dead link is") {
+	deadLink := phrase.Text("dead-link")
+	if alarm.Level() != 14 || !strings.Contains(alarm.Sentence(), "(row A1)") || !strings.Contains(alarm.Sentence(), deadLink) {
 		t.Errorf("the alarm: %s", alarm.Alert.Raw)
 	}
 	// The status has the faults of the manager's files, too.
@@ -83,7 +85,8 @@ func theDaemonTestsTheChain(ctx context.Context, t *testing.T, stage *planted.St
 	for {
 		status, err := stage.Run(ctx, "status", "--json")
 		if status.Code == 1 && strings.Contains(status.Stdout, `"hook-missing"`) &&
-			strings.Contains(status.Stdout, "The first dead link is the agent") && strings.Contains(status.Stdout, alarm.Ours().Get("fault.run").String()) {
+			strings.Contains(status.Stdout, deadLink+" "+phrase.Text("link-agent")) &&
+			strings.Contains(status.Stdout, alarm.Ours().Get("fault.run").String()) {
 			return
 		}
 		if err != nil || !pause.For(ctx, time.Second) {

@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"custom-vault/lab/testbed/phrase"
 )
 
 var (
@@ -122,11 +124,17 @@ func newTrial(t *testing.T, answers string) *trial {
 	return r
 }
 
-// saysState finds the words in which the next run names a state.
-var saysState = map[string]*regexp.Regexp{
-	"old": regexp.MustCompile(`in the old state|No earlier run`),
-	"new": regexp.MustCompile(`in the new state|Nothing has to be changed|^As before`),
-	"":    regexp.MustCompile(`some are old and some are new`),
+// namesState reports whether a run of setup says that it has found the files in a state.
+func namesState(output, state string) bool {
+	phrases := map[string][]string{
+		"old": {"setup-old", "setup-first-run"},
+		"new": {"setup-new", "setup-no-change"},
+		"":    {"setup-mixed"},
+	}
+	if state == "new" && strings.HasPrefix(output, phrase.Text("setup-undone")) {
+		return true
+	}
+	return slices.ContainsFunc(phrases[state], func(name string) bool { return strings.Contains(output, phrase.Text(name)) })
 }
 
 // play kills a command, looks at what it has left, and runs it again, which has to lead to the state want.
@@ -145,12 +153,12 @@ func (r *trial) play(t *testing.T, command []string, b blow, want string) {
 		r.undone(t) // also at the Wazuh API
 	}
 	said, err := r.run(t.Context(), command...)
-	if b.worker && err != nil && strings.Contains(err.Error(), "or restart Vault") {
+	if b.worker && err != nil && strings.Contains(err.Error(), "vault operator step-down") {
 		r.seen["half an audit device"]++
 		must(t, r.vault.Restart(t.Context()))
 		must(t, r.vault.Unseal(t.Context()))
 		_, err = r.run(t.Context(), command...)
-	} else if !saysState[state].MatchString(said) {
+	} else if !namesState(said, state) {
 		t.Errorf("%+v: the state is %q, and the next run says\n%s", b, state, said)
 	}
 	must(t, err)

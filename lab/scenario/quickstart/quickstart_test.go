@@ -14,6 +14,7 @@ import (
 
 	"custom-vault/lab/testbed"
 	"custom-vault/lab/testbed/golden"
+	"custom-vault/lab/testbed/phrase"
 	"custom-vault/lab/testbed/scratch"
 	"custom-vault/lab/vault"
 	"custom-vault/lab/wazuh/manager"
@@ -94,7 +95,8 @@ func (d *day) get(t *testing.T, path string) gjson.Result {
 func (d *day) undone(t *testing.T) {
 	t.Helper()
 	_, err := d.run(t.Context(), d.setup("--yes=false", "--approle")...)
-	for _, thing := range []string{"wazuh-lookup", "wazuh-seal", "device wazuh", "method wazuh", "of the Wazuh API", "/nodes", "order.key"} {
+	account := phrase.Text("setup-api-account")
+	for _, thing := range []string{"wazuh-lookup", "wazuh-seal", "device wazuh", "method wazuh", account, "/nodes", "order.key"} {
 		if err == nil || !strings.Contains(err.Error(), thing+": new") {
 			t.Fatalf("%s is still there: %v", thing, err)
 		}

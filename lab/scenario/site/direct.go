@@ -26,7 +26,7 @@ func serveSection(h *host) (string, error) {
 	return fmt.Sprintf("serve: {listen: \"127.0.0.1:0\", cert_file: %q, key_file: %q}\n", files.Cert, files.Key), err
 }
 
-var listening = regexp.MustCompile(`takes orders for .* at (\S+)\n`)
+var listening = regexp.MustCompile(`vault-seal: .* (127\.\S+:\d+)\n`)
 
 // startSealService starts the installed program as its unit does, and waits until it listens.
 func (h *host) startSealService() error {

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/tidwall/gjson"
 )
 
 // restartAfter is the pause before a daemon that ended by itself is started again, as systemd does; one that was killed
@@ -231,11 +233,18 @@ const lastWords = 3
 // last is what was said last; only after the process has ended.
 func (l *lines) last() string { return strings.Join(l.newest, " | ") }
 
-// said are the words of the log that are moments.
-var said = map[string]string{
-	`"msg":"serve: following"`:                      topicFollowing,
-	`"msg":"response: the cluster is being sealed"`: topicSealing,
-	`"msg":"response: every node is sealed"`:        topicSealed,
+// topicOf returns the moment that a line of the log stands for, or "".
+func topicOf(line gjson.Result) string {
+	action := line.Get("action").Str
+	switch {
+	case line.Get("msg").Str == "serve: following":
+		return topicFollowing
+	case action == "seal" && line.Get("ordered_by").Exists():
+		return topicSealing
+	case action == "seal" && line.Get("outcome").Str == "closed":
+		return topicSealed
+	}
+	return ""
 }
 
 func (l *lines) Write(p []byte) (int, error) {
@@ -245,10 +254,8 @@ func (l *lines) Write(p []byte) (int, error) {
 		if !whole {
 			break
 		}
-		for words, topic := range said {
-			if bytes.Contains(line, []byte(words)) {
-				l.bus.tell(topic)
-			}
+		if topic := topicOf(gjson.ParseBytes(line)); topic != "" {
+			l.bus.tell(topic)
 		}
 		l.newest = append(l.newest[max(0, len(l.newest)-lastWords+1):], string(line))
 		l.rest = rest

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"custom-vault/lab/testbed"
+	"custom-vault/lab/testbed/golden"
 	"custom-vault/lab/wazuh/indexer"
 )
 
@@ -197,12 +198,12 @@ func TestSetupChangesNothingWhereItCannotFinish(t *testing.T) {
 		named string // in the error
 		plant func(h host, integration string)
 	}{
-		"a new integration in draft": {"space draft", func(h host, _ string) { h.addIntegration("new") }},
-		"a new integration in test": {"space custom", func(h host, _ string) {
+		"a new integration in draft": {"draft", func(h host, _ string) { h.addIntegration("new") }},
+		"a new integration in test": {"custom", func(h host, _ string) {
 			h.addIntegration("new")
 			h.promoteAll("draft")
 		}},
-		"a changed policy": {"space draft", func(h host, _ string) {
+		"a changed policy": {"draft", func(h host, _ string) {
 			h.editPolicy(`"index_discarded_events":false`, `"index_discarded_events":true`)
 		}},
 		"a decoder that takes every line first": {"decoder/greedy/0", func(h host, integration string) {
@@ -228,9 +229,7 @@ func TestSetupChangesNothingWhereItCannotFinish(t *testing.T) {
 			obstacle.plant(h, h.addOwnContent())
 			before := h.state()
 			_, failure, _ := strings.Cut(h.setup(1), "enrich: ")
-			if !strings.Contains(failure, obstacle.named) {
-				t.Errorf("the error does not name %s", obstacle.named)
-			}
+			golden.CheckLines(t, "error", failure, obstacle.named)
 			h.wantState(before)
 		})
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 
 	"custom-vault/internal/config"
+	"custom-vault/test/golden"
 )
 
 func TestOnlyAnIDTokenOfThisLoginIsBelieved(t *testing.T) {
@@ -122,21 +123,25 @@ func TestNobodyPushesOthersOutOfATable(t *testing.T) {
 // Case 75.
 func TestGroupsAreFoundOrExplained(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ token, claim, about string }{
-		{`{"_claim_names": {"groups": "src1"}}`, "groups", "overage"},
-		{`{"realm_access": {"roles": ["on-call"]}}`, "realm_access.roles", `["on-call"]`},
-		{`{"realm_access": {"roles": ["on-call"]}}`, "/realm_access/roles", `["on-call"]`},
-		{`{"https://a.example/groups": "on-call"}`, "https://a.example/groups", `["on-call"]`},
-		{`{"groups": ["/on-call"]}`, "groups", `["/on-call"]`},
-		{`{"groups": [{"id": "1", "name": "on-call"}]}`, "groups", "another type"},
-		{`{"a": 1}`, "a.groups", `no claim "a.groups"`},
+	for _, c := range []struct {
+		token, claim string
+		isOnCall     bool
+	}{
+		{`{"_claim_names": {"groups": "src1"}}`, "groups", false},
+		{`{"realm_access": {"roles": ["on-call"]}}`, "realm_access.roles", true},
+		{`{"realm_access": {"roles": ["on-call"]}}`, "/realm_access/roles", true},
+		{`{"https://a.example/groups": "on-call"}`, "https://a.example/groups", true},
+		{`{"groups": ["/on-call"]}`, "groups", false},
+		{`{"groups": [{"id": "1", "name": "on-call"}]}`, "groups", false},
+		{`{"a": 1}`, "a.groups", false},
 	} {
 		var all claims
 		if err := json.Unmarshal([]byte(c.token), &all); err != nil {
 			t.Fatal(err)
 		}
 		got := groupsIn(all, c.claim, "the ID token")
-		if !strings.Contains(got.about, c.about) || slices.Contains(got.names, "on-call") != (c.about == `["on-call"]`) {
+		golden.Check(t, c.claim+" in "+c.token, got.about)
+		if slices.Contains(got.names, "on-call") != c.isOnCall {
 			t.Errorf("%s in %s: %+v", c.claim, c.token, got)
 		}
 	}
