@@ -112,8 +112,11 @@ must dpkg -i "/root/$new_agent" # Vault runs on the manager, and then moves away
 must dpkg -P custom-vault-agent
 grep -q '<name>custom-vault</name>' "$root/var/ossec/etc/ossec.conf" || fail "enrich setup has not changed ossec.conf"
 must dpkg -P custom-vault
+# The log belongs to Wazuh, so a purge leaves the daemon's lines in it.
+grep -q 'serve: ' "$root/var/ossec/logs/integrations.log" || fail "the daemon's lines are not in integrations.log"
+: >"$root/var/ossec/logs/integrations.log"
 state | diff "$work/before" - >"$work/out" || fail "this is other than before, after the package was purged"
-say "deb: purged, without a trace"
+say "deb: purged; only its lines in Wazuh's log remain"
 
 must dpkg -i "/root/$new_agent"
 as_listed agent
