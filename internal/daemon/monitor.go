@@ -41,7 +41,7 @@ type monitor struct {
 	analysisd analysisd.Link
 }
 
-// pipelineWorker is a released key of workers_ms in the status.
+// pipelineWorker is frozen: it is a released key of workers_ms in the status.
 const pipelineWorker = "line of stages"
 
 func publisherWorker(to event.Destination) string {
